@@ -104,58 +104,37 @@ final class Agent {
     Agent(Path config, Settings settings) {
         this.settings = settings;
         this.agentShutdown = new AgentShutdown(settings.self(), settings.clusterSpec());
-        this.clusterSpecs =
-                new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
+        this.clusterSpecs = new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
         this.config = config;
         this.programs =
-                ProgramAllowlist.of(
-                        settings.scriptsDirs(),
-                        settings.specOfFile(),
-                        settings.dataDir(),
-                        clusterSpecs);
+                ProgramAllowlist.of(settings.scriptsDirs(), settings.specOfFile(), settings.dataDir(), clusterSpecs);
         this.hooks = new ProgramRunner(programs.folders(), settings, config);
         NodeGateway link = new NodeGateway();
         this.keys = new ClusterKeys(settings, link);
-        this.commandExecutor =
-                new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
+        this.commandExecutor = new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
         this.configReloader = commandExecutor.configReloader();
-        List<Problem> warnings =
-                Stream.concat(
-                                settings.warnings().stream()
-                                        .filter(it -> !it.isUnsafe())
-                                        .map(
-                                                it ->
-                                                        Problem.of(
-                                                                ProblemCode.CONFIG_WARNING,
-                                                                it.line())),
-                                programs.leftOver(settings.clusterSpec()).stream()
-                                        .map(it -> Problem.of(ProblemCode.PROGRAM_UNLISTED, it)))
-                        .toList();
-        this.adminService =
-                new DefaultAdminService(
-                        link, commandExecutor, stepRecorder, warnings, this::localProblems);
+        List<Problem> warnings = Stream.concat(
+                        settings.warnings().stream()
+                                .filter(it -> !it.isUnsafe())
+                                .map(it -> Problem.of(ProblemCode.CONFIG_WARNING, it.line())),
+                        programs.leftOver(settings.clusterSpec()).stream()
+                                .map(it -> Problem.of(ProblemCode.PROGRAM_UNLISTED, it)))
+                .toList();
+        this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder, warnings, this::localProblems);
         adminService.addProblemSource(Logging::problems);
-        this.broken =
-                new FatalErrorHandler(
-                        settings.dataDir(),
-                        this::dump,
-                        () -> admin.map(AdminServer::socket),
-                        () -> halt(BROKEN));
-        this.elections =
-                new ElectionService(
-                        settings.self(), commandExecutor.configReconciler()::requestView, broken);
+        this.broken = new FatalErrorHandler(
+                settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
+        this.elections = new ElectionService(settings.self(), commandExecutor.configReconciler()::requestView, broken);
         adminService.setElectionSource(elections::report);
         adminService.addProblemSource(this::electionProblems);
-        agentShutdown.orElse(
-                EXIT_TIMEOUT,
-                () -> {
-                    Events.of(EventCode.AGENT_FAILED)
-                            .publish(
-                                    "the agent did not end within {} s, perhaps because a disk hangs: {}",
-                                    EXIT_TIMEOUT.toSeconds(),
-                                    AgentShutdown.HELD);
-                    halt(LEFT_AT_ONCE);
-                });
+        agentShutdown.orElse(EXIT_TIMEOUT, () -> {
+            Events.of(EventCode.AGENT_FAILED)
+                    .publish(
+                            "the agent did not end within {} s, perhaps because a disk hangs: {}",
+                            EXIT_TIMEOUT.toSeconds(),
+                            AgentShutdown.HELD);
+            halt(LEFT_AT_ONCE);
+        });
         log.info(
                 "flip {} is server {}, process {}",
                 FlipVersion.ofJar(),
@@ -173,10 +152,8 @@ final class Agent {
         // acquire data. Until both have ended, no other agent may take this server's place, and
         // nobody may release the data.
         try (StateFile file = openDataDir();
-                DriverRegistry drivers =
-                        new DriverRegistry(programs.folders(), settings.dataDir());
-                AddressWatch watch =
-                        new AddressWatch(programs.folders(), settings.dataDir(), drivers);
+                DriverRegistry drivers = new DriverRegistry(programs.folders(), settings.dataDir());
+                AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir(), drivers);
                 hooks;
                 ConfigReconciler configReconciler = commandExecutor.configReconciler();
                 EventJournal events = new EventJournal(settings.dataDir());
@@ -195,27 +172,25 @@ final class Agent {
             notePaths();
             LastValidFile.update(config, settings);
             CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);
-            EventLoopGroup group =
-                    new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
+            EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
             ScriptAdapter scripts = new ScriptAdapter(runner, plugins, settings.dataDir());
-            NodeServices nodeServices =
-                    new NodeServices(
-                            clusterSpecs,
-                            scripts,
-                            drivers,
-                            watch,
-                            hooks,
-                            plugins,
-                            keys,
-                            commandExecutor.validator()::received,
-                            stepRecorder,
-                            events,
-                            elections.bridge(),
-                            broken,
-                            clusterSpec -> {
-                                agentShutdown.uses(clusterSpec);
-                                configReconciler.scheduleReconcile();
-                            });
+            NodeServices nodeServices = new NodeServices(
+                    clusterSpecs,
+                    scripts,
+                    drivers,
+                    watch,
+                    hooks,
+                    plugins,
+                    keys,
+                    commandExecutor.validator()::received,
+                    stepRecorder,
+                    events,
+                    elections.bridge(),
+                    broken,
+                    clusterSpec -> {
+                        agentShutdown.uses(clusterSpec);
+                        configReconciler.scheduleReconcile();
+                    });
             warm.join();
             plugins.start(new PluginContext(adminService));
             try {
@@ -242,12 +217,7 @@ final class Agent {
     private void notePaths() {
         Path folder = DefaultPaths.notesDir(config);
         try {
-            new AgentPaths(
-                            config,
-                            settings.self().value(),
-                            settings.dataDir(),
-                            settings.pluginsDir())
-                    .store(folder);
+            new AgentPaths(config, settings.self().value(), settings.dataDir(), settings.pluginsDir()).store(folder);
         } catch (IOException e) {
             Events.of(EventCode.FILE_FAILED)
                     .publish(
@@ -275,12 +245,11 @@ final class Agent {
         if (open.isPresent()
                 && !settings.isTrial()
                 && StateFile.peek(settings.dataDir()) instanceof StateFileContent.Absent) {
-            throw new IOException(
-                    "cannot use data_dir: other users can change "
-                            + open.get()
-                            + "; run `"
-                            + open.get().remedy()
-                            + "`");
+            throw new IOException("cannot use data_dir: other users can change "
+                    + open.get()
+                    + "; run `"
+                    + open.get().remedy()
+                    + "`");
         }
     }
 
@@ -289,34 +258,27 @@ final class Agent {
         AgentClock clock = new AgentClock();
         while (true) {
             Optional<PersistentState> begun = Optional.empty();
-            try (RunningNode running =
-                    new RunningNode(settings, file, group, clock, nodeServices)) {
+            try (RunningNode running = new RunningNode(settings, file, group, clock, nodeServices)) {
                 adminService.attach(running, nodeServices.drivers()::reports);
                 commandExecutor.configReconciler().nodeStarted();
                 agentShutdown.attach(running::submit);
                 if (admin.isEmpty()) {
                     elections.listen(settings.elections(), settings.dataDir());
-                    admin =
-                            Optional.of(
-                                    AdminServer.bind(adminSockets(), adminService, this::tokens));
-                    http =
-                            settings.http()
-                                    .map(
-                                            it ->
-                                                    HttpListener.start(
-                                                            it, settings.dataDir(), adminService));
+                    admin = Optional.of(AdminServer.bind(adminSockets(), adminService, this::tokens));
+                    http = settings.http().map(it -> HttpListener.start(it, settings.dataDir(), adminService));
                     systemd.linkSocket(admin.get().socket());
                     systemd.ready(group, adminService::status);
                     WarmUpCluster.begin();
                 }
-                log.info("ready; `flip status -s {}`", ShellQuoting.quoted(admin.get().socket()));
+                log.info(
+                        "ready; `flip status -s {}`",
+                        ShellQuoting.quoted(admin.get().socket()));
                 Optional<NodeExit> nodeExit = endingOf(running);
                 if (nodeExit.isEmpty()) {
                     return LEFT_AT_ONCE;
                 }
                 if (nodeExit.get() instanceof NodeExit.Left) {
-                    Events.of(EventCode.AGENT_STOPPED)
-                            .publish("left: flip holds nothing here any more");
+                    Events.of(EventCode.AGENT_STOPPED).publish("left: flip holds nothing here any more");
                     return LEFT;
                 }
                 if (nodeExit.get() instanceof NodeExit.Halted halted) {
@@ -329,9 +291,7 @@ final class Agent {
                 if (!running.stopAndFinishDisk()) {
                     // A write that ends late would overwrite the state of the next node.
                     Events.of(EventCode.AGENT_FAILED)
-                            .publish(
-                                    "the disk does not answer: this agent ends, and has to be started"
-                                            + " again");
+                            .publish("the disk does not answer: this agent ends, and has to be started" + " again");
                     return CANNOT_START;
                 }
             }
@@ -351,8 +311,7 @@ final class Agent {
     }
 
     /**
-     * Asks the agent to hand everything over and leave. A second call makes it end at once. Any
-     * thread may call this.
+     * Asks the agent to hand everything over and leave. A second call makes it end at once. Any thread may call this.
      */
     void leave() {
         agentShutdown.asked();
@@ -363,19 +322,14 @@ final class Agent {
         configReloader.run();
     }
 
-    /**
-     * Paths for the management socket: the configured one, else one in data_dir, which is the
-     * agent's own.
-     */
+    /** Paths for the management socket: the configured one, else one in data_dir, which is the agent's own. */
     private List<Path> adminSockets() {
         return List.of(
                 settings.adminSocket(), settings.dataDir().resolve("flip.sock").toAbsolutePath());
     }
 
     private List<Problem> localProblems() {
-        return Stream.concat(
-                        configReloader.problems().stream(),
-                        http.stream().flatMap(it -> it.problems().stream()))
+        return Stream.concat(configReloader.problems().stream(), http.stream().flatMap(it -> it.problems().stream()))
                 .toList();
     }
 

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Arguments of {@code agent -c FILE [-n ID]}. They are read without the parser of the other
- * commands, which would double the time until the first ping is answered.
+ * Arguments of {@code agent -c FILE [-n ID]}. They are read without the parser of the other commands, which would
+ * double the time until the first ping is answered.
  *
  * @param config the configuration file
  * @param id of this server
@@ -15,8 +15,8 @@ import java.util.Optional;
 record AgentArguments(Path config, Optional<String> id) {
 
     /**
-     * Parses the arguments. Returns empty for any other form: then the parser of the commands
-     * reports what is wrong, or prints the help.
+     * Parses the arguments. Returns empty for any other form: then the parser of the commands reports what is wrong, or
+     * prints the help.
      */
     static Optional<AgentArguments> parse(String[] arguments) {
         if (arguments.length % 2 == 0 || !arguments[0].equals("agent")) {
@@ -36,8 +36,7 @@ record AgentArguments(Path config, Optional<String> id) {
             }
         }
         try {
-            return Optional.of(
-                    new AgentArguments(Path.of(config.orElse(ConfigurationFile.DEFAULT_PATH)), id));
+            return Optional.of(new AgentArguments(Path.of(config.orElse(ConfigurationFile.DEFAULT_PATH)), id));
         } catch (InvalidPathException e) {
             return Optional.empty();
         }

@@ -23,10 +23,7 @@ final class AgentShutdown {
     /** Time between TERM and KILL of a script, with some reserve. */
     private static final Duration KILL_GRACE = Duration.ofSeconds(3);
 
-    /**
-     * Signals within this time count as one request, because a process and its group may both get
-     * one.
-     */
+    /** Signals within this time count as one request, because a process and its group may both get one. */
     private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
 
     static final String HELD = "data may still be held here; run `flip release`";
@@ -58,9 +55,8 @@ final class AgentShutdown {
     }
 
     /**
-     * Extends the time limit for a cluster spec under which data may be held here. This is done
-     * before any stop, for the same reason. The limit never gets shorter, because data of an older
-     * cluster spec may still be held.
+     * Extends the time limit for a cluster spec under which data may be held here. This is done before any stop, for
+     * the same reason. The limit never gets shorter, because data of an older cluster spec may still be held.
      */
     synchronized void uses(ClusterSpec clusterSpec) {
         Duration needed = SLACK.plus(longestRelease(self, clusterSpec));
@@ -78,10 +74,7 @@ final class AgentShutdown {
         return atOnce;
     }
 
-    /**
-     * Sets what ends the process if it still runs so long after the time was up, for instance
-     * because a disk hangs.
-     */
+    /** Sets what ends the process if it still runs so long after the time was up, for instance because a disk hangs. */
     void orElse(Duration longest, Runnable halt) {
         CompletableFuture<Void> unused = atOnce.thenAccept(yes -> after(longest.toMillis(), halt));
     }
@@ -103,10 +96,7 @@ final class AgentShutdown {
         }
     }
 
-    /**
-     * Handles a request to stop. The first one hands everything over, and a second one ends the
-     * agent at once.
-     */
+    /** Handles a request to stop. The first one hands everything over, and a second one ends the agent at once. */
     synchronized void asked() {
         if (asked) {
             askedAgain();
@@ -121,8 +111,7 @@ final class AgentShutdown {
 
     private void askedAgain() {
         if (nanoTime.getAsLong() - askedAt >= SIGNAL_DEBOUNCE.toNanos()) {
-            Events.of(EventCode.AGENT_ABORTED)
-                    .publish("asked again to leave: the agent ends at once, and {}", HELD);
+            Events.of(EventCode.AGENT_ABORTED).publish("asked again to leave: the agent ends at once, and {}", HELD);
             atOnce.complete(true);
         }
     }
@@ -130,9 +119,7 @@ final class AgentShutdown {
     private void notifyNode() {
         try {
             Events.of(EventCode.AGENT_STOPPING)
-                    .publish(
-                            "asked to leave: everything is handed over, within {} s",
-                            limit.toSeconds());
+                    .publish("asked to leave: everything is handed over, within {} s", limit.toSeconds());
             node.accept(leave);
         } catch (RuntimeException | Error e) {
             atOnce.complete(true);
@@ -143,27 +130,25 @@ final class AgentShutdown {
 
     private void tooLate() {
         try {
-            Events.of(EventCode.AGENT_FAILED)
-                    .publish("not left within {} s: {}", limit().toSeconds(), HELD);
+            Events.of(EventCode.AGENT_FAILED).publish("not left within {} s: {}", limit().toSeconds(), HELD);
         } finally {
             atOnce.complete(true); // Last, because the log ends with the process.
         }
     }
 
-    /**
-     * Longest time that the releases of all data of this server may take, with a limited number at
-     * a time.
-     */
+    /** Longest time that the releases of all data of this server may take, with a limited number at a time. */
     static Duration longestRelease(ServerId self, ClusterSpec clusterSpec) {
         Duration longest = Duration.ZERO;
         for (SystemSpec system : clusterSpec.systems().values()) {
             if (!system.servers().contains(self)) {
                 continue;
             }
-            int data = system.groups().stream().mapToInt(group -> group.data().size()).sum();
+            int data = system.groups().stream()
+                    .mapToInt(group -> group.data().size())
+                    .sum();
             int turns = (data + system.parallel() - 1) / system.parallel();
-            Duration turn =
-                    system.totalTimeout().plus(KILL_GRACE.multipliedBy(system.steps().size()));
+            Duration turn = system.totalTimeout()
+                    .plus(KILL_GRACE.multipliedBy(system.steps().size()));
             longest = longest.plus(turn.multipliedBy(turns));
         }
         return longest;

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the process when an invariant is broken, because then it must do nothing more. Writes the
- * cause to the log and the latest events to a file, within about two seconds, and halts.
+ * Ends the process when an invariant is broken, because then it must do nothing more. Writes the cause to the log and
+ * the latest events to a file, within about two seconds, and halts.
  */
 final class FatalErrorHandler implements Consumer<Throwable> {
     /** Time limit for the file. A disk that hangs may be the cause of all this. */
@@ -74,16 +74,13 @@ final class FatalErrorHandler implements Consumer<Throwable> {
     private void leave(Throwable cause) {
         try {
             // An error at each start would else fill the disk, which the state file needs.
-            Optional<Path> file =
-                    IntStream.rangeClosed(1, MAX_DUMPS)
-                            .mapToObj(number -> folder.resolve(NAME.formatted(number)))
-                            .filter(Files::notExists)
-                            .findFirst();
+            Optional<Path> file = IntStream.rangeClosed(1, MAX_DUMPS)
+                    .mapToObj(number -> folder.resolve(NAME.formatted(number)))
+                    .filter(Files::notExists)
+                    .findFirst();
             if (file.isPresent()) {
                 dump.write(file.get(), cause.toString());
-                log.error(
-                        "the latest events are in {}; please report this fault with that file",
-                        file.get());
+                log.error("the latest events are in {}; please report this fault with that file", file.get());
             } else {
                 log.error(
                         "the latest events are not saved: there are {} such files in {} already;"

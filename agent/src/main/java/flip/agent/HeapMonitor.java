@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the agent before its heap is full. With a full heap Java collects garbage for minutes. The
- * agent then neither renews its lease nor releases its data.
+ * Ends the agent before its heap is full. With a full heap Java collects garbage for minutes. The agent then neither
+ * renews its lease nor releases its data.
  */
 final class HeapMonitor {
     /** Part of the heap in use at which the handover begins. */
@@ -23,8 +23,7 @@ final class HeapMonitor {
     private static final double HALT_THRESHOLD = 0.8;
 
     /** Waits until the agent has ended, and then runs its arguments. */
-    private static final List<String> RUN_AFTER_EXIT =
-            List.of("/bin/sh", "-c", "read -r _; exec \"$@\"", "sh");
+    private static final List<String> RUN_AFTER_EXIT = List.of("/bin/sh", "-c", "read -r _; exec \"$@\"", "sh");
 
     private static final Logger log = LoggerFactory.getLogger(HeapMonitor.class);
 
@@ -41,8 +40,7 @@ final class HeapMonitor {
     HeapMonitor(List<String> release, Runnable leave) {
         List<String> command = new ArrayList<>(RUN_AFTER_EXIT);
         command.addAll(release);
-        this.release =
-                ProcessLauncher.helper(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
+        this.release = ProcessLauncher.helper(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
         this.release.environment().remove("FLIP_JAVA_OPTIONS"); // They may be why the heap is full.
         this.leave = leave;
     }

@@ -71,33 +71,28 @@ public final class Main {
 
     /** Reads the settings with which an agent starts. */
     static ReadResult readSettings(Path config, LocalIdSource self) {
-        return ConfigurationFile.readAtStart(
-                config, self, Main::documentInForce, () -> formerTexts(config));
+        return ConfigurationFile.readAtStart(config, self, Main::documentInForce, () -> formerTexts(config));
     }
 
     private static List<String> formerTexts(Path config) {
         try {
             return LastValidFile.find(DefaultPaths.notesDir(config), config);
         } catch (IOException e) {
-            System.err.println(
-                    TextSanitizer.printable("cannot look for a former file: " + e.getMessage()));
+            System.err.println(TextSanitizer.printable("cannot look for a former file: " + e.getMessage()));
             return List.of();
         }
     }
 
     private static Optional<String> documentInForce(Path dataDir) {
         try {
-            if (StateFile.isPrivate(dataDir)
-                    && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
+            if (StateFile.isPrivate(dataDir) && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
                 PersistentState state = Wire.decodeState(payload.bytes());
                 return Optional.of(state.configurationText())
                         .filter(text -> state.knownView().isFormed() && !text.isEmpty());
             }
         } catch (DataDirException | WireException e) {
             // The log has not started yet.
-            System.err.println(
-                    TextSanitizer.printable(
-                            "cannot read the state in " + dataDir + ": " + e.getMessage()));
+            System.err.println(TextSanitizer.printable("cannot read the state in " + dataDir + ": " + e.getMessage()));
         }
         return Optional.empty();
     }
@@ -105,7 +100,13 @@ public final class Main {
     private static HeapMonitor heapMonitor(Path config, Settings settings, Agent agent) {
         String flip = System.getProperty("flip.home", "/usr") + "/bin/flip";
         return new HeapMonitor(
-                List.of(flip, "release", "-c", config.toString(), "-n", settings.self().value()),
+                List.of(
+                        flip,
+                        "release",
+                        "-c",
+                        config.toString(),
+                        "-n",
+                        settings.self().value()),
                 agent::leave);
     }
 }

@@ -25,11 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd that the agent runs, and how it is: see sd_notify(3). Does nothing without {@code
- * NOTIFY_SOCKET}.
+ * Tells systemd that the agent runs, and how it is: see sd_notify(3). Does nothing without {@code NOTIFY_SOCKET}.
  *
- * <p>Each heartbeat begins on the node's event loop, so the watchdog fires when that loop hangs. A
- * thread of this class sends it, because a send blocks while systemd is busy. Thread-safe.
+ * <p>Each heartbeat begins on the node's event loop, so the watchdog fires when that loop hangs. A thread of this class
+ * sends it, because a send blocks while systemd is busy. Thread-safe.
  */
 final class SystemdNotifier {
     /** Longest time between two heartbeats. It is also the age that the status line may have. */
@@ -56,34 +55,27 @@ final class SystemdNotifier {
 
     /** Reads the variables that systemd has set. */
     SystemdNotifier(Map<String, String> environment) {
-        socket =
-                Optional.ofNullable(environment.get("NOTIFY_SOCKET"))
-                        .filter(it -> !it.isEmpty())
-                        .map(Path::of);
-        runtimeDirectory =
-                Optional.ofNullable(environment.get("RUNTIME_DIRECTORY"))
-                        .filter(it -> socket.isPresent())
-                        .map(it -> Path.of(it.split(":", 2)[0]));
-        period =
-                Optional.ofNullable(environment.get("WATCHDOG_USEC"))
-                        .map(Longs::tryParse)
-                        .map(
-                                it ->
-                                        Duration.ofMillis(
-                                                Math.max(1, it / 1000 / HEARTBEATS_PER_TIMEOUT)))
-                        .filter(it -> it.compareTo(MAX_PERIOD) < 0)
-                        .orElse(MAX_PERIOD);
+        socket = Optional.ofNullable(environment.get("NOTIFY_SOCKET"))
+                .filter(it -> !it.isEmpty())
+                .map(Path::of);
+        runtimeDirectory = Optional.ofNullable(environment.get("RUNTIME_DIRECTORY"))
+                .filter(it -> socket.isPresent())
+                .map(it -> Path.of(it.split(":", 2)[0]));
+        period = Optional.ofNullable(environment.get("WATCHDOG_USEC"))
+                .map(Longs::tryParse)
+                .map(it -> Duration.ofMillis(Math.max(1, it / 1000 / HEARTBEATS_PER_TIMEOUT)))
+                .filter(it -> it.compareTo(MAX_PERIOD) < 0)
+                .orElse(MAX_PERIOD);
     }
 
     /**
-     * Links the usual path to a management socket that is elsewhere. So {@code systemctl reload}
-     * finds the agent even when its file is broken. systemd removes the link with its folder.
+     * Links the usual path to a management socket that is elsewhere. So {@code systemctl reload} finds the agent even
+     * when its file is broken. systemd removes the link with its folder.
      */
     void linkSocket(Path adminSocket) {
-        Optional<Path> link =
-                runtimeDirectory
-                        .map(it -> it.resolve("flip.sock"))
-                        .filter(it -> Files.notExists(it, LinkOption.NOFOLLOW_LINKS));
+        Optional<Path> link = runtimeDirectory
+                .map(it -> it.resolve("flip.sock"))
+                .filter(it -> Files.notExists(it, LinkOption.NOFOLLOW_LINKS));
         if (link.isPresent()) {
             try {
                 Files.createSymbolicLink(link.get(), adminSocket.toAbsolutePath());
@@ -102,23 +94,18 @@ final class SystemdNotifier {
     void ready(ScheduledExecutorService nodeLoop, Supplier<StatusReport> status) {
         if (socket.isPresent()) {
             sender.execute(() -> send("READY=1"));
-            Future<?> unused =
-                    nodeLoop.scheduleWithFixedDelay(
-                            () -> queueHeartbeat(status),
-                            0,
-                            period.toMillis(),
-                            TimeUnit.MILLISECONDS);
+            Future<?> unused = nodeLoop.scheduleWithFixedDelay(
+                    () -> queueHeartbeat(status), 0, period.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     private void queueHeartbeat(Supplier<StatusReport> status) {
         if (isHeartbeatQueued.compareAndSet(false, true)) {
-            sender.execute(
-                    () -> {
-                        isHeartbeatQueued.set(false);
-                        send("WATCHDOG=1");
-                        sendStatus(status);
-                    });
+            sender.execute(() -> {
+                isHeartbeatQueued.set(false);
+                send("WATCHDOG=1");
+                sendStatus(status);
+            });
         }
     }
 
@@ -137,26 +124,26 @@ final class SystemdNotifier {
 
     /** The verdict, the data here, and the worst problem. */
     static String statusLine(StatusReport report) {
-        long held =
-                report.systems().values().stream()
-                        .flatMap(system -> system.data().values().stream())
-                        .filter(datum -> datum.here().equals("alive"))
-                        .count();
-        int all = report.systems().values().stream().mapToInt(it -> it.data().size()).sum();
-        String line =
-                "%s: %s, holds %d of %d, reaches %d of %d voters%s"
-                        .formatted(
-                                report.server(),
-                                Ascii.toLowerCase(report.health().name()),
-                                held,
-                                all,
-                                report.quorum().have(),
-                                report.quorum().voters(),
-                                report.problems().stream()
-                                        .findFirst()
-                                        .map(Problem::message)
-                                        .map(it -> "; " + it)
-                                        .orElse(""));
+        long held = report.systems().values().stream()
+                .flatMap(system -> system.data().values().stream())
+                .filter(datum -> datum.here().equals("alive"))
+                .count();
+        int all = report.systems().values().stream()
+                .mapToInt(it -> it.data().size())
+                .sum();
+        String line = "%s: %s, holds %d of %d, reaches %d of %d voters%s"
+                .formatted(
+                        report.server(),
+                        Ascii.toLowerCase(report.health().name()),
+                        held,
+                        all,
+                        report.quorum().have(),
+                        report.quorum().voters(),
+                        report.problems().stream()
+                                .findFirst()
+                                .map(Problem::message)
+                                .map(it -> "; " + it)
+                                .orElse(""));
         // A line break would begin another command for systemd.
         return Ascii.truncate(TextSanitizer.printable(line), MAX_STATUS_LENGTH, "...");
     }

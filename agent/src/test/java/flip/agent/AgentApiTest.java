@@ -48,11 +48,9 @@ class AgentApiTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** The examples that a healthy cluster refuses. */
-    private static final Map<String, Integer> REFUSED =
-            Map.of("POST /v1/recover", 409, "GET /v1/operations/{id}", 504);
+    private static final Map<String, Integer> REFUSED = Map.of("POST /v1/recover", 409, "GET /v1/operations/{id}", 504);
 
-    private static final String CONFIG =
-            """
+    private static final String CONFIG = """
             {"key": "a key of sixteen or more", "gossip_interval": 100, "ping_timeout": 5000, "mature": 0,
              "elections": {"socket": "../elect"},
              "data_dir": "data", "scripts_dir": "..", "admin": {"socket": "s", "http": {"port": %d}},
@@ -61,33 +59,28 @@ class AgentApiTest {
              "cluster": {"system": {"ip": {"alive": "ok", "down": "ok", "data": ["10.0.0.50", "10.0.0.51"]}}}}
             """;
 
-    @TempDir private static Path folder;
+    @TempDir
+    private static Path folder;
+
     private static final Map<Agent, CompletableFuture<Integer>> agents = new LinkedHashMap<>();
     private static final List<Election> elections = new ArrayList<>();
     private static final InetSocketAddress TCP =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.onLoopback());
 
-    /**
-     * Both agents want one HTTP port and one election socket, and web1 gets them. Then web2 is
-     * drained over TCP.
-     */
+    /** Both agents want one HTTP port and one election socket, and web1 gets them. Then web2 is drained over TCP. */
     @BeforeAll
     static void startAndDrain() throws IOException {
-        assertThat(
-                        Files.writeString(folder.resolve("ok"), "#!/bin/sh\n")
-                                .toFile()
-                                .setExecutable(true))
+        assertThat(Files.writeString(folder.resolve("ok"), "#!/bin/sh\n")
+                        .toFile()
+                        .setExecutable(true))
                 .isTrue();
-        String config =
-                CONFIG.formatted(TCP.getPort(), FreePort.onLoopback(), FreePort.onLoopback());
+        String config = CONFIG.formatted(TCP.getPort(), FreePort.onLoopback(), FreePort.onLoopback());
         start("web1", config);
         waitUntil(() -> Exchange.send(TCP, "GET /health", "").status() == 503);
         start("web2", config);
         waitUntil(() -> status("web1").health() == StatusReport.Health.HEALTHY);
         Exchange drain =
-                asAdmin(
-                        "POST /v1/orders",
-                        "{\"command\": \"drain\", \"server\": \"web2\", \"author\": \"eve\"}");
+                asAdmin("POST /v1/orders", "{\"command\": \"drain\", \"server\": \"web2\", \"author\": \"eve\"}");
         assertThat(drain.status()).as(drain.body()).isEqualTo(200);
         waitUntil(() -> asAdmin("GET /v1/failovers", "").body().contains("acquired"));
         waitUntil(() -> asAdmin("GET /health/ip/10.0.0.50", "").status() == 200);
@@ -120,15 +113,11 @@ class AgentApiTest {
     @ParameterizedTest
     @MethodSource("flip.agent.http.OpenApi#operations")
     void theFileDescribesTheAnswerToItsExample(OpenApi.Operation operation) throws IOException {
-        Exchange answer =
-                operation.permission().equals("socket")
-                        ? Exchange.send(
-                                socket("web1"), operation.exampleLine(), operation.exampleBody())
-                        : asAdmin(operation.exampleLine(), operation.exampleBody());
+        Exchange answer = operation.permission().equals("socket")
+                ? Exchange.send(socket("web1"), operation.exampleLine(), operation.exampleBody())
+                : asAdmin(operation.exampleLine(), operation.exampleBody());
 
-        assertThat(answer.status())
-                .as(answer.body())
-                .isEqualTo(REFUSED.getOrDefault(operation.name(), 200));
+        assertThat(answer.status()).as(answer.body()).isEqualTo(REFUSED.getOrDefault(operation.name(), 200));
         operation.assertDescribes(answer);
     }
 
@@ -159,64 +148,47 @@ class AgentApiTest {
 
     @Test
     void aTakenPortIsAProblemInTheStatus() {
-        waitUntil(
-                () ->
-                        status("web2").problems().stream()
-                                .anyMatch(it -> it.code() == ProblemCode.HTTP_UNAVAILABLE));
+        waitUntil(() -> status("web2").problems().stream().anyMatch(it -> it.code() == ProblemCode.HTTP_UNAVAILABLE));
     }
 
     @Test
     void aTakenElectionSocketIsAProblemInTheStatus() throws IOException {
-        assertThat(status("web2").problems())
-                .anyMatch(it -> it.code() == ProblemCode.ELECTION_SOCKET_FAILED);
+        assertThat(status("web2").problems()).anyMatch(it -> it.code() == ProblemCode.ELECTION_SOCKET_FAILED);
     }
 
     @Test
     void theStatusListsOnlySomePathsAndPrefersLocalLocks() {
-        await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(printed("status"))
-                                    .contains("coordinator web1", "/8 ", "/db ", "and 1 more")
-                                    .doesNotContain("/9 ");
-                            assertThat(printed("status", "--elections")).contains("/9 ", "/db ");
-                        });
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(printed("status"))
+                    .contains("coordinator web1", "/8 ", "/db ", "and 1 more")
+                    .doesNotContain("/9 ");
+            assertThat(printed("status", "--elections")).contains("/9 ", "/db ");
+        });
     }
 
     @Test
     void theMetricsCountLeaders() {
-        try (Election election =
-                Election.join("/brief", electionOptions(), new ElectionListener() {})) {
+        try (Election election = Election.join("/brief", electionOptions(), new ElectionListener() {})) {
             waitUntil(election::isSelected);
         }
 
         // On a busy host, a leader may lose its permit before it leaves.
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(asAdmin("GET /metrics", "").body())
-                                        .contains(
-                                                "flip_election_locks 1.0",
-                                                "flip_election_watchers 10.0")
-                                        .containsPattern("flip_leaders_elected_total [1-9]")
-                                        .containsPattern("flip_leaders_deposed_total\\S+ [1-9]"));
+                .untilAsserted(() -> assertThat(asAdmin("GET /metrics", "").body())
+                        .contains("flip_election_locks 1.0", "flip_election_watchers 10.0")
+                        .containsPattern("flip_leaders_elected_total [1-9]")
+                        .containsPattern("flip_leaders_deposed_total\\S+ [1-9]"));
     }
 
     private static String printed(String... command) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        Commands.run(
-                ObjectArrays.concat(command, "--socket=" + socket("web1")),
-                (config, id) -> 0,
-                out,
-                out);
+        Commands.run(ObjectArrays.concat(command, "--socket=" + socket("web1")), (config, id) -> 0, out, out);
         return text.toString();
     }
 
     private static void start(String id, String config) throws IOException {
-        Path file =
-                Files.writeString(
-                        Files.createDirectory(folder.resolve(id)).resolve("flip.json"), config);
+        Path file = Files.writeString(Files.createDirectory(folder.resolve(id)).resolve("flip.json"), config);
         ReadResult result = Main.readSettings(file, new LocalIdSource.Named(id));
         assertThat(result).as(result.report()).isInstanceOf(ReadResult.Accepted.class);
         Agent agent = new Agent(file, ((ReadResult.Accepted) result).settings());
@@ -232,7 +204,8 @@ class AgentApiTest {
     }
 
     private static StatusReport status(String id) throws IOException {
-        return StatusReport.fromJson(Exchange.send(socket(id), "GET /v1/status", "").body());
+        return StatusReport.fromJson(
+                Exchange.send(socket(id), "GET /v1/status", "").body());
     }
 
     private static Exchange asAdmin(String line, String body) throws IOException {

@@ -16,8 +16,7 @@ class AgentArgumentsTest {
 
         assertThat(parse("agent -c f -n x")).contains(expected);
         assertThat(parse("agent --name x --config f")).contains(expected);
-        assertThat(parse("agent -c f"))
-                .contains(new AgentArguments(Path.of("f"), Optional.empty()));
+        assertThat(parse("agent -c f")).contains(new AgentArguments(Path.of("f"), Optional.empty()));
     }
 
     @Test

@@ -35,7 +35,8 @@ class AgentClusterTest {
     private static final String THREE = TWO + ", \"192.168.0.3\"";
     private static final Duration BOUND = Duration.ofSeconds(30);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private final Map<String, Running> agents = new TreeMap<>();
     private final Map<String, Integer> ports = new TreeMap<>();
@@ -74,7 +75,8 @@ class AgentClusterTest {
         assertThat(folder.resolve("flip1/flip.sock")).doesNotExist();
         awaitHeld("flip-192.168.0.1", "flip-192.168.0.2");
         assertThat(report("flip").servers())
-                .hasEntrySatisfying("flip1", server -> assertThat(server.state()).isEqualTo("out"));
+                .hasEntrySatisfying(
+                        "flip1", server -> assertThat(server.state()).isEqualTo("out"));
 
         start("flip1");
 
@@ -195,9 +197,7 @@ class AgentClusterTest {
 
         awaitHealthy("flip", "flip1", "flip2");
         await().atMost(BOUND).until(() -> report("flip3").quorum().have() == 3);
-        assertThat(report("flip3").problems())
-                .extracting(Problem::message)
-                .anyMatch(it -> it.contains("was removed"));
+        assertThat(report("flip3").problems()).extracting(Problem::message).anyMatch(it -> it.contains("was removed"));
     }
 
     /** Until then its messages have no effect. */
@@ -221,9 +221,7 @@ class AgentClusterTest {
         awaitHealthy("flip", "flip1", "flip2");
 
         write("flip", 7, "\"192.168.0.1\"");
-        Files.writeString(
-                file("flip"),
-                Files.readString(file("flip")).replace("\"quorum\": 2", "\"quorum\": 3"));
+        Files.writeString(file("flip"), Files.readString(file("flip")).replace("\"quorum\": 2", "\"quorum\": 3"));
         running("flip").agent().reload();
 
         awaitHeld("flip1-192.168.0.1");
@@ -231,9 +229,7 @@ class AgentClusterTest {
         assertThat(order(0, "explain")).startsWith("ip/192.168.0.1 belongs to flip1");
     }
 
-    /**
-     * Nodes start with a state file and without one, and a new configuration is agreed in between.
-     */
+    /** Nodes start with a state file and without one, and a new configuration is agreed in between. */
     @Test
     void aReplayOfEachNodeMakesTheSameCalls() {
         startAll();
@@ -247,18 +243,17 @@ class AgentClusterTest {
 
         for (String id : List.of("flip", "flip1", "flip2")) {
             String file = folder.resolve(id + ".dump.gz").toString();
-            assertThat(flip("debug", "dump", "-s", socket(id), "-o", file).code()).isZero();
+            assertThat(flip("debug", "dump", "-s", socket(id), "-o", file).code())
+                    .isZero();
 
             Ended replay = flip("debug", "replay", file);
 
             assertThat(replay.code()).as(replay.out()).isZero();
             assertThat(replay.out())
-                    .contains(
-                            "server " + id + ", flip ",
-                            "lease held: enough voters",
-                            "all calls are equal");
+                    .contains("server " + id + ", flip ", "lease held: enough voters", "all calls are equal");
         }
-        assertThat(flip("debug", "replay", folder.resolve("flip1.dump.gz").toString()).out())
+        assertThat(flip("debug", "replay", folder.resolve("flip1.dump.gz").toString())
+                        .out())
                 .contains("run Run[", "192.168.0.3");
     }
 
@@ -289,17 +284,13 @@ class AgentClusterTest {
         for (String key : List.of("type", "alive")) {
             Files.writeString(file("flip1"), correct.replace('"' + key + '"', '"' + key + "x\""));
             running("flip1").agent().reload();
-            assertThat(report("flip1").problems())
-                    .extracting(Problem::message)
-                    .anyMatch(it -> it.contains(key + "x"));
+            assertThat(report("flip1").problems()).extracting(Problem::message).anyMatch(it -> it.contains(key + "x"));
 
             stop("flip1");
             start("flip1");
 
             awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
-            assertThat(report("flip1").problems())
-                    .extracting(Problem::message)
-                    .anyMatch(it -> it.contains(key + "x"));
+            assertThat(report("flip1").problems()).extracting(Problem::message).anyMatch(it -> it.contains(key + "x"));
             assertThat(report("flip1").configurationVersion()).isZero();
         }
         Files.writeString(file("flip1"), correct);
@@ -354,8 +345,7 @@ class AgentClusterTest {
         edit("\"quorum\"", "\"log_level\": \"error\", \"quorum\"");
         assertThat(order(0, "reload --dry-run")).contains("+ cluster.system.ip.data[192.168.0.3]");
         assertThat(report("flip2").configurationVersion()).isZero();
-        assertThat(order(0, "reload"))
-                .contains("is in force", "restart this agent for the new log_level");
+        assertThat(order(0, "reload")).contains("is in force", "restart this agent for the new log_level");
         assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
         awaitHealthy("flip2");
     }
@@ -400,8 +390,7 @@ class AgentClusterTest {
 
         for (int play = 0; play < 2; play++) {
             write("flip2", 9, TWO);
-            assertThat(order(1, "reload"))
-                    .contains("is stale", "192.168.0.3", "flip apply --force");
+            assertThat(order(1, "reload")).contains("is stale", "192.168.0.3", "flip apply --force");
             assertThat(order(1, apply)).contains("made by command", "192.168.0.3", "--force");
             order(0, "config --save");
             order(0, "reload");
@@ -436,8 +425,7 @@ class AgentClusterTest {
 
         write("flip2", 0, TWO);
 
-        assertThat(order(1, apply))
-                .contains("made by command: cluster.system.ip.data[192.168.0.3].");
+        assertThat(order(1, apply)).contains("made by command: cluster.system.ip.data[192.168.0.3].");
         assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
     }
 
@@ -447,9 +435,7 @@ class AgentClusterTest {
         awaitHealthy("flip", "flip1", "flip2");
         write("flip2", 0, THREE);
         assertThat(order(1, "reload")).contains("is not in force");
-        assertThat(report("flip2").problems())
-                .extracting(Problem::code)
-                .containsExactly(ProblemCode.CONFIG_DRIFT);
+        assertThat(report("flip2").problems()).extracting(Problem::code).containsExactly(ProblemCode.CONFIG_DRIFT);
 
         write("flip2", 0, TWO);
 
@@ -464,11 +450,8 @@ class AgentClusterTest {
         order(0, "apply --yes " + file("flip2"));
         write("elsewhere", 0, THREE);
 
-        for (String command :
-                List.of(
-                        "data add ip 192.168.0.3",
-                        "server remove flip --yes",
-                        "apply --yes --force " + file("elsewhere"))) {
+        for (String command : List.of(
+                "data add ip 192.168.0.3", "server remove flip --yes", "apply --yes --force " + file("elsewhere"))) {
             assertThat(order(1, command)).contains("managed_by_file");
         }
         order(0, "move 192.168.0.1 flip");
@@ -511,10 +494,7 @@ class AgentClusterTest {
         start("flip1");
 
         await().atMost(BOUND)
-                .until(
-                        () ->
-                                report("flip").problems().stream()
-                                        .anyMatch(it -> it.code() == ProblemCode.EXCLUDED));
+                .until(() -> report("flip").problems().stream().anyMatch(it -> it.code() == ProblemCode.EXCLUDED));
 
         assertThat(order("flip1", 2, "wait --ready --timeout 0s", new StringWriter()))
                 .contains("192.168.0.1");
@@ -532,22 +512,19 @@ class AgentClusterTest {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
 
-        int code =
-                Commands.run(
-                        new String[] {"server", "remove", "flip2", "-s", socket("flip")},
-                        (config, id) -> 0,
-                        writer,
-                        writer);
+        int code = Commands.run(
+                new String[] {"server", "remove", "flip2", "-s", socket("flip")}, (config, id) -> 0, writer, writer);
 
         assertThat(code).isNotZero();
         assertThat(output.toString()).contains("tolerates 0 failed voters instead of 1", "--yes");
         assertThat(flip("status", "-s", socket("flip")).out()).contains("tolerates 1 more failure");
-        assertThat(flip("server", "remove", "flip1", "--dry-run", "-s", socket("flip")).out())
+        assertThat(flip("server", "remove", "flip1", "--dry-run", "-s", socket("flip"))
+                        .out())
                 .contains("system ip has no standby");
-        assertThat(flip("server", "remove", "flip2", "--yes", "-s", socket("flip")).code())
+        assertThat(flip("server", "remove", "flip2", "--yes", "-s", socket("flip"))
+                        .code())
                 .isZero();
-        assertThat(flip("status", "-s", socket("flip")).out())
-                .contains("tolerates no more failures");
+        assertThat(flip("status", "-s", socket("flip")).out()).contains("tolerates no more failures");
     }
 
     @Test
@@ -557,8 +534,7 @@ class AgentClusterTest {
             write(id, 0, "\"192.168.0.1\"");
             Files.writeString(
                     file(id),
-                    Files.readString(file(id))
-                            .replace("\"type\": \"shard\"", "\"no_quorum_policy\": \"stop\""));
+                    Files.readString(file(id)).replace("\"type\": \"shard\"", "\"no_quorum_policy\": \"stop\""));
         }
         startAll();
         awaitHeld("flip1-192.168.0.1");
@@ -598,19 +574,16 @@ class AgentClusterTest {
         assertThat(order(1, "wait --owner 192.168.0.9 flip")).contains("no datum");
 
         assertThat(order(0, "drill --yes"))
-                .containsPattern(
-                        "192.168.0.1 moved from flip1 to flip, and back: gaps of up to \\d")
+                .containsPattern("192.168.0.1 moved from flip1 to flip, and back: gaps of up to \\d")
                 .contains("2 of 2");
 
         // This release ends only when the drain has shown its progress.
         Path gate = folder.resolve("gate");
         script(
                 "down",
-                "until [ -e '%s' ]; do sleep 0.1; done; rm -f '%s/held/'$FLIP_SERVER-$1"
-                        .formatted(gate, folder));
+                "until [ -e '%s' ]; do sleep 0.1; done; rm -f '%s/held/'$FLIP_SERVER-$1".formatted(gate, folder));
         StringWriter output = new StringWriter();
-        CompletableFuture<String> drain =
-                CompletableFuture.supplyAsync(() -> order(0, "drain flip1", output));
+        CompletableFuture<String> drain = CompletableFuture.supplyAsync(() -> order(0, "drain flip1", output));
         await().atMost(BOUND).until(() -> output.toString().contains("draining flip1, 1 to go"));
         Files.createFile(gate);
         assertThat(drain.join()).contains("flip1 is drained: 192.168.0.1 moved from flip1 to flip");
@@ -637,25 +610,18 @@ class AgentClusterTest {
 
     private String order(String server, int exitCode, String line, StringWriter output) {
         PrintWriter both = new PrintWriter(output);
-        int code =
-                Commands.run(
-                        (line + " -s " + socket(server)).split(" "),
-                        (config, named) -> 0,
-                        both,
-                        both);
+        int code = Commands.run((line + " -s " + socket(server)).split(" "), (config, named) -> 0, both, both);
         assertThat(code).as("%s", output).isEqualTo(exitCode);
         return output.toString();
     }
 
     private void awaitFirstLine(String verdict) {
         for (String id : List.of("flip", "flip2")) {
-            await().atMost(BOUND)
-                    .untilAsserted(
-                            () -> {
-                                Ended status = flip("status", "-s", socket(id));
-                                assertThat(status.out()).startsWith(id + ": " + verdict);
-                                assertThat(status.code()).isEqualTo(2);
-                            });
+            await().atMost(BOUND).untilAsserted(() -> {
+                Ended status = flip("status", "-s", socket(id));
+                assertThat(status.out()).startsWith(id + ": " + verdict);
+                assertThat(status.code()).isEqualTo(2);
+            });
         }
     }
 
@@ -698,8 +664,7 @@ class AgentClusterTest {
     }
 
     private void write(String id, int version, String data) {
-        String text =
-                """
+        String text = """
                 {"id": "%s", "key": "a key of sixteen or more", "version": %d, "quorum": 2,
                  "gossip_interval": 100, "ping_timeout": 1000, "guard": 200, "mature": 0,
                  "data_dir": "%s", "scripts_dir": "%s", "admin": {"socket": "%s"},
@@ -710,18 +675,17 @@ class AgentClusterTest {
                    "flip2": {"ip": "127.0.0.1", "port": %d}%s},
                  "cluster": {"system": {"ip": {
                    "type": "shard", "alive": "up", "down": "down", "data": [%s]}}}}
-                """
-                        .formatted(
-                                id,
-                                version,
-                                folder.resolve(id).resolve("data"),
-                                folder.resolve("scripts"),
-                                folder.resolve(id).resolve("flip.sock"),
-                                ports.get("flip"),
-                                ports.get("flip1"),
-                                ports.get("flip2"),
-                                fourth ? onlooker() : "",
-                                data);
+                """.formatted(
+                        id,
+                        version,
+                        folder.resolve(id).resolve("data"),
+                        folder.resolve("scripts"),
+                        folder.resolve(id).resolve("flip.sock"),
+                        ports.get("flip"),
+                        ports.get("flip1"),
+                        ports.get("flip2"),
+                        fourth ? onlooker() : "",
+                        data);
         try {
             Files.createDirectories(folder.resolve(id));
             Files.writeString(file(id), text);
@@ -745,21 +709,15 @@ class AgentClusterTest {
     private void awaitHeld(String... marks) {
         await().atMost(BOUND)
                 .untilAsserted(
-                        () ->
-                                assertThat(folder.resolve("held").toFile().list())
-                                        .containsExactlyInAnyOrder(marks));
+                        () -> assertThat(folder.resolve("held").toFile().list()).containsExactlyInAnyOrder(marks));
     }
 
     private void awaitHealthy(String... ids) {
         for (String id : ids) {
-            await().atMost(BOUND)
-                    .untilAsserted(
-                            () -> {
-                                StatusReport report = report(id);
-                                assertThat(report.health())
-                                        .as("%s", report.problems())
-                                        .isEqualTo(StatusReport.Health.HEALTHY);
-                            });
+            await().atMost(BOUND).untilAsserted(() -> {
+                StatusReport report = report(id);
+                assertThat(report.health()).as("%s", report.problems()).isEqualTo(StatusReport.Health.HEALTHY);
+            });
         }
     }
 
@@ -776,12 +734,7 @@ class AgentClusterTest {
     private static Ended flip(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code =
-                Commands.run(
-                        arguments,
-                        (config, named) -> 0,
-                        new PrintWriter(out),
-                        new PrintWriter(err));
+        int code = Commands.run(arguments, (config, named) -> 0, new PrintWriter(out), new PrintWriter(err));
         assertThat(err.toString()).isEmpty();
         return new Ended(code, out.toString());
     }

@@ -50,10 +50,9 @@ class AgentShutdownTest {
     @Test
     void anAgentWhoseNodeCannotBeToldEndsAtOnce() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
-        agentShutdown.attach(
-                event -> {
-                    throw new NoClassDefFoundError("flip/systems/Event$Leave");
-                });
+        agentShutdown.attach(event -> {
+            throw new NoClassDefFoundError("flip/systems/Event$Leave");
+        });
 
         agentShutdown.asked();
 
@@ -62,8 +61,7 @@ class AgentShutdownTest {
 
     @Test
     void anAgentThatDoesNotLeaveEndsWhenItsTimeIsOver() {
-        AgentShutdown agentShutdown =
-                new AgentShutdown(SELF, Duration.ofMillis(50), () -> now.toNanos());
+        AgentShutdown agentShutdown = new AgentShutdown(SELF, Duration.ofMillis(50), () -> now.toNanos());
         List<Event> told = new ArrayList<>();
         agentShutdown.attach(told::add);
 
@@ -160,19 +158,15 @@ class AgentShutdownTest {
 
     /** Cluster spec of two systems, of which this server carries the first. */
     private static ClusterSpec clusterSpec(int data, int ofAnother) {
-        String text =
-                """
+        String text = """
                 {"id": "a", "key": "a key of sixteen or more",
                  "servers": {"a": {"ip": "127.0.0.1", "port": 2200, "systems": ["own"]},
                              "b": {"ip": "127.0.0.1", "port": 2201, "systems": ["other"]}},
                  "cluster": {"system": {
                      "own": {"alive": "up", "down": "down", "data": [%s]},
                      "other": {"alive": "up", "down": "down", "data": [%s]}}}}
-                """
-                        .formatted(ids(data), ids(ofAnother));
-        ReadResult readResult =
-                ConfigurationFile.read(
-                        text, Path.of("flip.json"), new LocalIdSource.Named("a"), false);
+                """.formatted(ids(data), ids(ofAnother));
+        ReadResult readResult = ConfigurationFile.read(text, Path.of("flip.json"), new LocalIdSource.Named("a"), false);
         return ((ReadResult.Accepted) readResult).settings().clusterSpec();
     }
 

@@ -45,7 +45,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DataDirCompatibilityTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     static List<Release> releases() {
         return Release.having("data_dir");
@@ -64,10 +65,8 @@ class DataDirCompatibilityTest {
         try {
             await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(
-                            () ->
-                                    get("/v1/status").contains("release_slow")
-                                            && get("/v1/tokens").contains("admin"));
+                    .until(() -> get("/v1/status").contains("release_slow")
+                            && get("/v1/tokens").contains("admin"));
 
             release.assertKept("data_dir.list", knowledge());
             JsonFacts.assertIncludes(get("/v1/tokens"), release.text("api/tokens.json"));
@@ -101,17 +100,12 @@ class DataDirCompatibilityTest {
     @MethodSource("releases")
     void theKeptConfigurationsAreRead(Release release) throws IOException {
         try (Stream<Path> files = Files.list(release.path("data_dir"))) {
-            assertThat(
-                            files.map(it -> "data_dir/" + it.getFileName())
-                                    .filter(it -> it.endsWith(".json")))
+            assertThat(files.map(it -> "data_dir/" + it.getFileName()).filter(it -> it.endsWith(".json")))
                     .hasSizeGreaterThan(1)
-                    .allSatisfy(
-                            it ->
-                                    assertThat(
-                                                    new AgreedSpecReader(new ServerId("web1"))
-                                                            .read(release.text(it))
-                                                            .systems())
-                                            .isNotEmpty());
+                    .allSatisfy(it -> assertThat(new AgreedSpecReader(new ServerId("web1"))
+                                    .read(release.text(it))
+                                    .systems())
+                            .isNotEmpty());
         }
     }
 
@@ -119,11 +113,7 @@ class DataDirCompatibilityTest {
     @Test
     void theNoteOfPathsHasTheSameNameAndText() throws IOException {
         AgentPaths paths =
-                new AgentPaths(
-                        Path.of("/etc/flip/flip.json"),
-                        "web1",
-                        Path.of("/var"),
-                        Path.of("/etc/flip/plugins"));
+                new AgentPaths(Path.of("/etc/flip/flip.json"), "web1", Path.of("/var"), Path.of("/etc/flip/plugins"));
 
         paths.store(folder);
 
@@ -132,18 +122,14 @@ class DataDirCompatibilityTest {
             Path note = files.findFirst().orElseThrow();
             Release.assertKeptSinceEach(
                     "paths.list",
-                    List.of(
-                            note.getFileName()
-                                    + ": "
-                                    + Files.readString(note).replace("\0", "\\0")));
+                    List.of(note.getFileName() + ": " + Files.readString(note).replace("\0", "\\0")));
         }
     }
 
     @Test
     void afterADowngradeTheJournalSkipsUnknownCodesAndKeepsTheirIds() throws IOException {
         Path dataDir = copy(releases().get(0));
-        String event =
-                """
+        String event = """
                 {"id":%d,"time":"2027-01-01T00:00:00Z","code":"%s","severity":"info","message":"m","fields":{},"of_tomorrow":1}
                 """;
         Files.writeString(
@@ -163,18 +149,15 @@ class DataDirCompatibilityTest {
         facts.add("cluster " + List.of(status.clusterId(), status.generation(), status.epoch()));
         status.servers().forEach((id, it) -> facts.add("server " + id + " is " + it.state()));
         status.systems()
-                .forEach((name, it) -> facts.add("system " + name + " has " + it.data().keySet()));
-        status.orders()
-                .forEach(it -> facts.add("order " + List.of(it.kind(), it.server(), it.author())));
+                .forEach((name, it) ->
+                        facts.add("system " + name + " has " + it.data().keySet()));
+        status.orders().forEach(it -> facts.add("order " + List.of(it.kind(), it.server(), it.author())));
         status.warnings().stream()
                 .filter(it -> it.fields().containsKey("duration_ms"))
-                .forEach(
-                        it ->
-                                facts.add(
-                                        "slow release of "
-                                                + it.fields().get("datum")
-                                                + ": "
-                                                + it.fields().get("duration_ms")));
+                .forEach(it -> facts.add("slow release of "
+                        + it.fields().get("datum")
+                        + ": "
+                        + it.fields().get("duration_ms")));
         ApiJson.read(get("/v1/keys"), KeyReport.class)
                 .keys()
                 .forEach(it -> facts.add("key " + it.id() + " is used by " + it.usedBy()));
@@ -185,16 +168,11 @@ class DataDirCompatibilityTest {
     private void assertJournal(Release release, String name) throws IOException {
         JsonObject frozen = new JsonObject();
         JsonObject served = new JsonObject();
-        release.lines("data_dir/" + name)
-                .forEach(line -> addById(frozen, JsonParser.parseString(line)));
-        JsonParser.parseString(get("/v1/" + name))
-                .getAsJsonArray()
-                .forEach(it -> addById(served, it));
+        release.lines("data_dir/" + name).forEach(line -> addById(frozen, JsonParser.parseString(line)));
+        JsonParser.parseString(get("/v1/" + name)).getAsJsonArray().forEach(it -> addById(served, it));
 
         // A new agent ends the failovers that the former one has left open.
-        frozen.entrySet()
-                .removeIf(
-                        it -> it.getValue().getAsJsonObject().get("ended_at") instanceof JsonNull);
+        frozen.entrySet().removeIf(it -> it.getValue().getAsJsonObject().get("ended_at") instanceof JsonNull);
 
         assertThat(frozen.keySet()).isNotEmpty();
         JsonFacts.assertIncludes(served.toString(), frozen.toString());
@@ -211,11 +189,9 @@ class DataDirCompatibilityTest {
 
     /** Copies the files, with the modes that git does not keep. */
     private Path copy(Release release) throws IOException {
-        Path dataDir =
-                Files.createDirectory(
-                        folder.resolve("data"),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+        Path dataDir = Files.createDirectory(
+                folder.resolve("data"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try (Stream<Path> files = Files.list(release.path("data_dir"))) {
             for (Path file : files.toList()) {
                 Files.setPosixFilePermissions(
@@ -229,22 +205,18 @@ class DataDirCompatibilityTest {
     /** Writes the file that the agent had, with places of this test. */
     private Path configuration(Release release) throws IOException {
         for (String script : List.of("up", "down")) {
-            assertThat(
-                            Files.writeString(folder.resolve(script), "#!/bin/sh\n")
-                                    .toFile()
-                                    .setExecutable(true))
+            assertThat(Files.writeString(folder.resolve(script), "#!/bin/sh\n")
+                            .toFile()
+                            .setExecutable(true))
                     .isTrue();
         }
         JsonObject file =
                 JsonParser.parseString(release.text("data_dir/agreed.json")).getAsJsonObject();
         Random random = new Random();
-        String own =
-                """
+        String own = """
                 {"key": "not the key that data_dir has", "data_dir": "data", "scripts_dir": ".",
                  "admin": {"socket": "s", "http": {"port": %d}}, "elections": {"socket": "e"}, "bind": "127.63.%d.%d"}
-                """
-                        .formatted(
-                                FreePort.onLoopback(), random.nextInt(256), random.nextInt(1, 255));
+                """.formatted(FreePort.onLoopback(), random.nextInt(256), random.nextInt(1, 255));
         file.asMap().putAll(JsonParser.parseString(own).getAsJsonObject().asMap());
         return Files.writeString(folder.resolve("flip.json"), file.toString());
     }

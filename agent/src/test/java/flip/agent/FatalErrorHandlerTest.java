@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class FatalErrorHandlerTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private final CompletableFuture<Boolean> halted = new CompletableFuture<>();
 
     @Test
@@ -23,26 +25,21 @@ class FatalErrorHandlerTest {
         Path socket = Files.createFile(folder.resolve("flip.sock"));
         Path data = Files.createDirectory(folder.resolve("data"));
 
-        breakage(data, Files::writeString, Optional.of(socket))
-                .accept(new AssertionError("I4: why"));
+        breakage(data, Files::writeString, Optional.of(socket)).accept(new AssertionError("I4: why"));
 
         assertThat(halted).isDone();
         assertThat(socket).doesNotExist();
         assertThat(data.toFile().list())
                 .singleElement()
                 .satisfies(
-                        name ->
-                                assertThat(Files.readString(data.resolve(name)))
-                                        .contains("I4: why"));
+                        name -> assertThat(Files.readString(data.resolve(name))).contains("I4: why"));
     }
 
     @Test
     void aDiskThatHangsDoesNotStopTheEnd() {
         CountDownLatch never = new CountDownLatch(1);
-        FatalErrorHandler.Dump hangs =
-                (file, heading) ->
-                        assertThatCode(() -> never.await(1, TimeUnit.HOURS))
-                                .doesNotThrowAnyException();
+        FatalErrorHandler.Dump hangs = (file, heading) ->
+                assertThatCode(() -> never.await(1, TimeUnit.HOURS)).doesNotThrowAnyException();
 
         breakage(folder, hangs, Optional.empty()).accept(new AssertionError("I4: why"));
 
@@ -52,10 +49,9 @@ class FatalErrorHandlerTest {
 
     @Test
     void aSecondFaultDoesNotStopTheEnd() {
-        FatalErrorHandler.Dump faulty =
-                (file, heading) -> {
-                    throw new IllegalStateException("and this, too");
-                };
+        FatalErrorHandler.Dump faulty = (file, heading) -> {
+            throw new IllegalStateException("and this, too");
+        };
 
         breakage(folder, faulty, Optional.empty()).accept(new AssertionError("I4: why"));
 
@@ -72,18 +68,15 @@ class FatalErrorHandlerTest {
             Files.createFile(data.resolve("broken-" + i + ".dump.gz"));
         }
 
-        breakage(data, Files::writeString, Optional.of(socket))
-                .accept(new AssertionError("I4: the last one"));
-        breakage(data, Files::writeString, Optional.of(socket))
-                .accept(new AssertionError("I4: one too many"));
+        breakage(data, Files::writeString, Optional.of(socket)).accept(new AssertionError("I4: the last one"));
+        breakage(data, Files::writeString, Optional.of(socket)).accept(new AssertionError("I4: one too many"));
 
         assertThat(halted).isDone();
         assertThat(socket).doesNotExist();
         assertThat(data.toFile().list()).hasSize(1 + FatalErrorHandler.MAX_DUMPS);
     }
 
-    private FatalErrorHandler breakage(
-            Path data, FatalErrorHandler.Dump dump, Optional<Path> socket) {
+    private FatalErrorHandler breakage(Path data, FatalErrorHandler.Dump dump, Optional<Path> socket) {
         return new FatalErrorHandler(data, dump, () -> socket, () -> halted.complete(true));
     }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LeavingAtOnceTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @Test
     void noOtherAgentMayStartBeforeItsScriptsHaveEnded() throws IOException {
@@ -34,13 +35,10 @@ class LeavingAtOnceTest {
         Path pids = folder.resolve("pids");
         await().atMost(BOUND).until(() -> Files.exists(pids) && Files.size(pids) > 0);
 
-        await().atMost(BOUND)
-                .pollInterval(Duration.ofMillis(20))
-                .until(
-                        () -> {
-                            agent.leave();
-                            return isFree(pids);
-                        });
+        await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).until(() -> {
+            agent.leave();
+            return isFree(pids);
+        });
 
         assertThat(exit.join()).isEqualTo(Agent.LEFT_AT_ONCE);
     }
@@ -59,9 +57,7 @@ class LeavingAtOnceTest {
 
     private Agent agent() throws IOException {
         Path file = folder.resolve("flip.json");
-        Files.writeString(
-                file,
-                """
+        Files.writeString(file, """
                 {"id": "flip", "key": "a key of sixteen or more", "quorum": 1,
                  "gossip_interval": 100, "ping_timeout": 1000, "guard": 200, "mature": 0,
                  "data_dir": "%1$s/data", "scripts_dir": "%1$s", "admin": {"socket": "%1$s/s"},
@@ -69,8 +65,7 @@ class LeavingAtOnceTest {
                  "servers": {"flip": {"ip": "127.0.0.1", "port": %2$d, "systems": ["ip"]}},
                  "cluster": {"system": {"ip": {
                    "type": "shard", "timeout": 60000, "alive": "up", "down": "down", "data": ["192.168.0.1"]}}}}
-                """
-                        .formatted(folder, FreePort.onLoopback()));
+                """.formatted(folder, FreePort.onLoopback()));
         ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Named("flip"), true);
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
         return new Agent(file, ((ReadResult.Accepted) readResult).settings());

@@ -15,10 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Rules for the use of libraries, and of parts of the JDK, in the agent. */
 class LibraryUseTest {
-    private static final JavaClasses SHELL =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("flip.agent");
+    private static final JavaClasses SHELL = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("flip.agent");
 
     @Test
     void theAgentsClassesAreFound() {
@@ -55,9 +54,8 @@ class LibraryUseTest {
                 .that()
                 .doNotHaveSimpleName("ProcFs")
                 .should()
-                .callMethodWhere(
-                        target(nameMatching("children|descendants|allProcesses"))
-                                .and(target(owner(nameMatching("java.lang.Process.*")))))
+                .callMethodWhere(target(nameMatching("children|descendants|allProcesses"))
+                        .and(target(owner(nameMatching("java.lang.Process.*")))))
                 .because("the JDK reads all of /proc for that, and any user can make it hang")
                 .check(SHELL);
     }
@@ -84,10 +82,9 @@ class LibraryUseTest {
     /** Rules are switched off only by tests in the lab. The agent always runs with all of them. */
     @Test
     void noShippedClassSwitchesARuleOff() {
-        JavaClasses shipped =
-                new ClassFileImporter()
-                        .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("flip.agent", "flip.systems", "flip.membership");
+        JavaClasses shipped = new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests())
+                .importPackages("flip.agent", "flip.systems", "flip.membership");
 
         noClasses()
                 .should()

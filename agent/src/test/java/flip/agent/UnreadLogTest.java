@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 class UnreadLogTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @Test
     void anAgentWhoseLogIsNotReadWorksAndLeavesWhenAsked() throws Exception {
@@ -39,9 +40,7 @@ class UnreadLogTest {
     private Process agent() throws IOException {
         int port = FreePort.onLoopback();
         Path config = folder.resolve("flip.json");
-        Files.writeString(
-                config,
-                """
+        Files.writeString(config, """
                 {"id": "a", "key": "a key of sixteen or more", "gossip_interval": 50,
                  "ping_timeout": 500, "guard": 100, "mature": 0, "data_dir": "%s",
                  "scripts_dir": "%s", "admin": {"socket": "%s"},
@@ -49,9 +48,7 @@ class UnreadLogTest {
                  "servers": {"a": {"ip": "127.0.0.1", "port": %d, "systems": ["job"]}},
                  "cluster": {"system": {"job": {
                    "alive": "up", "down": "down", "data": ["one"]}}}}
-                """
-                        .formatted(
-                                folder.resolve("data"), folder, folder.resolve("flip.sock"), port));
+                """.formatted(folder.resolve("data"), folder, folder.resolve("flip.sock"), port));
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",

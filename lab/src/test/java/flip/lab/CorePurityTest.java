@@ -13,15 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /** The core and the simulator are pure: they use no clock, thread, socket or file. */
 class CorePurityTest {
-    private static final JavaClasses PURE =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("flip.membership", "flip.systems");
+    private static final JavaClasses PURE = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("flip.membership", "flip.systems");
 
-    private static final JavaClasses LAB =
-            new ClassFileImporter()
-                    .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackages("flip.lab");
+    private static final JavaClasses LAB = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .importPackages("flip.lab");
 
     @Test
     void bothPureModulesAreSeen() {
@@ -31,34 +29,31 @@ class CorePurityTest {
 
     @Test
     void thePureModulesKnowOnlyTheirShortListOfPackages() {
-        ArchRule rule =
-                noClasses()
-                        .should()
-                        .dependOnClassesThat(
-                                not(
-                                        resideInAnyPackage(
-                                                "flip.membership..",
-                                                "flip.systems..",
-                                                "java.lang",
-                                                "java.lang.annotation",
-                                                "java.lang.invoke",
-                                                "java.lang.runtime",
-                                                "java.math",
-                                                "java.nio",
-                                                "java.nio.charset",
-                                                "java.time",
-                                                "java.util",
-                                                "java.util.function",
-                                                "java.util.random",
-                                                "java.util.regex",
-                                                "java.util.stream",
-                                                "java.util.zip",
-                                                "com.google.common.base",
-                                                "com.google.common.collect",
-                                                "com.google.common.primitives",
-                                                "com.google.errorprone.annotations",
-                                                "org.jspecify.annotations")))
-                        .because("the core decides; the agent does");
+        ArchRule rule = noClasses()
+                .should()
+                .dependOnClassesThat(not(resideInAnyPackage(
+                        "flip.membership..",
+                        "flip.systems..",
+                        "java.lang",
+                        "java.lang.annotation",
+                        "java.lang.invoke",
+                        "java.lang.runtime",
+                        "java.math",
+                        "java.nio",
+                        "java.nio.charset",
+                        "java.time",
+                        "java.util",
+                        "java.util.function",
+                        "java.util.random",
+                        "java.util.regex",
+                        "java.util.stream",
+                        "java.util.zip",
+                        "com.google.common.base",
+                        "com.google.common.collect",
+                        "com.google.common.primitives",
+                        "com.google.errorprone.annotations",
+                        "org.jspecify.annotations")))
+                .because("the core decides; the agent does");
         rule.check(PURE);
     }
 
@@ -93,20 +88,20 @@ class CorePurityTest {
         noClasses()
                 .that(resideInAnyPackage("flip.lab.sim..", "flip.lab.check.."))
                 .should()
-                .dependOnClassesThat(
-                        resideInAnyPackage(
-                                "flip.agent..",
-                                "flip.lab.bench..",
-                                "flip.lab.e2e..",
-                                "com.sun.jna..",
-                                "io.netty..",
-                                "java.net.."))
+                .dependOnClassesThat(resideInAnyPackage(
+                        "flip.agent..",
+                        "flip.lab.bench..",
+                        "flip.lab.e2e..",
+                        "com.sun.jna..",
+                        "io.netty..",
+                        "java.net.."))
                 .because("it proves the core without a machine")
                 .check(LAB);
     }
 
     @Test
     void theLabCannotSeeTheAgent() {
-        assertThat(getClass().getClassLoader().getResource("flip/agent/Main.class")).isNull();
+        assertThat(getClass().getClassLoader().getResource("flip/agent/Main.class"))
+                .isNull();
     }
 }

@@ -95,30 +95,31 @@ class ImpurityTest {
         }
 
         Map<Integer, Integer> sorted() {
-            return Stream.of(1, 2)
-                    .collect(Collectors.toMap(x -> x, x -> x, (x, y) -> x, TreeMap::new));
+            return Stream.of(1, 2).collect(Collectors.toMap(x -> x, x -> x, (x, y) -> x, TreeMap::new));
         }
     }
 
     @Test
     void clocksChanceThreadsAndTheEnvironmentAreOfTheWorld() {
-        for (Class<?> type :
-                List.of(
-                        Clock.class,
-                        WallClock.class,
-                        Chance.class,
-                        UnseededChance.class,
-                        AnotherThread.class,
-                        Environment.class)) {
-            assertThat(passes(type, Impurity.readingTheWorld())).as(type.getName()).isFalse();
+        for (Class<?> type : List.of(
+                Clock.class,
+                WallClock.class,
+                Chance.class,
+                UnseededChance.class,
+                AnotherThread.class,
+                Environment.class)) {
+            assertThat(passes(type, Impurity.readingTheWorld()))
+                    .as(type.getName())
+                    .isFalse();
         }
     }
 
     @Test
     void hashesAndThreadsHaveNoOrder() {
-        for (Class<?> type :
-                List.of(HashOrder.class, SetOrder.class, CollectorOrder.class, ThreadOrder.class)) {
-            assertThat(passes(type, Impurity.losingTheOrder())).as(type.getName()).isFalse();
+        for (Class<?> type : List.of(HashOrder.class, SetOrder.class, CollectorOrder.class, ThreadOrder.class)) {
+            assertThat(passes(type, Impurity.losingTheOrder()))
+                    .as(type.getName())
+                    .isFalse();
         }
     }
 

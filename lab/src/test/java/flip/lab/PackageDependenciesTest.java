@@ -17,12 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Enforces which package may use which. It reads the sources, because javac inlines constants: the
- * bytecode does not show every dependency.
+ * Enforces which package may use which. It reads the sources, because javac inlines constants: the bytecode does not
+ * show every dependency.
  */
 class PackageDependenciesTest {
-    private static final String CORE_TABLE =
-            """
+    private static final String CORE_TABLE = """
             membership.protocol ->
             membership.wire     -> membership.protocol
             membership          -> membership.protocol membership.wire
@@ -34,8 +33,7 @@ class PackageDependenciesTest {
             """;
 
     /** Each may also use the core and {@code os}. The root package may use them all. */
-    private static final String AGENT_TABLE =
-            """
+    private static final String AGENT_TABLE = """
             os          ->
             api         ->
             config      -> api config.json config.address
@@ -76,8 +74,7 @@ class PackageDependenciesTest {
             """;
 
     /** Each may also use the core. */
-    private static final String LAB_TABLE =
-            """
+    private static final String LAB_TABLE = """
             check   ->
             sim     -> check
             run     -> sim check
@@ -88,8 +85,7 @@ class PackageDependenciesTest {
             """;
 
     /** The package in an import, or in a qualified name of a class. */
-    private static final Pattern REFERENCE =
-            Pattern.compile("\\b(flip(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z*]");
+    private static final Pattern REFERENCE = Pattern.compile("\\b(flip(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z*]");
 
     private final MutableGraph<String> allowed = GraphBuilder.directed().build();
 
@@ -133,8 +129,7 @@ class PackageDependenciesTest {
 
     @Test
     void importsAndQualifiedNamesAreBothSeen() {
-        String text =
-                """
+        String text = """
                 import static flip.agent.script.ScriptRunner.LIMIT;
                 import flip.agent.disk.*;
                 import flip.agent.os.FileAccess;
@@ -159,12 +154,11 @@ class PackageDependenciesTest {
     private List<String> addTable(String prefix, String table) {
         List<String> packages = new ArrayList<>();
         for (String row : table.lines().toList()) {
-            List<String> names =
-                    Splitter.onPattern(" |->")
-                            .omitEmptyStrings()
-                            .splitToStream(row)
-                            .map(prefix::concat)
-                            .toList();
+            List<String> names = Splitter.onPattern(" |->")
+                    .omitEmptyStrings()
+                    .splitToStream(row)
+                    .map(prefix::concat)
+                    .toList();
             packages.add(names.get(0));
             allow(names.get(0), names);
         }
@@ -183,7 +177,8 @@ class PackageDependenciesTest {
         for (String module : List.of("membership", "systems", "clients/java", "agent", "lab")) {
             Path root = Repository.root().resolve(module + "/src/main/java");
             try (Stream<Path> files = Files.walk(root)) {
-                for (Path file : files.filter(it -> it.toString().endsWith(".java")).toList()) {
+                for (Path file :
+                        files.filter(it -> it.toString().endsWith(".java")).toList()) {
                     String folder = String.valueOf(root.relativize(file).getParent());
                     sources.add(new Source(folder.replace('/', '.'), file));
                 }

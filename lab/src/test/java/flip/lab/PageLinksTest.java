@@ -21,8 +21,7 @@ class PageLinksTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)#?([^)]*)\\)");
 
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
-    private static final Pattern CODE_BLOCK =
-            Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern CODE_BLOCK = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
 
     @Test
     void everyLinkLeadsSomewhere() throws IOException {
@@ -50,8 +49,7 @@ class PageLinksTest {
         }
     }
 
-    private static boolean leadsSomewhere(Path page, String file, String heading)
-            throws IOException {
+    private static boolean leadsSomewhere(Path page, String file, String heading) throws IOException {
         Path target = file.isEmpty() ? page : page.resolveSibling(file);
         return Files.exists(target) && (heading.isEmpty() || headings(target).contains(heading));
     }

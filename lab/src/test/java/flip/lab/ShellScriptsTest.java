@@ -44,9 +44,7 @@ class ShellScriptsTest {
     @Test
     void scriptsRunInThePlainShell() throws IOException {
         for (Path script : scripts()) {
-            assertThat(Files.readAllLines(script).get(0))
-                    .as(script.toString())
-                    .isEqualTo("#!/bin/sh");
+            assertThat(Files.readAllLines(script).get(0)).as(script.toString()).isEqualTo("#!/bin/sh");
         }
     }
 

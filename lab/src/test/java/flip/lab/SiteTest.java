@@ -27,8 +27,7 @@ class SiteTest {
 
     /** A link, script, style or image. Only a link may lead to another host. */
     private static final Pattern REFERENCE =
-            Pattern.compile(
-                    "<(?!a [^>]*href=\"https?:)\\w+ [^>]*(?:href|src)=\"([^\"#]*)#?([^\"]*)\"");
+            Pattern.compile("<(?!a [^>]*href=\"https?:)\\w+ [^>]*(?:href|src)=\"([^\"#]*)#?([^\"]*)\"");
 
     @BeforeAll
     static void needsMkdocs() {
@@ -43,7 +42,8 @@ class SiteTest {
         assertThat(site.resolve("search/search_index.json")).content().contains("no_quorum");
         List<String> broken = new ArrayList<>();
         for (Path page : pages(site)) {
-            for (MatchResult link : REFERENCE.matcher(Files.readString(page)).results().toList()) {
+            for (MatchResult link :
+                    REFERENCE.matcher(Files.readString(page)).results().toList()) {
                 if (!exists(page, link.group(1), link.group(2))) {
                     broken.add(site.relativize(page) + ": " + link.group());
                 }
@@ -58,13 +58,10 @@ class SiteTest {
         Files.writeString(project.resolve("docs/listed.md"), "# Listed");
         Files.writeString(project.resolve("docs/forgotten.md"), "# Forgotten");
         Files.createSymbolicLink(project.resolve("packaging"), CONFIG.resolveSibling("packaging"));
-        String config =
-                Files.readString(CONFIG).replaceFirst("(?s)\nnav:.*", "\nnav: [docs/listed.md]");
+        String config = Files.readString(CONFIG).replaceFirst("(?s)\nnav:.*", "\nnav: [docs/listed.md]");
 
         Command.Result result =
-                build(
-                        Files.writeString(project.resolve("mkdocs.yml"), config),
-                        project.resolve("site"));
+                build(Files.writeString(project.resolve("mkdocs.yml"), config), project.resolve("site"));
 
         assertThat(result.exitCode()).isNotZero();
         assertThat(result.output()).contains("docs/forgotten.md is not in the navigation");
@@ -72,15 +69,7 @@ class SiteTest {
 
     private static Command.Result build(Path config, Path site) {
         return Command.attempt(
-                "",
-                TIMEOUT,
-                "mkdocs",
-                "build",
-                "--strict",
-                "-f",
-                config.toString(),
-                "-d",
-                site.toString());
+                "", TIMEOUT, "mkdocs", "build", "--strict", "-f", config.toString(), "-d", site.toString());
     }
 
     /** All but the page for errors, whose links begin at the server's root. */
@@ -95,7 +84,6 @@ class SiteTest {
     private static boolean exists(Path page, String file, String anchor) throws IOException {
         Path target = file.isEmpty() ? page : page.resolveSibling(file);
         return Files.exists(target)
-                && (anchor.isEmpty()
-                        || Files.readString(target).contains(" id=\"" + anchor + "\""));
+                && (anchor.isEmpty() || Files.readString(target).contains(" id=\"" + anchor + "\""));
     }
 }

@@ -13,8 +13,8 @@ import flip.membership.protocol.Vote;
 import java.util.Optional;
 
 /**
- * Voter in a round of agreement: it promises, votes and accepts (CASPaxos §2.2). It takes part only
- * in rounds of its own cluster and generation. A proposer that is behind gets the known view.
+ * Voter in a round of agreement: it promises, votes and accepts (CASPaxos §2.2). It takes part only in rounds of its
+ * own cluster and generation. A proposer that is behind gets the known view.
  */
 final class Acceptor {
     private final LocalServer self;
@@ -50,16 +50,12 @@ final class Acceptor {
         effects.sendWhenDurable(
                 from,
                 new Message.Promised(
-                        round,
-                        after.acceptedBallot(),
-                        after.accepted(),
-                        after.knownView(),
-                        answers.build()));
+                        round, after.acceptedBallot(), after.accepted(), after.knownView(), answers.build()));
     }
 
     /**
-     * Votes once more on the last question, because this server has started a new incarnation. The
-     * proposer, if it still has the promise, need not ask again.
+     * Votes once more on the last question, because this server has started a new incarnation. The proposer, if it
+     * still has the promise, need not ask again.
      */
     void answerAgain(Moment now, Effects effects) {
         Ballot promised = self.stateTracker().current().promised();
@@ -68,10 +64,7 @@ final class Acceptor {
                 .ifPresent(last -> prepare(now, last.from(), last.prepare(), effects));
     }
 
-    /**
-     * Takes step 3: accepts the view, unless this voter objects. Then it does not answer, and is
-     * asked again.
-     */
+    /** Takes step 3: accepts the view, unless this voter objects. Then it does not answer, and is asked again. */
     void accept(Moment now, ServerId from, Message.Accept accept, Effects effects) {
         Round round = accept.round();
         View view = accept.view();
@@ -85,16 +78,10 @@ final class Acceptor {
         self.proposedDowns().asked(view, before.knownView());
         Optional<String> objection = votePolicy.objection(now, view);
         if (objection.isPresent()) {
-            effects.note(
-                    new Notice.Told(
-                                    Notice.Code.VIEW_REFUSED,
-                                    "objected to view "
-                                            + view.epoch()
-                                            + " in round "
-                                            + round.ballot()
-                                            + ": "
-                                            + objection.get())
-                            .with("epoch", view.epoch()));
+            effects.note(new Notice.Told(
+                            Notice.Code.VIEW_REFUSED,
+                            "objected to view " + view.epoch() + " in round " + round.ballot() + ": " + objection.get())
+                    .with("epoch", view.epoch()));
             return;
         }
         boolean news = !round.ballot().equals(before.acceptedBallot());
@@ -119,10 +106,8 @@ final class Acceptor {
             }
             return !old && self.isVoter() && !round.ballot().isLeapFrom(promised);
         }
-        boolean behind =
-                round.clusterId() == 0
-                        || (round.clusterId() == known.clusterId()
-                                && round.generation() < known.generation());
+        boolean behind = round.clusterId() == 0
+                || (round.clusterId() == known.clusterId() && round.generation() < known.generation());
         if (known.isFormed() && behind && !from.equals(self.id())) {
             effects.send(from, new Message.Chosen(known));
         }
@@ -130,8 +115,8 @@ final class Acceptor {
     }
 
     /**
-     * Returns whether the ballot came with another view before; a ballot stands for one view. A
-     * proposer that lost its disk before the cluster was formed begins with the same numbers again.
+     * Returns whether the ballot came with another view before; a ballot stands for one view. A proposer that lost its
+     * disk before the cluster was formed begins with the same numbers again.
      */
     private static boolean isBallotReused(Ballot ballot, View view, PersistentState before) {
         return ballot.equals(before.acceptedBallot()) && !view.equals(before.accepted());
@@ -146,7 +131,6 @@ final class Acceptor {
         View known = before.knownView();
         // Of the known epoch only the known view can be chosen. To accept another one would block
         // grants for nothing.
-        return view.clusterId() == known.clusterId()
-                && (view.epoch() > known.epoch() || view.equals(known));
+        return view.clusterId() == known.clusterId() && (view.epoch() > known.epoch() || view.equals(known));
     }
 }

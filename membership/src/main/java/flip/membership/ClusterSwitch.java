@@ -6,9 +6,9 @@ import flip.membership.protocol.View;
 import java.util.Optional;
 
 /**
- * Leaves this cluster for another one: everything is released, the state is set aside, and the
- * server begins anew. That happens when a quorum of the voters belongs to another cluster, when
- * another cluster has replaced this one, and after a recovery order.
+ * Leaves this cluster for another one: everything is released, the state is set aside, and the server begins anew. That
+ * happens when a quorum of the voters belongs to another cluster, when another cluster has replaced this one, and after
+ * a recovery order.
  */
 final class ClusterSwitch {
     private final LocalServer self;
@@ -18,10 +18,7 @@ final class ClusterSwitch {
     private boolean begun;
 
     ClusterSwitch(
-            LocalServer self,
-            LocalIncarnation local,
-            ForeignViews foreignViews,
-            RecoveryProtocol recoveryProtocol) {
+            LocalServer self, LocalIncarnation local, ForeignViews foreignViews, RecoveryProtocol recoveryProtocol) {
         this.self = self;
         this.local = local;
         this.foreignViews = foreignViews;
@@ -34,8 +31,8 @@ final class ClusterSwitch {
     }
 
     /**
-     * Checks for another cluster, and for a recovery order. It is called after every event, because
-     * two clusters should exist together for as short as possible.
+     * Checks for another cluster, and for a recovery order. It is called after every event, because two clusters should
+     * exist together for as short as possible.
      */
     void update(Moment now, Effects effects) {
         if (begun) {
@@ -55,13 +52,11 @@ final class ClusterSwitch {
         }
         recoveryProtocol
                 .newState()
-                .ifPresent(
-                        with ->
-                                begin(
-                                        "an operator said that these voters are lost for good: "
-                                                + RecoveryProtocol.names(with.recovery().lost()),
-                                        with,
-                                        effects));
+                .ifPresent(with -> begin(
+                        "an operator said that these voters are lost for good: "
+                                + RecoveryProtocol.names(with.recovery().lost()),
+                        with,
+                        effects));
     }
 
     /** Joins another cluster, unless this server's file would then replace its configuration. */
@@ -75,14 +70,12 @@ final class ClusterSwitch {
         }
         begun = true;
         local.beginRelease();
-        effects.add(
-                new Effect.Halt(
-                        reason
-                                + ". The file here has version "
-                                + here
-                                + ", and would replace their version "
-                                + there
-                                + ": copy their file to this server, and start it again"));
+        effects.add(new Effect.Halt(reason
+                + ". The file here has version "
+                + here
+                + ", and would replace their version "
+                + there
+                + ": copy their file to this server, and start it again"));
     }
 
     private void begin(String reason, PersistentState with, Effects effects) {

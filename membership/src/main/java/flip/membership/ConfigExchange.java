@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Brings configurations to this server, and proposes those of its operator. A proposal is a compare
- * and swap: it is offered for one view after the other, while its base is in force (R21).
+ * Brings configurations to this server, and proposes those of its operator. A proposal is a compare and swap: it is
+ * offered for one view after the other, while its base is in force (R21).
  */
 final class ConfigExchange {
     /** Shortest life of a candidate. A long text needs time to travel, and to be read. */
@@ -25,10 +25,7 @@ final class ConfigExchange {
     /** Candidacies that a proposal may take. The first may be lost to a rival. */
     private static final int MAX_ATTEMPTS = 3;
 
-    /**
-     * Round trips of a candidate: it is offered, fetched and voted on, perhaps after the round of a
-     * rival.
-     */
+    /** Round trips of a candidate: it is offered, fetched and voted on, perhaps after the round of a rival. */
     private static final int ROUND_TRIPS = 10;
 
     private record Proposal(ClusterConfig configuration, long base, Moment startedAt) {}
@@ -59,11 +56,10 @@ final class ConfigExchange {
             return Optional.of("no quorum: " + count(now, known.voters(), known.quorum()));
         }
         if (!known.hasRoomFor(next.roster())) {
-            return Optional.of(
-                    "more than "
-                            + View.MAX_SERVERS
-                            + " servers would have been configured since the cluster was formed; give new servers"
-                            + " the ids of servers that are gone");
+            return Optional.of("more than "
+                    + View.MAX_SERVERS
+                    + " servers would have been configured since the cluster was formed; give new servers"
+                    + " the ids of servers that are gone");
         }
         ImmutableSortedSet<ServerId> staying = known.votersUnder(next);
         int quorum = next.quorumOf(staying.size());
@@ -78,17 +74,13 @@ final class ConfigExchange {
     private long reached(Moment now, ImmutableSortedSet<ServerId> voters) {
         View known = self.knownView();
         return voters.stream()
-                .filter(id -> self.isReached(now, id, known.stateOf(id).orElseThrow().identity()))
+                .filter(id ->
+                        self.isReached(now, id, known.stateOf(id).orElseThrow().identity()))
                 .count();
     }
 
     private String count(Moment now, ImmutableSortedSet<ServerId> voters, int quorum) {
-        return reached(now, voters)
-                + " of "
-                + voters.size()
-                + " voters reached, "
-                + quorum
-                + " needed";
+        return reached(now, voters) + " of " + voters.size() + " voters reached, " + quorum + " needed";
     }
 
     /**
@@ -98,9 +90,7 @@ final class ConfigExchange {
      */
     void propose(Moment now, ClusterConfig next, long base, Effects effects) {
         Optional<String> refusal =
-                pending.isPresent()
-                        ? Optional.of("another change is under way on this server")
-                        : whyNot(now, next);
+                pending.isPresent() ? Optional.of("another change is under way on this server") : whyNot(now, next);
         if (refusal.isPresent()) {
             report(next, Outcome.REFUSED, refusal.get(), effects);
         } else if (base != self.knownView().configVersion().version() || next.version() <= base) {
@@ -130,11 +120,9 @@ final class ConfigExchange {
             end(Outcome.UNKNOWN, "later changes have come into force meanwhile", effects);
         } else if (!chosen && inForce.version() != proposal.base()) {
             end(Outcome.OVERTAKEN, "", effects);
-        } else if (!now.isBefore(
-                proposal.startedAt().plus(candidacy(now).multipliedBy(MAX_ATTEMPTS)))) {
+        } else if (!now.isBefore(proposal.startedAt().plus(candidacy(now).multipliedBy(MAX_ATTEMPTS)))) {
             end(Outcome.UNKNOWN, "no quorum has confirmed it in time", effects);
-        } else if (self.reachesQuorum(now)
-                && self.knownConfigs().wants(now, next.configVersion(), known)) {
+        } else if (self.reachesQuorum(now) && self.knownConfigs().wants(now, next.configVersion(), known)) {
             takeCandidate(now, next, effects);
         }
     }
@@ -142,19 +130,16 @@ final class ConfigExchange {
     /** I14: returns whether a quorum of the present voters has the configuration in force. */
     private boolean isOnQuorum(Moment now, ClusterConfig chosen) {
         View known = self.knownView();
-        return known.isQuorum(
-                (voter, identity) -> {
-                    if (voter.equals(self.id())) {
-                        PersistentState durable = self.stateTracker().durable();
-                        return durable.identity() == identity
-                                && durable.knownView().equals(known)
-                                && durable.configurationText().equals(chosen.text());
-                    }
-                    MemberIdentity member = self.members().identity(voter, identity);
-                    return member.offers(chosen)
-                            && member.epoch() >= known.epoch()
-                            && self.isReached(now, voter, identity);
-                });
+        return known.isQuorum((voter, identity) -> {
+            if (voter.equals(self.id())) {
+                PersistentState durable = self.stateTracker().durable();
+                return durable.identity() == identity
+                        && durable.knownView().equals(known)
+                        && durable.configurationText().equals(chosen.text());
+            }
+            MemberIdentity member = self.members().identity(voter, identity);
+            return member.offers(chosen) && member.epoch() >= known.epoch() && self.isReached(now, voter, identity);
+        });
     }
 
     private void end(Outcome outcome, String reason, Effects effects) {
@@ -189,22 +174,18 @@ final class ConfigExchange {
         if (!known.isFormed()) {
             ClusterConfig here = knownConfigs.latest();
             effects.note(
-                    new Notice.ConfigDiffers(
-                            self.id(), header.sender(), here.version(), here.text(), read.text()));
-        } else if (knownConfigs.inForce(known).isEmpty()
-                && read.configVersion().equals(known.configVersion())) {
+                    new Notice.ConfigDiffers(self.id(), header.sender(), here.version(), here.text(), read.text()));
+        } else if (knownConfigs.inForce(known).isEmpty() && read.configVersion().equals(known.configVersion())) {
             knownConfigs.takeInForce(read);
             effects.add(new Effect.Install(self.stateTracker().durable().knownView()));
             taken(now, effects);
-        } else if (header.configVersion().equals(read.configVersion())
-                && self.isCandidateWanted(now, header)) {
+        } else if (header.configVersion().equals(read.configVersion()) && self.isCandidateWanted(now, header)) {
             takeCandidate(now, read, effects);
         }
     }
 
     /** Reads a configuration text, if this version of flip understands all of it. */
-    private Optional<ClusterConfig> read(
-            ServerId from, Message.ConfigurationOffered offer, Effects effects) {
+    private Optional<ClusterConfig> read(ServerId from, Message.ConfigurationOffered offer, Effects effects) {
         String fault = "this version of flip does not know all that is in it";
         try {
             ClusterConfig read = self.knownConfigs().read(offer.text());
@@ -216,15 +197,14 @@ final class ConfigExchange {
         }
         if (!self.knownConfigs().isRefused(offer.configVersion())) {
             self.knownConfigs().refused(offer.configVersion());
-            effects.note(
-                    new Notice.Told(
-                            Notice.Code.CONFIG_REFUSED,
-                            "version "
-                                    + offer.configVersion().version()
-                                    + " of the configuration, which "
-                                    + from
-                                    + " offers, is refused and not asked for again: "
-                                    + fault));
+            effects.note(new Notice.Told(
+                    Notice.Code.CONFIG_REFUSED,
+                    "version "
+                            + offer.configVersion().version()
+                            + " of the configuration, which "
+                            + from
+                            + " offers, is refused and not asked for again: "
+                            + fault));
         }
         return Optional.empty();
     }

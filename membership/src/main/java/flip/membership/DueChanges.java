@@ -28,8 +28,8 @@ final class DueChanges {
     }
 
     /**
-     * Returns whether an accepted view must be proposed again, because it is not known to be chosen
-     * (R9). A stuck candidate needs a new view, too (R21).
+     * Returns whether an accepted view must be proposed again, because it is not known to be chosen (R9). A stuck
+     * candidate needs a new view, too (R21).
      */
     boolean isRepairDue(Moment now) {
         return self.knownConfigs().isCandidateStuck(now)
@@ -39,12 +39,13 @@ final class DueChanges {
     }
 
     /**
-     * Returns whether only a new view frees this voter. An unchosen view makes it withhold grants
-     * (R8), and a stuck candidate blocks other changes (R21).
+     * Returns whether only a new view frees this voter. An unchosen view makes it withhold grants (R8), and a stuck
+     * candidate blocks other changes (R21).
      */
     boolean isBound(Moment now) {
         return self.knownConfigs().isCandidateStuck(now)
-                || self.stateTracker().current().accepted().epoch() > self.knownView().epoch()
+                || self.stateTracker().current().accepted().epoch()
+                        > self.knownView().epoch()
                 || self.knownView().serverStates().entrySet().stream()
                         .anyMatch(entry -> isProposedDown(entry.getKey(), entry.getValue()));
     }
@@ -55,10 +56,7 @@ final class DueChanges {
                 && self.proposedDowns().has(id, serverState.incarnation());
     }
 
-    /**
-     * Returns the changes that seem due. The end of a generation comes last, because no change can
-     * follow it.
-     */
+    /** Returns the changes that seem due. The end of a generation comes last, because no change can follow it. */
     ImmutableList<Change> due(Moment now) {
         View known = self.knownView();
         if (!self.isVoter()) {
@@ -76,9 +74,7 @@ final class DueChanges {
             ServerState serverState = entry.getValue();
             Optional<Change> change = of(now, entry.getKey(), serverState);
             if (change.isPresent()) {
-                boolean ends =
-                        change.get() instanceof Change.Admit
-                                && known.isVoterOrVacant(entry.getKey());
+                boolean ends = change.get() instanceof Change.Admit && known.isVoterOrVacant(entry.getKey());
                 (ends ? generations : changes).add(change.get());
             }
         }
@@ -87,32 +83,28 @@ final class DueChanges {
         self.knownConfigs()
                 .candidate(now)
                 .filter(candidate -> isAgreeable(now, known, candidate))
-                .ifPresent(
-                        candidate -> changes.add(new Change.Configure(candidate.configVersion())));
-        known.recoveryHistory()
-                .vacant()
-                .forEach(id -> seating(now, id).ifPresent(generations::add));
+                .ifPresent(candidate -> changes.add(new Change.Configure(candidate.configVersion())));
+        known.recoveryHistory().vacant().forEach(id -> seating(now, id).ifPresent(generations::add));
         changes.addAll(generations);
-        return ImmutableList.copyOf(
-                changes.subList(0, Math.min(changes.size(), Message.Prepare.MAX_CHANGES)));
+        return ImmutableList.copyOf(changes.subList(0, Math.min(changes.size(), Message.Prepare.MAX_CHANGES)));
     }
 
     /**
-     * Returns the changes for servers that say they are about to leave, and may still hold
-     * something. The next incarnation of such a server is most likely the next number. If it is
-     * not, this round was for nothing. If there are too many for a round, the first ones are
-     * returned.
+     * Returns the changes for servers that say they are about to leave, and may still hold something. The next
+     * incarnation of such a server is most likely the next number. If it is not, this round was for nothing. If there
+     * are too many for a round, the first ones are returned.
      */
     ImmutableList<Change> announced(Moment now) {
         if (!self.isVoter()) {
             return ImmutableList.of();
         }
         List<Change> changes = new ArrayList<>();
-        for (Map.Entry<ServerId, ServerState> entry : self.knownView().serverStates().entrySet()) {
+        for (Map.Entry<ServerId, ServerState> entry :
+                self.knownView().serverStates().entrySet()) {
             ServerState serverState = entry.getValue();
-            if (changes.size() < Message.Prepare.MAX_CHANGES
-                    && isAboutToLeave(now, entry.getKey(), serverState)) {
-                changes.add(new Change.Out(entry.getKey(), serverState.incarnation().next()));
+            if (changes.size() < Message.Prepare.MAX_CHANGES && isAboutToLeave(now, entry.getKey(), serverState)) {
+                changes.add(
+                        new Change.Out(entry.getKey(), serverState.incarnation().next()));
             }
         }
         return ImmutableList.copyOf(changes);
@@ -142,28 +134,27 @@ final class DueChanges {
         if (!up) {
             return admission(now, id, serverState);
         }
-        boolean silent = self.members().silentSince(member).plus(self.pingTimeout()).isBefore(now);
+        boolean silent =
+                self.members().silentSince(member).plus(self.pingTimeout()).isBefore(now);
         return newer || silent || self.proposedDowns().has(id, serverState.incarnation())
                 ? Optional.of(new Change.Down(id, serverState.incarnation()))
                 : leaving(id, serverState);
     }
 
     private Optional<Change> leaving(ServerId id, ServerState serverState) {
-        return local.isLeaving(id, serverState.incarnation()) && self.knownView().isAvailable(id)
+        return local.isLeaving(id, serverState.incarnation())
+                        && self.knownView().isAvailable(id)
                 ? Optional.of(new Change.Leaving(id, serverState.incarnation()))
                 : Optional.empty();
     }
 
     private Optional<Change> admission(Moment now, ServerId id, ServerState serverState) {
         MemberIdentity present = self.members().current(id);
-        boolean isNew =
-                present.identity() != 0
-                        && present.identity() != serverState.identity()
-                        && self.isUpToDate(serverState, present)
-                        && self.isReached(now, id, present.identity());
-        return isNew
-                ? Optional.of(new Change.Admit(id, serverState.identity(), present.identity()))
-                : Optional.empty();
+        boolean isNew = present.identity() != 0
+                && present.identity() != serverState.identity()
+                && self.isUpToDate(serverState, present)
+                && self.isReached(now, id, present.identity());
+        return isNew ? Optional.of(new Change.Admit(id, serverState.identity(), present.identity())) : Optional.empty();
     }
 
     /** Gives a vacant seat to a server that is in the cluster already. */
@@ -174,16 +165,11 @@ final class DueChanges {
                 .map(it -> new Change.Admit(id, it.identity(), it.identity()));
     }
 
-    /**
-     * Returns whether a quorum says that it has a configuration. Voters without it cannot agree to
-     * it.
-     */
+    /** Returns whether a quorum says that it has a configuration. Voters without it cannot agree to it. */
     private boolean isAgreeable(Moment now, View known, ClusterConfig configuration) {
-        return known.isQuorum(
-                (voter, identity) ->
-                        voter.equals(self.id())
-                                || (self.members().identity(voter, identity).offers(configuration)
-                                        && self.isReached(now, voter, identity)));
+        return known.isQuorum((voter, identity) -> voter.equals(self.id())
+                || (self.members().identity(voter, identity).offers(configuration)
+                        && self.isReached(now, voter, identity)));
     }
 
     private void conditions(View known, List<Change> changes) {
@@ -200,23 +186,20 @@ final class DueChanges {
             changes.add(new Change.Include(exclusion));
         }
         for (Exclusion exclusion : self.exclusionRequests().missingIn(known)) {
-            if (known.exclusions().size() < View.MAX_EXCLUSIONS
-                    && isUpOrComing(exclusion.server(), known, changes)) {
+            if (known.exclusions().size() < View.MAX_EXCLUSIONS && isUpOrComing(exclusion.server(), known, changes)) {
                 changes.add(new Change.Exclude(exclusion));
             }
         }
     }
 
     /**
-     * Returns whether a server is up, or comes up in the same view. Its exclusions belong into that
-     * view, because no other server would hold the groups meanwhile.
+     * Returns whether a server is up, or comes up in the same view. Its exclusions belong into that view, because no
+     * other server would hold the groups meanwhile.
      */
     private static boolean isUpOrComing(ServerId server, View known, List<Change> changes) {
         return known.isUp(server)
                 || changes.stream()
-                        .anyMatch(
-                                change ->
-                                        change instanceof Change.Up up
-                                                && up.server().equals(server));
+                        .anyMatch(change ->
+                                change instanceof Change.Up up && up.server().equals(server));
     }
 }

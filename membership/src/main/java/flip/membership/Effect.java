@@ -9,8 +9,8 @@ import flip.membership.protocol.View;
 public sealed interface Effect {
 
     /**
-     * Send a message after a state is durable. The header is added at the real sending, so that it
-     * has the right sequence number and time.
+     * Send a message after a state is durable. The header is added at the real sending, so that it has the right
+     * sequence number and time.
      *
      * @param to receiver; may be this server itself
      * @param body content of the message
@@ -30,8 +30,8 @@ public sealed interface Effect {
     record Install(View view) implements Effect {}
 
     /**
-     * Release everything, then call {@link Membership#released}. This incarnation has ended, or a
-     * quorum may have agreed to its end.
+     * Release everything, then call {@link Membership#released}. This incarnation has ended, or a quorum may have
+     * agreed to its end.
      */
     record ReleaseAll() implements Effect {}
 

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the effects of one call, in order. Binding answers wait until the state of that call is
- * durable. Before the first write of a start, every message waits.
+ * Collects the effects of one call, in order. Binding answers wait until the state of that call is durable. Before the
+ * first write of a start, every message waits.
  */
 final class Effects {
     private final StateTracker stateTracker;
@@ -21,16 +21,14 @@ final class Effects {
     }
 
     /**
-     * Sends a message at once. Right after a start, the message waits for the first write, which
-     * reserves the sequence numbers.
+     * Sends a message at once. Right after a start, the message waits for the first write, which reserves the sequence
+     * numbers.
      */
     void send(ServerId to, Message.Body body) {
         effects.add(new Effect.Send(to, body, stateTracker.isReady() ? 0 : 1));
     }
 
-    /**
-     * Sends a message after everything is durable that binds this server at the end of the call.
-     */
+    /** Sends a message after everything is durable that binds this server at the end of the call. */
     void sendWhenDurable(ServerId to, Message.Body body) {
         whenDurable.add(new Effect.Send(to, body, 0));
     }

@@ -18,10 +18,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Latest exclusion request of each server, with its conditions. A request counts while its
- * incarnation is up in the known view, or newer than that view's. Requests of ended incarnations do
- * not count, because voters would refuse them for ever. An incarnation may ask before it is up, so
- * that its first view already respects the request.
+ * Latest exclusion request of each server, with its conditions. A request counts while its incarnation is up in the
+ * known view, or newer than that view's. Requests of ended incarnations do not count, because voters would refuse them
+ * for ever. An incarnation may ask before it is up, so that its first view already respects the request.
  */
 final class ExclusionRequests {
     private record Asked(
@@ -52,27 +51,22 @@ final class ExclusionRequests {
         }
     }
 
-    /**
-     * Returns whether the latest request of the server has this exclusion; empty when no request
-     * counts.
-     */
+    /** Returns whether the latest request of the server has this exclusion; empty when no request counts. */
     Optional<Boolean> wants(Exclusion exclusion, View known) {
         return ofTheLiving(exclusion.server(), known)
                 .map(request -> request.exclusions().contains(exclusion));
     }
 
     /**
-     * Forgets requests that were not repeated for so long. A server repeats its request in every
-     * period until the view has it. So a withdrawn request is not proposed for ever where the
-     * withdrawal was not heard.
+     * Forgets requests that were not repeated for so long. A server repeats its request in every period until the view
+     * has it. So a withdrawn request is not proposed for ever where the withdrawal was not heard.
      */
     void forget(Moment now, Duration longest) {
         asked.values().removeIf(request -> now.since(request.heardAt()).compareTo(longest) > 0);
     }
 
     private Optional<Asked> ofTheLiving(ServerId server, View known) {
-        return Optional.ofNullable(asked.get(server))
-                .filter(request -> isLiving(known, server, request.incarnation()));
+        return Optional.ofNullable(asked.get(server)).filter(request -> isLiving(known, server, request.incarnation()));
     }
 
     /** Returns whether an incarnation is up in the view, or newer than the one in the view. */
@@ -116,13 +110,12 @@ final class ExclusionRequests {
     /** Returns a change for each server that reports other conditions than the view has. */
     List<Change.SetConditions> conditionChanges(View view) {
         List<Change.SetConditions> changes = new ArrayList<>();
-        asked.forEach(
-                (server, request) -> {
-                    if (isLiving(view, server, request.incarnation())
-                            && !request.conditions().equals(view.conditionsOf(server))) {
-                        changes.add(new Change.SetConditions(server, request.conditions()));
-                    }
-                });
+        asked.forEach((server, request) -> {
+            if (isLiving(view, server, request.incarnation())
+                    && !request.conditions().equals(view.conditionsOf(server))) {
+                changes.add(new Change.SetConditions(server, request.conditions()));
+            }
+        });
         return changes;
     }
 

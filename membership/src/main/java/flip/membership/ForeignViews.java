@@ -8,13 +8,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Latest views of other clusters, as their servers tell them. This server never acts on them. They
- * tell whether another cluster has replaced its own by a recovery order.
+ * Latest views of other clusters, as their servers tell them. This server never acts on them. They tell whether another
+ * cluster has replaced its own by a recovery order.
  */
 final class ForeignViews {
     /**
-     * Most foreign clusters. More cannot come of operators' mistakes. The oldest entry is dropped,
-     * and asked for again.
+     * Most foreign clusters. More cannot come of operators' mistakes. The oldest entry is dropped, and asked for again.
      */
     private static final int MAX_CLUSTERS = 4;
 
@@ -50,20 +49,14 @@ final class ForeignViews {
     /** Cluster that replaces this one by a recovery order, if a quorum of it is reached. */
     Optional<View> successor(Moment now) {
         return received.values().stream()
-                .filter(
-                        view ->
-                                view.succeeds(self.knownView())
-                                        && self.isQuorumActing(now, view, 0))
+                .filter(view -> view.succeeds(self.knownView()) && self.isQuorumActing(now, view, 0))
                 .findFirst();
     }
 
     /** Cluster to which a quorum of the voters belongs, unless this one replaces it. */
     Optional<View> withQuorum(Moment now) {
         return received.values().stream()
-                .filter(
-                        view ->
-                                !self.knownView().succeeds(view)
-                                        && self.isQuorumIn(now, view.clusterId()))
+                .filter(view -> !self.knownView().succeeds(view) && self.isQuorumIn(now, view.clusterId()))
                 .findFirst();
     }
 }

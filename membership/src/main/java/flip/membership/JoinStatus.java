@@ -32,10 +32,9 @@ final class JoinStatus {
     /** Finds the present reason, and reports it if it is new. */
     void update(Moment now, Effects effects) {
         View known = self.knownView();
-        String next =
-                known.isFormed()
-                        ? amongStrangers(now).or(() -> untilAdmitted(known)).orElse("")
-                        : untilFormed(now);
+        String next = known.isFormed()
+                ? amongStrangers(now).or(() -> untilAdmitted(known)).orElse("")
+                : untilFormed(now);
         boolean countsDown = next.endsWith(" ms") && reason.endsWith(" ms");
         if (!next.equals(reason) && !next.isEmpty() && !countsDown) {
             effects.note(new Notice.Told(Notice.Code.JOIN_WAITING, "waiting: " + next));
@@ -46,15 +45,11 @@ final class JoinStatus {
     private String untilFormed(Moment now) {
         Duration left = formationLeft(now);
         return formationObstacle(now)
-                .orElseGet(
-                        () ->
-                                "every voter is there"
-                                        + (order().isNone() ? "" : " that is not lost")
-                                        + (left.isNegative()
-                                                ? "; the cluster is being formed"
-                                                : "; the cluster is formed in "
-                                                        + left.toMillis()
-                                                        + " ms"));
+                .orElseGet(() -> "every voter is there"
+                        + (order().isNone() ? "" : " that is not lost")
+                        + (left.isNegative()
+                                ? "; the cluster is being formed"
+                                : "; the cluster is formed in " + left.toMillis() + " ms"));
     }
 
     /** Time until this voter has run for long enough to form a cluster; negative after that. */
@@ -63,18 +58,16 @@ final class JoinStatus {
     }
 
     /**
-     * Reason why this voter cannot agree to form a cluster. All founders must be reached, without a
-     * cluster and with the same file. And nobody may be there that was declared lost, or that runs
-     * a cluster already.
+     * Reason why this voter cannot agree to form a cluster. All founders must be reached, without a cluster and with
+     * the same file. And nobody may be there that was declared lost, or that runs a cluster already.
      */
     Optional<String> formationObstacle(Moment now) {
         ClusterConfig file = self.knownConfigs().latest();
         String formed = founders(id -> isInCluster(now, id));
         if (!formed.isEmpty()) {
-            return Optional.of(
-                    formed
-                            + " belongs to a cluster already; this server is let in by a quorum of that, or its"
-                            + " promise file is one of an older cluster");
+            return Optional.of(formed
+                    + " belongs to a cluster already; this server is let in by a quorum of that, or its"
+                    + " promise file is one of an older cluster");
         }
         Optional<ServerId> running = self.otherClusterMember(now);
         if (running.isPresent()) {
@@ -84,28 +77,23 @@ final class JoinStatus {
         }
         String missing = founders(id -> !self.isReached(now, id));
         if (!missing.isEmpty()) {
-            return Optional.of(
-                    "no answer yet from " + missing + "; a new cluster needs all its voters");
+            return Optional.of("no answer yet from " + missing + "; a new cluster needs all its voters");
         }
-        String differing =
-                founders(id -> !id.equals(self.id()) && !self.members().current(id).offers(file));
+        String differing = founders(
+                id -> !id.equals(self.id()) && !self.members().current(id).offers(file));
         if (!differing.isEmpty()) {
-            return Optional.of(
-                    differing
-                            + " has another configuration than "
-                            + self.id()
-                            + ", which has version "
-                            + file.version()
-                            + ": the cluster is formed when every voter has the same");
+            return Optional.of(differing
+                    + " has another configuration than "
+                    + self.id()
+                    + ", which has version "
+                    + file.version()
+                    + ": the cluster is formed when every voter has the same");
         }
         return order().lost().stream()
                 .filter(id -> isInCluster(now, id))
                 .findFirst()
-                .map(
-                        lost ->
-                                lost
-                                        + " was said to be lost for good, and is there: stop it until the cluster is"
-                                        + " formed");
+                .map(lost ->
+                        lost + " was said to be lost for good, and is there: stop it until the cluster is" + " formed");
     }
 
     private RecoveryOrder order() {
@@ -128,16 +116,12 @@ final class JoinStatus {
         List<Long> ours = self.knownView().lineage();
         return self.members().all().stream()
                 .map(Member::id)
-                .filter(
-                        id ->
-                                isInCluster(now, id)
-                                        && !ours.contains(self.members().current(id).clusterId()))
+                .filter(id -> isInCluster(now, id)
+                        && !ours.contains(self.members().current(id).clusterId()))
                 .findFirst()
-                .map(
-                        id ->
-                                "data_dir here is of another cluster than that of "
-                                        + id
-                                        + ": on the server that is wrong, stop the agent, copy the right file, and empty data_dir");
+                .map(id -> "data_dir here is of another cluster than that of "
+                        + id
+                        + ": on the server that is wrong, stop the agent, copy the right file, and empty data_dir");
     }
 
     private Optional<String> untilAdmitted(View known) {
@@ -147,9 +131,7 @@ final class JoinStatus {
         }
         if (self.knownConfigs().inForce(known).isEmpty()) {
             return Optional.of(
-                    "the configuration of version "
-                            + known.configVersion().version()
-                            + " is on its way");
+                    "the configuration of version " + known.configVersion().version() + " is on its way");
         }
         ServerState state = known.serverStates().get(self.id());
         if (state == null) {

@@ -14,23 +14,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Configurations on this server: its own file, the one in force, and one candidate for the next
- * view. It also knows which versions this server cannot use.
+ * Configurations on this server: its own file, the one in force, and one candidate for the next view. It also knows
+ * which versions this server cannot use.
  *
- * <p>R21: a candidate counts only for the view on which it was offered. So it replaces exactly the
- * configuration that its author saw, and the next view ends all rivals for good.
+ * <p>R21: a candidate counts only for the view on which it was offered. So it replaces exactly the configuration that
+ * its author saw, and the next view ends all rivals for good.
  */
 final class KnownConfigs {
-    /**
-     * Most refused versions. Of more the oldest is forgotten; it would be asked for, and refused,
-     * once more.
-     */
+    /** Most refused versions. Of more the oldest is forgotten; it would be asked for, and refused, once more. */
     private static final int MAX_REFUSED = 8;
 
     /** Of two candidates, all servers prefer the same one. */
     private static final Comparator<ConfigVersion> PREFERENCE =
-            Comparator.comparingLong(ConfigVersion::version)
-                    .thenComparingLong(ConfigVersion::digest);
+            Comparator.comparingLong(ConfigVersion::version).thenComparingLong(ConfigVersion::digest);
 
     private final Function<String, ClusterConfig> reader;
     private final Set<ConfigVersion> refused = new LinkedHashSet<>();
@@ -59,27 +55,23 @@ final class KnownConfigs {
      * @param persistentState state from the disk, which may have the text in force
      */
     KnownConfigs(
-            Function<String, ClusterConfig> reader,
-            ClusterConfig file,
-            Optional<PersistentState> persistentState) {
+            Function<String, ClusterConfig> reader, ClusterConfig file, Optional<PersistentState> persistentState) {
         this.reader = reader;
         own = file;
         View known = persistentState.map(PersistentState::knownView).orElse(View.NONE);
-        remembered =
-                persistentState
-                        .map(PersistentState::configurationText)
-                        .filter(text -> !text.isEmpty())
-                        .map(reader)
-                        .orElse(file);
+        remembered = persistentState
+                .map(PersistentState::configurationText)
+                .filter(text -> !text.isEmpty())
+                .map(reader)
+                .orElse(file);
         // A new cluster forms with the file. A recovery keeps the text of the former cluster,
         // unless the file has replaced it.
         boolean recovers = persistentState.filter(it -> !it.recovery().isNone()).isPresent();
         latest = known.isFormed() || (recovers && !isOtherFile(remembered)) ? remembered : file;
-        candidate =
-                persistentState
-                        .map(PersistentState::candidateText)
-                        .filter(text -> !text.isEmpty())
-                        .flatMap(this::readable);
+        candidate = persistentState
+                .map(PersistentState::candidateText)
+                .filter(text -> !text.isEmpty())
+                .flatMap(this::readable);
         candidateEpoch = known.epoch();
     }
 
@@ -106,8 +98,8 @@ final class KnownConfigs {
     }
 
     /**
-     * Configuration with which this server would form a cluster: the one in force, with its orders,
-     * unless the own file is newer.
+     * Configuration with which this server would form a cluster: the one in force, with its orders, unless the own file
+     * is newer.
      */
     ClusterConfig forFormation(View known) {
         return known.isFormed() && own.file().version() > latest.file().version() ? own : latest;
@@ -119,8 +111,8 @@ final class KnownConfigs {
     }
 
     /**
-     * Voters of the own file that this cluster has never listed. The file and the state on the disk
-     * may then be of two clusters. Removed voters do not count: they may serve another cluster now.
+     * Voters of the own file that this cluster has never listed. The file and the state on the disk may then be of two
+     * clusters. Removed voters do not count: they may serve another cluster now.
      */
     Set<ServerId> votersOnlyInFile(View known) {
         return Sets.difference(
@@ -129,8 +121,8 @@ final class KnownConfigs {
     }
 
     /**
-     * Last configuration that was in force on this server. Its durations count while the view's
-     * configuration is missing.
+     * Last configuration that was in force on this server. Its durations count while the view's configuration is
+     * missing.
      */
     ClusterConfig latest() {
         return latest;
@@ -153,19 +145,17 @@ final class KnownConfigs {
     }
 
     /**
-     * Reason why a server can hold nothing under the configuration in force, and a remedy. A
-     * removed server must go out: others may not know its address, and would wait for its releases
-     * for ever.
+     * Reason why a server can hold nothing under the configuration in force, and a remedy. A removed server must go
+     * out: others may not know its address, and would wait for its releases for ever.
      */
     Optional<String> whyUnusable(View known, ServerId server) {
         if (inForce(known).filter(it -> it.roster().find(server).isEmpty()).isPresent()) {
             return Optional.of("this server was removed from the configuration: stop its agent");
         }
         return isUnusable(known)
-                ? Optional.of(
-                        "the cluster's configuration of version "
-                                + known.configVersion().version()
-                                + " cannot be used here: run the version of flip that it was written for")
+                ? Optional.of("the cluster's configuration of version "
+                        + known.configVersion().version()
+                        + " cannot be used here: run the version of flip that it was written for")
                 : Optional.empty();
     }
 
@@ -197,17 +187,16 @@ final class KnownConfigs {
     }
 
     /**
-     * Version that a header names: the candidate, or else the one in force. While the disk lacks
-     * that text, it names none. Others would take any newer text for a candidate.
+     * Version that a header names: the candidate, or else the one in force. While the disk lacks that text, it names
+     * none. Others would take any newer text for a candidate.
      */
     ConfigVersion toOffer(Moment now, PersistentState durable) {
         View view = durable.knownView();
         if (view.epoch() == candidateEpoch && candidate(now).isPresent()) {
             return candidate.orElseThrow().configVersion();
         }
-        boolean isKept =
-                latest.configVersion().equals(view.configVersion())
-                        && latest.text().equals(durable.configurationText());
+        boolean isKept = latest.configVersion().equals(view.configVersion())
+                && latest.text().equals(durable.configurationText());
         return isKept || !view.isFormed() ? latest.configVersion() : View.NONE.configVersion();
     }
 
@@ -252,8 +241,7 @@ final class KnownConfigs {
     }
 
     Optional<ClusterConfig> find(ConfigVersion configVersion) {
-        for (ClusterConfig each :
-                new ClusterConfig[] {latest, own, candidate.orElse(latest), remembered}) {
+        for (ClusterConfig each : new ClusterConfig[] {latest, own, candidate.orElse(latest), remembered}) {
             if (each.configVersion().equals(configVersion)) {
                 return Optional.of(each);
             }

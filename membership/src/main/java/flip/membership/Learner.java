@@ -5,10 +5,9 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 
 /**
- * Takes in views that are said to be chosen, like the learner of Paxos. Within a cluster, a higher
- * epoch replaces the known view. A view with another generation ends the present one (R12). Views
- * of other clusters are kept apart, and never acted on. A server without a cluster adopts its first
- * view here.
+ * Takes in views that are said to be chosen, like the learner of Paxos. Within a cluster, a higher epoch replaces the
+ * known view. A view with another generation ends the present one (R12). Views of other clusters are kept apart, and
+ * never acted on. A server without a cluster adopts its first view here.
  */
 final class Learner {
     private final LocalServer self;
@@ -32,16 +31,15 @@ final class Learner {
     }
 
     /**
-     * Takes in a view that a round of this server has chosen. Only this server can break I1 here,
-     * because a round ends as soon as a view of its epoch is known.
+     * Takes in a view that a round of this server has chosen. Only this server can break I1 here, because a round ends
+     * as soon as a view of its epoch is known.
      *
      * @return whether the view was news
      */
     boolean chosen(Moment now, View view, Effects effects) {
         View known = self.knownView();
         if (contradictsKnown(view, known)) {
-            throw new AssertionError(
-                    "I1: two views of one epoch are chosen: " + known + ", " + view);
+            throw new AssertionError("I1: two views of one epoch are chosen: " + known + ", " + view);
         }
         return learned(now, view, effects);
     }
@@ -82,12 +80,10 @@ final class Learner {
             return false;
         }
         if (isReplacedIn(view)) {
-            effects.add(
-                    new Effect.Halt(
-                            "another machine has come in as "
-                                    + self.id()
-                                    + ": two machines have one id, or one machine two data_dirs; give each"
-                                    + " its own id"));
+            effects.add(new Effect.Halt("another machine has come in as "
+                    + self.id()
+                    + ": two machines have one id, or one machine two data_dirs; give each"
+                    + " its own id"));
             return false;
         }
         if (view.generation() != known.generation()) {
@@ -104,13 +100,10 @@ final class Learner {
     }
 
     /**
-     * Returns whether a view has the epoch of the known one and another content. At most one of
-     * them was chosen (I1).
+     * Returns whether a view has the epoch of the known one and another content. At most one of them was chosen (I1).
      */
     private static boolean contradictsKnown(View view, View known) {
-        return view.clusterId() == known.clusterId()
-                && view.epoch() == known.epoch()
-                && !view.equals(known);
+        return view.clusterId() == known.clusterId() && view.epoch() == known.epoch() && !view.equals(known);
     }
 
     private boolean isReplacedIn(View view) {
@@ -126,16 +119,13 @@ final class Learner {
             return false;
         }
         ServerState serverState = view.serverStates().get(self.id());
-        boolean own =
-                serverState != null
-                        && serverState.identity() == self.stateTracker().current().identity();
+        boolean own = serverState != null
+                && serverState.identity() == self.stateTracker().current().identity();
         // A cluster with vacant seats may have fewer voters than the quorum of the file.
         // An old file may lack the voters altogether.
-        boolean isFileOld =
-                self.otherClusterMember(now).isPresent() && view.isVoterOrVacant(self.id());
+        boolean isFileOld = self.otherClusterMember(now).isPresent() && view.isVoterOrVacant(self.id());
         boolean met =
-                (isFileOld || view.isRecovered() || view.isVacant(self.id()))
-                        && self.isQuorumActing(now, view, 0);
+                (isFileOld || view.isRecovered() || view.isVacant(self.id())) && self.isQuorumActing(now, view, 0);
         return own || met || self.isQuorumIn(now, view.clusterId());
     }
 
@@ -146,13 +136,10 @@ final class Learner {
         proposer.generationEntered();
         viewLearned(view);
         if (serverState == null) {
-            effects.note(
-                    new Notice.Told(
-                                    Notice.Code.SERVER_REFUSED,
-                                    "the cluster does not know "
-                                            + self.id()
-                                            + ": its configuration has to name this server")
-                            .with("server", self.id()));
+            effects.note(new Notice.Told(
+                            Notice.Code.SERVER_REFUSED,
+                            "the cluster does not know " + self.id() + ": its configuration has to name this server")
+                    .with("server", self.id()));
         }
         return true;
     }

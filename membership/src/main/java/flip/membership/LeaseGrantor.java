@@ -19,16 +19,15 @@ final class LeaseGrantor {
     }
 
     /**
-     * Grants a lease to an incarnation, and remembers that until g after its end. Returns {@link
-     * LeaseGrant#NONE} when this voter may not grant.
+     * Grants a lease to an incarnation, and remembers that until g after its end. Returns {@link LeaseGrant#NONE} when
+     * this voter may not grant.
      *
      * @param echoed moment at which this server sent the newest message that the ping echoes
      */
     LeaseGrant grant(Moment now, ServerId to, Incarnation incarnation, Moment echoed) {
         Duration length = length();
-        boolean heard =
-                !self.rules().has(Rule.GRANT_NEEDS_ECHO) // R10: the holder must hear this voter.
-                        || now.since(echoed).compareTo(length) <= 0;
+        boolean heard = !self.rules().has(Rule.GRANT_NEEDS_ECHO) // R10: the holder must hear this voter.
+                || now.since(echoed).compareTo(length) <= 0;
         if (!heard || length.compareTo(Duration.ZERO) <= 0 || !mayGrant(to, incarnation)) {
             return LeaseGrant.NONE;
         }
@@ -38,22 +37,19 @@ final class LeaseGrantor {
     }
 
     /**
-     * R6: length of a grant. After a restart this voter waits as long as its durable state says. So
-     * it grants no more than that.
+     * R6: length of a grant. After a restart this voter waits as long as its durable state says. So it grants no more
+     * than that.
      */
     private Duration length() {
-        Duration remembered =
-                self.stateTracker()
-                        .durable()
-                        .knownView()
-                        .longestBinding()
-                        .minus(self.timing().guard());
+        Duration remembered = self.stateTracker()
+                .durable()
+                .knownView()
+                .longestBinding()
+                .minus(self.timing().guard());
         return Comparators.min(remembered, self.pingTimeout());
     }
 
-    /**
-     * Time for which the last grant to a server still binds this voter; negative when it is free.
-     */
+    /** Time for which the last grant to a server still binds this voter; negative when it is free. */
     Duration bindsFor(Moment now, ServerId server) {
         return boundUntil.getOrDefault(server, Moment.NEVER).since(now);
     }
@@ -70,9 +66,7 @@ final class LeaseGrantor {
         }
         // R8: the accepted view counts, chosen or not. With the rule off, only the known view
         // counts.
-        boolean ahead =
-                accepted.epoch() > known.epoch()
-                        && self.rules().has(Rule.PROPOSED_DOWN_GETS_NO_GRANT);
+        boolean ahead = accepted.epoch() > known.epoch() && self.rules().has(Rule.PROPOSED_DOWN_GETS_NO_GRANT);
         View newest = ahead ? accepted : known;
         return newest.isUp(to, incarnation) && !self.proposedDowns().has(to, incarnation);
     }

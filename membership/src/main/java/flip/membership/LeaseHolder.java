@@ -10,18 +10,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Grants that this server received, and the end of its lease (Gray and Cheriton 1989). A lease is N
- * - Q + 1 grants of one generation that have not ended on this server's own clock. Any quorum that
- * votes the server down contains one of those voters, which waits until its own grant has ended.
+ * Grants that this server received, and the end of its lease (Gray and Cheriton 1989). A lease is N - Q + 1 grants of
+ * one generation that have not ended on this server's own clock. Any quorum that votes the server down contains one of
+ * those voters, which waits until its own grant has ended.
  */
 final class LeaseHolder {
     private final LocalServer self;
     private final TreeMap<ServerId, Moment> until = new TreeMap<>();
     private Moment carriedUntil = Moment.NEVER;
 
-    /**
-     * Set when this incarnation gets no lease any more, because its last will may have been sent.
-     */
+    /** Set when this incarnation gets no lease any more, because its last will may have been sent. */
     private boolean forfeited;
 
     /** Whether there was a lease at the last event. */
@@ -43,15 +41,11 @@ final class LeaseHolder {
 
     /** End of the lease, by the grants of this generation and the lease that was carried over. */
     Moment until(Incarnation incarnation) {
-        return isUp(incarnation)
-                ? Moment.later(carriedUntil, ofPresentGeneration(self.knownView()))
-                : Moment.NEVER;
+        return isUp(incarnation) ? Moment.later(carriedUntil, ofPresentGeneration(self.knownView())) : Moment.NEVER;
     }
 
     private boolean isUp(Incarnation incarnation) {
-        return incarnation.number() != 0
-                && !forfeited
-                && self.knownView().isUp(self.id(), incarnation);
+        return incarnation.number() != 0 && !forfeited && self.knownView().isUp(self.id(), incarnation);
     }
 
     /** Says when the lease began or ended since the last event. */
@@ -59,27 +53,18 @@ final class LeaseHolder {
         boolean holds = now.isBefore(until(incarnation));
         if (holds != leased) {
             if (holds) {
-                effects.note(
-                        new Notice.Told(
-                                Notice.Code.LEASE_HELD,
-                                "lease held: enough voters reach this server"));
+                effects.note(new Notice.Told(Notice.Code.LEASE_HELD, "lease held: enough voters reach this server"));
             } else if (isUp(incarnation)) {
-                effects.note(
-                        new Notice.Told(
-                                Notice.Code.LEASE_LOST, "no lease: too few voters reached"));
+                effects.note(new Notice.Told(Notice.Code.LEASE_LOST, "no lease: too few voters reached"));
             } else {
                 effects.note(
-                        new Notice.Told(
-                                Notice.Code.LEASE_ENDED,
-                                "no lease: this server is not up in the cluster"));
+                        new Notice.Told(Notice.Code.LEASE_ENDED, "no lease: this server is not up in the cluster"));
             }
         }
         leased = holds;
     }
 
-    /**
-     * R13: keeps the lease of the old generation until it ends by itself, under its own N and Q.
-     */
+    /** R13: keeps the lease of the old generation until it ends by itself, under its own N and Q. */
     void generationEnds(View ended, Incarnation incarnation) {
         if (ended.isUp(self.id(), incarnation) && self.rules().has(Rule.LEASE_CARRIES_OVER)) {
             carriedUntil = Moment.later(carriedUntil, ofPresentGeneration(ended));

@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Incarnation of this server. The next number is made durable first, and used only after everything
- * was released, or after a view had this server down. Therefore a message with a higher number
- * proves that all lower incarnations of the identity have ended.
+ * Incarnation of this server. The next number is made durable first, and used only after everything was released, or
+ * after a view had this server down. Therefore a message with a higher number proves that all lower incarnations of the
+ * identity have ended.
  */
 final class LocalIncarnation {
     private enum Phase {
@@ -27,9 +27,7 @@ final class LocalIncarnation {
         LIVING
     }
 
-    /**
-     * Time after which a full release counts as slow. A quicker one is not worth a view of its own.
-     */
+    /** Time after which a full release counts as slow. A quicker one is not worth a view of its own. */
     private static final Duration SLOW_RELEASE = Duration.ofMillis(50);
 
     private final LocalServer self;
@@ -48,14 +46,14 @@ final class LocalIncarnation {
     private Moment departBy = Moment.FOREVER;
 
     /**
-     * Moment by which the voters have heard the exclusions of this incarnation. If it came up
-     * before, others would release data that it cannot hold.
+     * Moment by which the voters have heard the exclusions of this incarnation. If it came up before, others would
+     * release data that it cannot hold.
      */
     private Moment exclusionsKnownAt = Moment.NEVER;
 
     /**
-     * Number that is kept for the end of this run: the last will names it, and a server that leaves
-     * speaks with it. So neither needs a disk that works.
+     * Number that is kept for the end of this run: the last will names it, and a server that leaves speaks with it. So
+     * neither needs a disk that works.
      */
     private long finalNumber;
 
@@ -98,16 +96,14 @@ final class LocalIncarnation {
     }
 
     /**
-     * State in which this server asks the quorum to have it. It comes up only with the
-     * configuration in force, because it could not serve its data. Once it is up, that may be on
-     * its way.
+     * State in which this server asks the quorum to have it. It comes up only with the configuration in force, because
+     * it could not serve its data. Once it is up, that may be on its way.
      */
     Wants wants() {
         View known = self.knownView();
-        boolean serves =
-                self.knownConfigs().whyUnusable(known, self.id()).isEmpty()
-                        && (known.isUp(self.id(), incarnation())
-                                || self.knownConfigs().inForce(known).isPresent());
+        boolean serves = self.knownConfigs().whyUnusable(known, self.id()).isEmpty()
+                && (known.isUp(self.id(), incarnation())
+                        || self.knownConfigs().inForce(known).isPresent());
         return mature && !leaving && serves ? Wants.UP : Wants.OUT;
     }
 
@@ -127,8 +123,7 @@ final class LocalIncarnation {
 
     private Moment matureAt() {
         Duration wait = needed ? Duration.ZERO : self.timing().mature();
-        return Moment.later(
-                startedAt.plus(Comparators.max(wait, foreignClusterWait)), exclusionsKnownAt);
+        return Moment.later(startedAt.plus(Comparators.max(wait, foreignClusterWait)), exclusionsKnownAt);
     }
 
     /** Notes that nobody else can have some data, so that {@code mature} does not count. */
@@ -169,10 +164,7 @@ final class LocalIncarnation {
         releaseProgress = progress;
     }
 
-    /**
-     * Returns whether the full release of this incarnation has just turned slow. It is called after
-     * every event.
-     */
+    /** Returns whether the full release of this incarnation has just turned slow. It is called after every event. */
     boolean detectSlowRelease(Moment now) {
         if (!isReleasing() || releaseSlow || !self.knownView().isUp(self.id(), incarnation())) {
             return false;
@@ -188,13 +180,12 @@ final class LocalIncarnation {
 
     /** Returns whether an incarnation, of this server too, asks for {@link Change.Leaving}. */
     boolean isLeaving(ServerId server, Incarnation incarnation) {
-        boolean asks =
-                server.equals(self.id())
-                        ? releaseSlow
-                        : self.members()
-                                .identity(server, incarnation.identity())
-                                .problems()
-                                .contains(Header.Problem.LEAVING);
+        boolean asks = server.equals(self.id())
+                ? releaseSlow
+                : self.members()
+                        .identity(server, incarnation.identity())
+                        .problems()
+                        .contains(Header.Problem.LEAVING);
         return asks && incarnationOf(server, incarnation.identity()).equals(incarnation);
     }
 
@@ -223,19 +214,16 @@ final class LocalIncarnation {
     }
 
     /**
-     * Reason why this incarnation must end; empty while it may go on. I11: a chosen view shows it
-     * as ended, or this server was asked to agree to its end. I3: a server that is up and never
-     * gets the configuration in force would keep data that the others acquire.
+     * Reason why this incarnation must end; empty while it may go on. I11: a chosen view shows it as ended, or this
+     * server was asked to agree to its end. I3: a server that is up and never gets the configuration in force would
+     * keep data that the others acquire.
      */
     private Optional<String> endReason() {
         Optional<ServerState> serverState = self.serverState();
-        boolean over =
-                serverState
-                        .filter(
-                                it ->
-                                        it.state() != ServerState.State.UP
-                                                && it.incarnation().number() >= number)
-                        .isPresent();
+        boolean over = serverState
+                .filter(it ->
+                        it.state() != ServerState.State.UP && it.incarnation().number() >= number)
+                .isPresent();
         if (over) {
             return Optional.of("a quorum agreed that this server was down");
         }
@@ -248,9 +236,8 @@ final class LocalIncarnation {
     }
 
     /**
-     * Begins the full release, because this incarnation has ended or is about to. Meanwhile the
-     * number of the next one becomes durable, so that nothing waits for the disk later. It is not
-     * used before.
+     * Begins the full release, because this incarnation has ended or is about to. Meanwhile the number of the next one
+     * becomes durable, so that nothing waits for the disk later. It is not used before.
      */
     void beginRelease() {
         phase = Phase.RELEASING;
@@ -264,8 +251,8 @@ final class LocalIncarnation {
     }
 
     /**
-     * Notes that nothing is held. The next incarnation is above the last one and above that of the
-     * view. A server that leaves tells the others until they agree to its end, for L at most.
+     * Notes that nothing is held. The next incarnation is above the last one and above that of the view. A server that
+     * leaves tells the others until they agree to its end, for L at most.
      */
     void released(Moment now) {
         reserve();
@@ -285,15 +272,12 @@ final class LocalIncarnation {
     /** Returns whether this server leaves, and need not wait for the others any more. */
     boolean mayDepart(Moment now) {
         View known = self.knownView();
-        return leaving
-                && !isReleasing()
-                && !(known.isFormed() && known.isUp(self.id()) && now.isBefore(departBy));
+        return leaving && !isReleasing() && !(known.isFormed() && known.isUp(self.id()) && now.isBefore(departBy));
     }
 
     /**
-     * Notes that a last will is handed out, and returns the incarnation that it names. It is
-     * durable, so every later incarnation is above it. Empty while there is none, or while this
-     * server is not up or about to leave.
+     * Notes that a last will is handed out, and returns the incarnation that it names. It is durable, so every later
+     * incarnation is above it. Empty while there is none, or while this server is not up or about to leave.
      */
     Optional<Long> issueLastWill() {
         long named = self.stateTracker().durable().incarnation();
@@ -306,14 +290,12 @@ final class LocalIncarnation {
     }
 
     /**
-     * Reserves the next incarnation. R16: it is above the one of the last will, unless this server
-     * leaves. Then the last will says the same as the server itself. A server that goes on needs a
-     * new number, and so a disk that works.
+     * Reserves the next incarnation. R16: it is above the one of the last will, unless this server leaves. Then the
+     * last will says the same as the server itself. A server that goes on needs a new number, and so a disk that works.
      */
     private void reserve() {
-        long over =
-                Math.max(
-                        number, self.serverState().map(it -> it.incarnation().number()).orElse(0L));
+        long over = Math.max(
+                number, self.serverState().map(it -> it.incarnation().number()).orElse(0L));
         if (!leaving) {
             over = Math.max(over, finalNumber);
         }
@@ -325,8 +307,8 @@ final class LocalIncarnation {
     }
 
     /**
-     * Starts the next incarnation if nothing is held and its number is durable. Returns whether it
-     * started. The number for its end is reserved at once.
+     * Starts the next incarnation if nothing is held and its number is durable. Returns whether it started. The number
+     * for its end is reserved at once.
      */
     boolean tryStart(Moment now, long installedEpoch) {
         long next = self.stateTracker().current().incarnation();

@@ -42,18 +42,16 @@ final class LocalProblems {
     }
 
     /**
-     * Problems that the next message tells. Missing data are told at once, because others combine
-     * them with the settled epoch. The rest is as of the last look.
+     * Problems that the next message tells. Missing data are told at once, because others combine them with the settled
+     * epoch. The rest is as of the last look.
      */
     ImmutableSet<Header.Problem> latest() {
-        ImmutableSet<Header.Problem> all =
-                dataMissing ? with(Header.Problem.DATA_MISSING, others) : others;
+        ImmutableSet<Header.Problem> all = dataMissing ? with(Header.Problem.DATA_MISSING, others) : others;
         all = outdatedSettings ? with(Header.Problem.OUTDATED_SETTINGS, all) : all;
         return local.isReleaseSlow() ? with(Header.Problem.LEAVING, all) : all;
     }
 
-    private static ImmutableSet<Header.Problem> with(
-            Header.Problem one, ImmutableSet<Header.Problem> rest) {
+    private static ImmutableSet<Header.Problem> with(Header.Problem one, ImmutableSet<Header.Problem> rest) {
         return ImmutableSet.<Header.Problem>builder().add(one).addAll(rest).build();
     }
 

@@ -63,15 +63,13 @@ record LocalServer(
     /** Longest L + g that was ever in force here. R6 waits for so long. */
     Duration longestBinding() {
         Duration left = stateTracker.current().recovery().longestBinding();
-        return Comparators.max(
-                Comparators.max(knownView().longestBinding(), left), timing().longestBinding());
+        return Comparators.max(Comparators.max(knownView().longestBinding(), left), timing().longestBinding());
     }
 
     /**
-     * Time that a voter must have run before it forms a cluster. It is long enough that all leases
-     * of an earlier cluster have ended, and that all voters are mature. So they come up together,
-     * and each releases what the others are given (R11). After a recovery everything was released,
-     * so nobody has to be mature.
+     * Time that a voter must have run before it forms a cluster. It is long enough that all leases of an earlier
+     * cluster have ended, and that all voters are mature. So they come up together, and each releases what the others
+     * are given (R11). After a recovery everything was released, so nobody has to be mature.
      */
     Duration formationWait() {
         return stateTracker.current().recovery().isNone()
@@ -80,8 +78,8 @@ record LocalServer(
     }
 
     /**
-     * Servers that must be reached before a cluster is formed: the voters of the file, without
-     * those that an operator declared lost.
+     * Servers that must be reached before a cluster is formed: the voters of the file, without those that an operator
+     * declared lost.
      */
     ImmutableSortedSet<ServerId> founders() {
         ImmutableSortedSet<ServerId> lost = stateTracker.current().recovery().lost();
@@ -90,10 +88,9 @@ record LocalServer(
     }
 
     /**
-     * Finds a server that is no founder, and shows that a cluster exists already. It is unknown to
-     * the file, or has a lease. Its answer counts until a restart, because a later cut ends no
-     * cluster. An unproven message may be a recorded one, so it counts only for a while. Empty if
-     * this server has a cluster, or follows a recovery order.
+     * Finds a server that is no founder, and shows that a cluster exists already. It is unknown to the file, or has a
+     * lease. Its answer counts until a restart, because a later cut ends no cluster. An unproven message may be a
+     * recorded one, so it counts only for a while. Empty if this server has a cluster, or follows a recovery order.
      */
     Optional<ServerId> otherClusterMember(Moment now) {
         if (knownView().isFormed() || !stateTracker.current().recovery().isNone()) {
@@ -126,8 +123,8 @@ record LocalServer(
     }
 
     /**
-     * Stores the configuration that the view puts in force, if it is here, and the next candidate.
-     * So a quorum never puts a configuration in force that its voters have only in memory.
+     * Stores the configuration that the view puts in force, if it is here, and the next candidate. So a quorum never
+     * puts a configuration in force that its voters have only in memory.
      */
     void rememberConfigurations(View view) {
         String before = stateTracker.current().configurationText();
@@ -138,9 +135,7 @@ record LocalServer(
                 knownConfigs.candidateText());
     }
 
-    /**
-     * R21: returns whether a header offers a better candidate for the very view that is known here.
-     */
+    /** R21: returns whether a header offers a better candidate for the very view that is known here. */
     boolean isCandidateWanted(Moment now, Header header) {
         View known = knownView();
         return header.clusterId() == known.clusterId()
@@ -166,8 +161,8 @@ record LocalServer(
     }
 
     /**
-     * R2: returns whether there was a round trip within L with this identity, in any incarnation. A
-     * vote for "up" needs that.
+     * R2: returns whether there was a round trip within L with this identity, in any incarnation. A vote for "up" needs
+     * that.
      */
     boolean isReached(Moment now, ServerId other, long identity) {
         return other.equals(id)
@@ -185,25 +180,24 @@ record LocalServer(
     }
 
     /**
-     * Returns whether a voter should answer: it is reached with the identity that votes, and did
-     * not fall silent after a last will.
+     * Returns whether a voter should answer: it is reached with the identity that votes, and did not fall silent after
+     * a last will.
      */
     boolean isAwaited(Moment now, ServerId voter) {
         MemberIdentity member = members.current(voter);
         return voter.equals(id)
-                || (isVoter(voter, member.identity())
-                        && isReached(now, member)
-                        && !member.isSilentSinceLastWill());
+                || (isVoter(voter, member.identity()) && isReached(now, member) && !member.isSilentSinceLastWill());
     }
 
     /**
-     * R14: returns whether a server knows enough of this cluster to come in. An identity that was
-     * replaced learns that from the newest view, and stops instead. A server that was never in need
-     * not know the newest view. Otherwise a cluster that grows lets in one server at a time.
+     * R14: returns whether a server knows enough of this cluster to come in. An identity that was replaced learns that
+     * from the newest view, and stops instead. A server that was never in need not know the newest view. Otherwise a
+     * cluster that grows lets in one server at a time.
      */
     boolean isUpToDate(ServerState serverState, MemberIdentity memberIdentity) {
         return memberIdentity.clusterId() == knownView().clusterId()
-                && (serverState.identity() == 0 || memberIdentity.epoch() >= knownView().epoch());
+                && (serverState.identity() == 0
+                        || memberIdentity.epoch() >= knownView().epoch());
     }
 
     /** Returns whether this server and those that it reached within L could be a quorum. */
@@ -212,23 +206,21 @@ record LocalServer(
     }
 
     /**
-     * Returns whether a quorum of the view's voters is reached, and acts on a view of its cluster
-     * with at least that epoch. A header tells only of a view that is durable on its sender.
+     * Returns whether a quorum of the view's voters is reached, and acts on a view of its cluster with at least that
+     * epoch. A header tells only of a view that is durable on its sender.
      */
     boolean isQuorumActing(Moment now, View view, long leastEpoch) {
-        return view.isQuorum(
-                (voter, identity) -> {
-                    MemberIdentity member = members.identity(voter, identity);
-                    return member.clusterId() == view.clusterId()
-                            && member.epoch() >= leastEpoch
-                            && isReached(now, voter, identity);
-                });
+        return view.isQuorum((voter, identity) -> {
+            MemberIdentity member = members.identity(voter, identity);
+            return member.clusterId() == view.clusterId()
+                    && member.epoch() >= leastEpoch
+                    && isReached(now, voter, identity);
+        });
     }
 
     /**
-     * Returns whether a quorum of the voters is reached and belongs to that cluster. Before this
-     * server has a view, the voters are those of its file. Later they are those of the view, or
-     * those that only the file lists.
+     * Returns whether a quorum of the voters is reached and belongs to that cluster. Before this server has a view, the
+     * voters are those of its file. Later they are those of the view, or those that only the file lists.
      */
     boolean isQuorumIn(Moment now, long clusterId) {
         View known = knownView();
@@ -249,8 +241,8 @@ record LocalServer(
     }
 
     /**
-     * Time for which a server that starts listens for the cluster of its file, before it comes up
-     * in the cluster of its disk. The time is zero unless the file may be of another cluster.
+     * Time for which a server that starts listens for the cluster of its file, before it comes up in the cluster of its
+     * disk. The time is zero unless the file may be of another cluster.
      */
     Duration foreignClusterWait() {
         ClusterConfig file = knownConfigs.file();
@@ -272,18 +264,16 @@ record LocalServer(
     }
 
     /**
-     * Time that the disks of the reached voters may add to a round. Timeouts that only serve
-     * progress include it: a retry would need the same writes again. Leases and R20 never do.
+     * Time that the disks of the reached voters may add to a round. Timeouts that only serve progress include it: a
+     * retry would need the same writes again. Leases and R20 never do.
      */
     Duration diskAllowance(Moment now) {
         return (knownView().isFormed() ? knownView().voters() : founders())
                 .stream()
                         .filter(voter -> isAwaited(now, voter))
-                        .map(
-                                voter ->
-                                        voter.equals(id)
-                                                ? writeLatency.estimate(now)
-                                                : members.current(voter).writeLatency())
+                        .map(voter -> voter.equals(id)
+                                ? writeLatency.estimate(now)
+                                : members.current(voter).writeLatency())
                         .filter(latency -> latency.compareTo(WriteLatency.HUNG) < 0)
                         .reduce(Duration.ZERO, Comparators::max)
                         .multipliedBy(WRITES_PER_ROUND);
@@ -293,25 +283,22 @@ record LocalServer(
     Optional<ServerState> serverState() {
         return knownView()
                 .stateOf(id)
-                .filter(serverState -> serverState.identity() == stateTracker.current().identity());
+                .filter(serverState ->
+                        serverState.identity() == stateTracker.current().identity());
     }
 
     /**
-     * Number of voters that may propose before this one: those that are up first, then by id. This
-     * server gives them time to do so. The first voter has the lowest id among those that are up,
-     * reached from here, and not silent since a last will.
+     * Number of voters that may propose before this one: those that are up first, then by id. This server gives them
+     * time to do so. The first voter has the lowest id among those that are up, reached from here, and not silent since
+     * a last will.
      */
     int proposerRank(Moment now) {
         View known = knownView();
-        return (int)
-                (known.isFormed() ? known.voters() : founders())
-                        .stream()
-                                .filter(other -> !other.equals(id) && isAwaited(now, other))
-                                .filter(
-                                        other ->
-                                                known.isUp(other) == known.isUp(id)
-                                                        ? other.compareTo(id) < 0
-                                                        : known.isUp(other))
-                                .count();
+        return (int) (known.isFormed() ? known.voters() : founders())
+                .stream()
+                        .filter(other -> !other.equals(id) && isAwaited(now, other))
+                        .filter(other ->
+                                known.isUp(other) == known.isUp(id) ? other.compareTo(id) < 0 : known.isUp(other))
+                        .count();
     }
 }

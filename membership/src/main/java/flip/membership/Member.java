@@ -10,10 +10,7 @@ import java.util.TreeMap;
 
 /** Another server as this one sees it: its identities, its probe, and its suspicion. */
 final class Member {
-    /**
-     * Most identities: the present one, the former one, and two that a misconfigured machine may
-     * bring.
-     */
+    /** Most identities: the present one, the former one, and two that a misconfigured machine may bring. */
     private static final int MAX_IDENTITIES = 4;
 
     private final ServerId id;
@@ -68,9 +65,7 @@ final class Member {
         if (found == null) {
             // Recorded messages of many identities get no more answers than those of a few.
             Throttle lateAnswers =
-                    memberIdentities.size() == MAX_IDENTITIES
-                            ? forgetOldest().lateAnswers()
-                            : new Throttle();
+                    memberIdentities.size() == MAX_IDENTITIES ? forgetOldest().lateAnswers() : new Throttle();
             found = new MemberIdentity(identity, lateAnswers, forgottenEcho);
             memberIdentities.put(identity, found);
         }
@@ -96,9 +91,7 @@ final class Member {
 
     /** Moment at which any identity was last heard, proven or not. */
     Moment heardAt() {
-        return memberIdentities.values().stream()
-                .map(MemberIdentity::heardAt)
-                .reduce(Moment.NEVER, Moment::later);
+        return memberIdentities.values().stream().map(MemberIdentity::heardAt).reduce(Moment.NEVER, Moment::later);
     }
 
     RoundTripTime roundTripTime() {
@@ -145,9 +138,7 @@ final class Member {
         asked = Optional.of(configVersion);
     }
 
-    /**
-     * Takes the answer to such a request; empty when this member was not asked for that version.
-     */
+    /** Takes the answer to such a request; empty when this member was not asked for that version. */
     Optional<ConfigVersion> takeAnswer(ConfigVersion configVersion) {
         Optional<ConfigVersion> answered = asked.filter(configVersion::equals);
         if (answered.isPresent()) {
@@ -169,13 +160,10 @@ final class Member {
 
     /** Proven identities go last, so that recorded messages cannot empty a replay window. */
     private MemberIdentity forgetOldest() {
-        MemberIdentity oldest =
-                memberIdentities.values().stream()
-                        .filter(it -> it != current)
-                        .min(
-                                Comparator.comparing(MemberIdentity::isProven)
-                                        .thenComparing(MemberIdentity::heardAt))
-                        .orElseThrow();
+        MemberIdentity oldest = memberIdentities.values().stream()
+                .filter(it -> it != current)
+                .min(Comparator.comparing(MemberIdentity::isProven).thenComparing(MemberIdentity::heardAt))
+                .orElseThrow();
         memberIdentities.remove(oldest.identity());
         forgottenEcho = Math.max(forgottenEcho, oldest.highestEchoed());
         return oldest;

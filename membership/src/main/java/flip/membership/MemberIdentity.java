@@ -11,8 +11,8 @@ import flip.membership.protocol.ReleaseProgress;
 import java.time.Duration;
 
 /**
- * Identity of a member, with the content of its latest header. The highest incarnation counts, and
- * within it the highest sequence number.
+ * Identity of a member, with the content of its latest header. The highest incarnation counts, and within it the
+ * highest sequence number.
  */
 final class MemberIdentity {
     /** Identity of which nothing was ever heard. */
@@ -58,16 +58,16 @@ final class MemberIdentity {
     }
 
     /**
-     * Limits the answers to requests that may have waited for long. Recorded pings of one identity
-     * take none from another.
+     * Limits the answers to requests that may have waited for long. Recorded pings of one identity take none from
+     * another.
      */
     Throttle lateAnswers() {
         return lateAnswers;
     }
 
     /**
-     * Returns whether a message with that echo may have counted before this entry was made. The
-     * window that would tell went with a forgotten entry.
+     * Returns whether a message with that echo may have counted before this entry was made. The window that would tell
+     * went with a forgotten entry.
      */
     boolean mayHaveCounted(long echoed) {
         return echoed <= forgottenEcho;
@@ -91,8 +91,8 @@ final class MemberIdentity {
     }
 
     /**
-     * Notes a message that may be recorded, or come from a machine with a copy of the disk. While
-     * the real server answers, that changes nothing for it.
+     * Notes a message that may be recorded, or come from a machine with a copy of the disk. While the real server
+     * answers, that changes nothing for it.
      */
     void heardUnproven(Moment now, long sequenceNumber, boolean answers) {
         if (sequenceNumber > Math.max(highestHeard, highestProven)) {
@@ -109,10 +109,8 @@ final class MemberIdentity {
      */
     void update(Header header, boolean isLastWill) {
         highestEchoed = Math.max(highestEchoed, header.echo());
-        boolean newer =
-                header.incarnation() > incarnation.number()
-                        || (header.incarnation() == incarnation.number()
-                                && header.sequenceNumber() > latestNumber);
+        boolean newer = header.incarnation() > incarnation.number()
+                || (header.incarnation() == incarnation.number() && header.sequenceNumber() > latestNumber);
         if (!newer) {
             // The server is back, and votes before its start sweep is over: this message is newer
             // than the last will.
@@ -137,8 +135,7 @@ final class MemberIdentity {
     /**
      * Notes a round trip that began at that moment.
      *
-     * @param living whether the member has an incarnation; before its start sweep is over it only
-     *     votes
+     * @param living whether the member has an incarnation; before its start sweep is over it only votes
      */
     void reached(Moment sentAt, boolean living) {
         reachedAt = Moment.later(reachedAt, sentAt);
@@ -211,10 +208,7 @@ final class MemberIdentity {
         return problems;
     }
 
-    /**
-     * Returns whether the member has been silent since its last will. Then no round waits for its
-     * vote.
-     */
+    /** Returns whether the member has been silent since its last will. Then no round waits for its vote. */
     boolean isSilentSinceLastWill() {
         return silentSinceLastWill;
     }

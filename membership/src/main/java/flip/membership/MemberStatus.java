@@ -22,8 +22,7 @@ import java.time.Duration;
  * @param inOtherCluster whether the member is reached, and has a lease of another cluster
  * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
- * @param silentSinceLastWill whether its last message came from its driver, so that its agent is
- *     dead or hangs
+ * @param silentSinceLastWill whether its last message came from its driver, so that its agent is dead or hangs
  */
 public record MemberStatus(
         Incarnation incarnation,

@@ -39,8 +39,8 @@ final class Members {
     }
 
     /**
-     * Adds a server that no configuration names. Anybody with the key can make up such servers. So
-     * they have room only up to the number of servers that a view can have.
+     * Adds a server that no configuration names. Anybody with the key can make up such servers. So they have room only
+     * up to the number of servers that a view can have.
      */
     void addUnlisted(ServerId id) {
         if (members.size() < View.MAX_SERVERS) {
@@ -80,10 +80,7 @@ final class Members {
         restartedAt = Moment.later(restartedAt, from);
     }
 
-    /**
-     * Moment since which an identity with an incarnation has had no round trip. A vote for "down"
-     * depends on it.
-     */
+    /** Moment since which an identity with an incarnation has had no round trip. A vote for "down" depends on it. */
     Moment silentSince(ServerId id, long identity) {
         return silentSince(identity(id, identity));
     }

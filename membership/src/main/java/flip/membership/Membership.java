@@ -24,9 +24,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Membership of one server: which servers are up, and what a quorum agreed to. Each method takes
- * the present moment of this server's clock. It returns effects, and the caller does the sending
- * and writing.
+ * Membership of one server: which servers are up, and what a quorum agreed to. Each method takes the present moment of
+ * this server's clock. It returns effects, and the caller does the sending and writing.
  */
 public final class Membership {
     private final LocalServer self;
@@ -67,18 +66,17 @@ public final class Membership {
             Moment now,
             Rules rules) {
         StateTracker stateTracker = StateTracker.of(persistentState, random);
-        self =
-                new LocalServer(
-                        id,
-                        rules,
-                        random,
-                        stateTracker,
-                        new Members(id, now),
-                        new KnownConfigs(reader, file, persistentState),
-                        new SequenceNumbers(stateTracker),
-                        new ProposedDowns(rules),
-                        new ExclusionRequests(),
-                        new WriteLatency());
+        self = new LocalServer(
+                id,
+                rules,
+                random,
+                stateTracker,
+                new Members(id, now),
+                new KnownConfigs(reader, file, persistentState),
+                new SequenceNumbers(stateTracker),
+                new ProposedDowns(rules),
+                new ExclusionRequests(),
+                new WriteLatency());
         startedAt = now;
         joinStatus = new JoinStatus(self, now);
         wakeAt = now;
@@ -99,18 +97,17 @@ public final class Membership {
         clusterSwitch = new ClusterSwitch(self, local, foreignViews, recoveryProtocol);
         acceptor = new Acceptor(self, votePolicy);
         configExchange = new ConfigExchange(self, prober);
-        dispatcher =
-                new MessageDispatcher(
-                        self,
-                        local,
-                        leaseGrantor,
-                        acceptor,
-                        proposer,
-                        learner,
-                        receiver,
-                        prober,
-                        recoveryProtocol,
-                        configExchange);
+        dispatcher = new MessageDispatcher(
+                self,
+                local,
+                leaseGrantor,
+                acceptor,
+                proposer,
+                learner,
+                receiver,
+                prober,
+                recoveryProtocol,
+                configExchange);
         self.members().add(file.roster().ids());
         self.members().add(self.knownConfigs().latest().roster().ids());
         self.members().add(self.knownView().serverStates().keySet());
@@ -130,13 +127,8 @@ public final class Membership {
     public List<Effect> heardSelf(Moment now, Message.Body body) {
         return step(
                 now,
-                effects ->
-                        dispatcher.agreementStep(
-                                now,
-                                self.id(),
-                                self.stateTracker().current().identity(),
-                                body,
-                                effects));
+                effects -> dispatcher.agreementStep(
+                        now, self.id(), self.stateTracker().current().identity(), body, effects));
     }
 
     /** Does what is due. The moment {@link #wakeAt} has come. */
@@ -187,8 +179,7 @@ public final class Membership {
             rememberExclusions(
                     self.exclusionRequests().of(self.id()),
                     self.exclusionRequests().conditionsOf(self.id()));
-            effects.note(
-                    new Notice.IncarnationStarted(local.incarnation().number(), local.wants()));
+            effects.note(new Notice.IncarnationStarted(local.incarnation().number(), local.wants()));
             // The exclusions go out before any server hears that this incarnation wants up.
             dispatcher.repeatExclusions(effects);
             prober.announce(now, effects);
@@ -261,9 +252,7 @@ public final class Membership {
 
     /** Makes the last will (R16). Empty while no incarnation is reserved, or nobody needs it. */
     public ImmutableSortedMap<ServerId, Message> lastWill(Moment now) {
-        return local.issueLastWill()
-                .map(named -> prober.lastWill(now, named))
-                .orElse(ImmutableSortedMap.of());
+        return local.issueLastWill().map(named -> prober.lastWill(now, named)).orElse(ImmutableSortedMap.of());
     }
 
     /** Returns whether a message with this number would soon be refused as a replay. */
@@ -272,8 +261,8 @@ public final class Membership {
     }
 
     /**
-     * R17: ends this incarnation, because the driver with its last will is gone or about to be. The
-     * last will may have been sent. The next incarnation is above the one that it names.
+     * R17: ends this incarnation, because the driver with its last will is gone or about to be. The last will may have
+     * been sent. The next incarnation is above the one that it names.
      */
     public List<Effect> lastWillMayBeSent(Moment now) {
         return step(now, local::lastWillMayBeSent);
@@ -286,10 +275,8 @@ public final class Membership {
         self.sequenceNumbers().clockJumped(now, self.stateTracker().durable().sequenceLimit());
         // The machine may have been suspended. The monotonic clock does not show for how long.
         self.members().restartSilence(now);
-        effects.note(
-                new Notice.Told(
-                        Notice.Code.CLOCK_JUMPED,
-                        "the clock jumped ahead: every lease has to be granted again"));
+        effects.note(new Notice.Told(
+                Notice.Code.CLOCK_JUMPED, "the clock jumped ahead: every lease has to be granted again"));
         dispatcher.grantSelf(now);
         prober.announce(now, effects);
         return finish(now, effects);
@@ -311,15 +298,11 @@ public final class Membership {
     }
 
     /**
-     * Begins a recovery without the voters that an operator calls lost for good. The new epochs are
-     * higher than {@code above}.
+     * Begins a recovery without the voters that an operator calls lost for good. The new epochs are higher than
+     * {@code above}.
      */
     public List<Effect> recover(Moment now, Set<ServerId> lost, long above) {
-        return step(
-                now,
-                effects ->
-                        recoveryProtocol.begin(
-                                now, ImmutableSortedSet.copyOf(lost), above, effects));
+        return step(now, effects -> recoveryProtocol.begin(now, ImmutableSortedSet.copyOf(lost), above, effects));
     }
 
     /** Reason why a recovery would be refused now; empty when there is none. */
@@ -335,21 +318,11 @@ public final class Membership {
     private void rememberExclusions(ImmutableList<Exclusion> groups, ServerConditions conditions) {
         // This request never expires.
         self.exclusionRequests()
-                .asked(
-                        Moment.FOREVER,
-                        self.id(),
-                        local.incarnation(),
-                        Long.MAX_VALUE,
-                        groups,
-                        conditions);
+                .asked(Moment.FOREVER, self.id(), local.incarnation(), Long.MAX_VALUE, groups, conditions);
     }
 
-    /**
-     * Asks to exclude this server from these groups, and from no others. Reports its conditions,
-     * too.
-     */
-    public List<Effect> requestExclusions(
-            Moment now, List<Exclusion> groups, ServerConditions conditions) {
+    /** Asks to exclude this server from these groups, and from no others. Reports its conditions, too. */
+    public List<Effect> requestExclusions(Moment now, List<Exclusion> groups, ServerConditions conditions) {
         Effects effects = begin(now);
         rememberExclusions(ImmutableList.copyOf(groups), conditions);
         dispatcher.sendExclusions(effects);

@@ -35,17 +35,13 @@ final class MessageBuilder {
         long sequenceNumber = self.sequenceNumbers().next(now, to);
         if (sequenceNumber >= durable.sequenceLimit()) {
             throw new AssertionError(
-                    "sequence number "
-                            + sequenceNumber
-                            + " is not reserved: "
-                            + durable.sequenceLimit());
+                    "sequence number " + sequenceNumber + " is not reserved: " + durable.sequenceLimit());
         }
         View view = durable.knownView();
         // The answer to a first ping proves to its sender that this server heard it.
-        long echo =
-                body instanceof Message.Ack ack
-                        ? ack.pingNumber()
-                        : self.members().find(to).map(Member::echo).orElse(0L);
+        long echo = body instanceof Message.Ack ack
+                ? ack.pingNumber()
+                : self.members().find(to).map(Member::echo).orElse(0L);
         // R20: a server that cannot act on the known view only votes, as before its start sweep.
         boolean active = !viewLag.isTooOld();
         return new Message(
@@ -70,8 +66,8 @@ final class MessageBuilder {
     }
 
     /**
-     * Makes the last will for one receiver: the next incarnation wants out. The message says
-     * nothing about views and data.
+     * Makes the last will for one receiver: the next incarnation wants out. The message says nothing about views and
+     * data.
      */
     Message buildLastWill(Moment now, ServerId to, long nextIncarnation) {
         Message.LastWill will = new Message.LastWill();

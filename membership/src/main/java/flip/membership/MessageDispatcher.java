@@ -66,20 +66,18 @@ final class MessageDispatcher {
             // Before the sender hears that this incarnation wants up. Never in answer to the same.
             tellExclusions(from, effects);
         }
-        boolean isRequest =
-                body instanceof Message.Ping
-                        || body instanceof Message.ViewWanted
-                        || body instanceof Message.ConfigurationWanted;
+        boolean isRequest = body instanceof Message.Ping
+                || body instanceof Message.ViewWanted
+                || body instanceof Message.ConfigurationWanted;
         if (isRequest && !receiver.isAnswered(now, heard)) {
             return;
         }
         if (body instanceof Message.Ping) {
-            LeaseGrant grant =
-                    leaseGrantor.grant(
-                            now,
-                            from,
-                            new Incarnation(header.identity(), header.incarnation()),
-                            self.sequenceNumbers().sentAt(header.echo()));
+            LeaseGrant grant = leaseGrantor.grant(
+                    now,
+                    from,
+                    new Incarnation(header.identity(), header.incarnation()),
+                    self.sequenceNumbers().sentAt(header.echo()));
             receiver.answer(now, heard, outer, grant, effects);
             prober.fallIntoStep(now, from);
         } else if (body instanceof Message.Ack ack) {
@@ -93,12 +91,8 @@ final class MessageDispatcher {
         } else if (body instanceof Message.ConfigurationWanted wanted) {
             self.knownConfigs()
                     .find(wanted.configVersion())
-                    .ifPresent(
-                            found ->
-                                    effects.send(
-                                            from,
-                                            new Message.ConfigurationOffered(
-                                                    found.configVersion(), found.text())));
+                    .ifPresent(found ->
+                            effects.send(from, new Message.ConfigurationOffered(found.configVersion(), found.text())));
         } else if (body instanceof Message.ConfigurationOffered offered) {
             self.members()
                     .find(from)
@@ -130,9 +124,9 @@ final class MessageDispatcher {
     }
 
     /**
-     * Repeats the exclusion request to a server that has just spoken to this one, until the new
-     * incarnation is up. That server may have ignored earlier requests as unproven. And the view
-     * from before a restart may have exclusions that the next one lacks.
+     * Repeats the exclusion request to a server that has just spoken to this one, until the new incarnation is up. That
+     * server may have ignored earlier requests as unproven. And the view from before a restart may have exclusions that
+     * the next one lacks.
      */
     private void tellExclusions(ServerId to, Effects effects) {
 
@@ -151,10 +145,7 @@ final class MessageDispatcher {
         }
     }
 
-    /**
-     * Sends the exclusion request, even if the view agrees with it, because another view may be on
-     * its way.
-     */
+    /** Sends the exclusion request, even if the view agrees with it, because another view may be on its way. */
     void sendExclusions(Effects effects) {
         long incarnation = local.incarnation().number();
         if (incarnation > 0) {
@@ -179,8 +170,7 @@ final class MessageDispatcher {
     }
 
     /** Takes a step of a round of agreement, from a voter or from this server itself. */
-    void agreementStep(
-            Moment now, ServerId from, long identity, Message.Body body, Effects effects) {
+    void agreementStep(Moment now, ServerId from, long identity, Message.Body body, Effects effects) {
         if (body instanceof Message.Prepare prepare) {
             acceptor.prepare(now, from, prepare, effects);
         } else if (body instanceof Message.Accept accept) {
@@ -191,14 +181,12 @@ final class MessageDispatcher {
             learned(now, promised.knownView(), effects);
             proposer.promised(now, from, identity, promised, effects);
         } else if (body instanceof Message.Accepted accepted) {
-            proposer.accepted(from, accepted, effects)
-                    .ifPresent(
-                            view -> {
-                                for (Member member : self.members().all()) {
-                                    effects.send(member.id(), new Message.Chosen(view));
-                                }
-                                pingIfNews(now, learner.chosen(now, view, effects), effects);
-                            });
+            proposer.accepted(from, accepted, effects).ifPresent(view -> {
+                for (Member member : self.members().all()) {
+                    effects.send(member.id(), new Message.Chosen(view));
+                }
+                pingIfNews(now, learner.chosen(now, view, effects), effects);
+            });
         }
     }
 
@@ -228,10 +216,10 @@ final class MessageDispatcher {
     }
 
     /**
-     * Pings each living voter whose grant is missing, at most some times in a period. The echo in a
-     * message ends the probe of its sender. So nothing else would ask before the next period, for
-     * instance after a cut. One more ping may not do: a voter grants nothing for the echo of an old
-     * message, such as one that the network kept during the cut.
+     * Pings each living voter whose grant is missing, at most some times in a period. The echo in a message ends the
+     * probe of its sender. So nothing else would ask before the next period, for instance after a cut. One more ping
+     * may not do: a voter grants nothing for the echo of an old message, such as one that the network kept during the
+     * cut.
      */
     void askForGrants(Moment now, Effects effects) {
         for (Member member : withoutGrant(now)) {
@@ -252,17 +240,12 @@ final class MessageDispatcher {
     private List<Member> withoutGrant(Moment now) {
         List<Member> found = new ArrayList<>();
         if (self.knownView().isUp(self.id(), local.incarnation())) {
-            self.knownView()
-                    .serverStates()
-                    .ofVoters()
-                    .forEach(
-                            (id, serverState) -> {
-                                if (!local.leaseHolder().isGranted(now, id)
-                                        && (serverState.state() == ServerState.State.UP
-                                                || self.isReached(now, id))) {
-                                    self.members().find(id).ifPresent(found::add);
-                                }
-                            });
+            self.knownView().serverStates().ofVoters().forEach((id, serverState) -> {
+                if (!local.leaseHolder().isGranted(now, id)
+                        && (serverState.state() == ServerState.State.UP || self.isReached(now, id))) {
+                    self.members().find(id).ifPresent(found::add);
+                }
+            });
         }
         return found;
     }

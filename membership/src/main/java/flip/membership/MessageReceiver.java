@@ -11,9 +11,9 @@ import flip.membership.protocol.View;
 import java.util.Optional;
 
 /**
- * Takes in the header of every message: it checks that the message is fresh, and notes round trips
- * and news. A message that was recorded, or made before this process began, has no effect. One
- * exception: an unproven ping is answered, but gets no grant.
+ * Takes in the header of every message: it checks that the message is fresh, and notes round trips and news. A message
+ * that was recorded, or made before this process began, has no effect. One exception: an unproven ping is answered, but
+ * gets no grant.
  */
 final class MessageReceiver {
     private final LocalServer self;
@@ -72,35 +72,30 @@ final class MessageReceiver {
         return Optional.empty();
     }
 
-    /**
-     * Returns whether a message may have waited for long: it echoes nothing that this server sent
-     * within L.
-     */
+    /** Returns whether a message may have waited for long: it echoes nothing that this server sent within L. */
     private boolean isLate(Moment now, Message message) {
         Moment sentAt = self.sequenceNumbers().sentAt(message.header().echo());
         return now.since(sentAt).compareTo(self.pingTimeout()) > 0;
     }
 
     /**
-     * Returns whether a request is to be answered. A server that stood still finds all pings of
-     * that time. If it answered each of them, it would keep everybody busy for longer than it stood
-     * still (StormTest). A stranger can cause such a burst, too, by keeping requests back.
+     * Returns whether a request is to be answered. A server that stood still finds all pings of that time. If it
+     * answered each of them, it would keep everybody busy for longer than it stood still (StormTest). A stranger can
+     * cause such a burst, too, by keeping requests back.
      */
     boolean isAnswered(Moment now, Message request) {
         return !isLate(now, request)
                 || self.members()
                         .find(request.header().sender())
-                        .filter(
-                                member ->
-                                        member.identityOrNew(request.header().identity())
-                                                .lateAnswers()
-                                                .tryPass(now, self.pingTimeout().dividedBy(5)))
+                        .filter(member -> member.identityOrNew(request.header().identity())
+                                .lateAnswers()
+                                .tryPass(now, self.pingTimeout().dividedBy(5)))
                         .isPresent();
     }
 
     /**
-     * Checks that a message is from a configured server, is no replay, and was made after its
-     * sender heard this process.
+     * Checks that a message is from a configured server, is no replay, and was made after its sender heard this
+     * process.
      *
      * @param direct whether it came without a relay
      */
@@ -157,8 +152,7 @@ final class MessageReceiver {
         }
         if (!memberIdentity.window().markSeen(header.sequenceNumber())) {
             // While the member answers, this is only a recorded message.
-            if (memberIdentity.window().isFarBehind(header.sequenceNumber())
-                    && !self.isReached(now, member.id())) {
+            if (memberIdentity.window().isFarBehind(header.sequenceNumber()) && !self.isReached(now, member.id())) {
                 effects.note(
                         now,
                         copyWarnings,
@@ -193,18 +187,13 @@ final class MessageReceiver {
             effects.note(
                     now,
                     clusterWarnings,
-                    new Notice.Told(
-                                    Notice.Code.SERVER_REFUSED,
-                                    member.id() + " " + MemberStatus.IN_OTHER_CLUSTER)
+                    new Notice.Told(Notice.Code.SERVER_REFUSED, member.id() + " " + MemberStatus.IN_OTHER_CLUSTER)
                             .with("server", member.id()));
         }
         return Freshness.FRESH;
     }
 
-    /**
-     * Returns whether a member has a lease of another cluster. It then does not give way to this
-     * one.
-     */
+    /** Returns whether a member has a lease of another cluster. It then does not give way to this one. */
     private boolean isInOtherCluster(Moment now, Member member) {
         return self.knownView().isFormed()
                 && member.current().clusterId() != self.knownView().clusterId()
@@ -214,20 +203,15 @@ final class MessageReceiver {
 
     /** Asks the sender for a newer view, and for a configuration that this server lacks. */
     private void requestNews(Moment now, Member member, Header header, Effects effects) {
-        if (foreignViews.isNews(header)
-                && member.viewRequests().tryPass(now, self.roundTripBound())) {
+        if (foreignViews.isNews(header) && member.viewRequests().tryPass(now, self.roundTripBound())) {
             effects.send(member.id(), new Message.ViewWanted());
         }
         missingConfig(now, member, header)
-                .filter(
-                        configVersion ->
-                                member.configRequests().tryPass(now, self.roundTripBound()))
-                .ifPresent(
-                        configVersion -> {
-                            member.asked(configVersion);
-                            effects.send(
-                                    member.id(), new Message.ConfigurationWanted(configVersion));
-                        });
+                .filter(configVersion -> member.configRequests().tryPass(now, self.roundTripBound()))
+                .ifPresent(configVersion -> {
+                    member.asked(configVersion);
+                    effects.send(member.id(), new Message.ConfigurationWanted(configVersion));
+                });
     }
 
     /** Configuration that the sender has and this server lacks. */
@@ -239,21 +223,19 @@ final class MessageReceiver {
         KnownConfigs knownConfigs = self.knownConfigs();
         ConfigVersion offered = header.configVersion();
         // Before a formation, the log names the keys in which two files differ.
-        boolean differs =
-                !known.isFormed()
-                        && offered.version() == knownConfigs.latest().version()
-                        && offered.digest() != knownConfigs.latest().digest()
-                        && !member.hasSent(offered);
+        boolean differs = !known.isFormed()
+                && offered.version() == knownConfigs.latest().version()
+                && offered.digest() != knownConfigs.latest().digest()
+                && !member.hasSent(offered);
         if ((differs || self.isCandidateWanted(now, header)) && !knownConfigs.isRefused(offered)) {
             return Optional.of(offered);
         }
         // A server that knows the view may have the configuration in force, even if it offers a
         // higher one.
-        boolean missing =
-                known.isFormed()
-                        && header.epoch() >= known.epoch()
-                        && knownConfigs.inForce(known).isEmpty()
-                        && !knownConfigs.isUnusable(known);
+        boolean missing = known.isFormed()
+                && header.epoch() >= known.epoch()
+                && knownConfigs.inForce(known).isEmpty()
+                && !knownConfigs.isUnusable(known);
         return missing ? Optional.of(known.configVersion()) : Optional.empty();
     }
 
@@ -264,16 +246,13 @@ final class MessageReceiver {
         if (!(outer.body() instanceof Message.Relay)) {
             effects.send(asker, ack);
         } else {
-            effects.send(
-                    outer.header().sender(),
-                    new Message.Relay(asker, messageBuilder.build(now, asker, ack)));
+            effects.send(outer.header().sender(), new Message.Relay(asker, messageBuilder.build(now, asker, ack)));
         }
     }
 
     /** Latest statements of the other servers about themselves. */
     ImmutableSortedMap<ServerId, MemberStatus> members(Moment now, Moment startedAt) {
-        ImmutableSortedMap.Builder<ServerId, MemberStatus> members =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, MemberStatus> members = ImmutableSortedMap.naturalOrder();
         for (Member member : self.members().all()) {
             MemberIdentity memberIdentity = member.current();
             Moment since = Moment.later(startedAt, memberIdentity.reachedAt());

@@ -13,8 +13,7 @@ import flip.membership.protocol.Vote;
 import java.time.Duration;
 
 /**
- * Event that is worth a line in the log. The simulator's checks read notices, too. No notice is
- * made for a single ping.
+ * Event that is worth a line in the log. The simulator's checks read notices, too. No notice is made for a single ping.
  */
 public sealed interface Notice {
 
@@ -69,16 +68,10 @@ public sealed interface Notice {
         public String sentence() {
             StringBuilder text = new StringBuilder("view ").append(view.epoch()).append(":");
             view.serverStates()
-                    .forEach(
-                            (id, serverState) ->
-                                    text.append(' ')
-                                            .append(id)
-                                            .append(' ')
-                                            .append(
-                                                    serverState
-                                                            .state()
-                                                            .name()
-                                                            .toLowerCase(java.util.Locale.ROOT)));
+                    .forEach((id, serverState) -> text.append(' ')
+                            .append(id)
+                            .append(' ')
+                            .append(serverState.state().name().toLowerCase(java.util.Locale.ROOT)));
             return text.toString();
         }
     }
@@ -87,9 +80,7 @@ public sealed interface Notice {
     record IncarnationStarted(long incarnation, Header.Wants wants) implements Notice {
         @Override
         public String sentence() {
-            return "incarnation "
-                    + incarnation
-                    + (wants == Header.Wants.UP ? " wants to be up" : " wants to be out");
+            return "incarnation " + incarnation + (wants == Header.Wants.UP ? " wants to be up" : " wants to be out");
         }
     }
 
@@ -113,10 +104,9 @@ public sealed interface Notice {
 
         @Override
         public String sentence() {
-            String names =
-                    groups.size() > MAX_NAMED
-                            ? labels.get(0) + " and " + (groups.size() - 1) + " more"
-                            : String.join(", ", labels);
+            String names = groups.size() > MAX_NAMED
+                    ? labels.get(0) + " and " + (groups.size() - 1) + " more"
+                    : String.join(", ", labels);
             return system
                     + "/"
                     + names
@@ -142,13 +132,7 @@ public sealed interface Notice {
      * @param consequence what follows for the datum; empty when the outcome says enough
      */
     record ScriptRan(
-            String system,
-            String datum,
-            String verb,
-            Duration took,
-            boolean failed,
-            String reason,
-            String consequence)
+            String system, String datum, String verb, Duration took, boolean failed, String reason, String consequence)
             implements Notice {
         @Override
         public String sentence() {
@@ -179,8 +163,7 @@ public sealed interface Notice {
      * @param text configuration of this server
      * @param otherText configuration of the other server
      */
-    record ConfigDiffers(ServerId here, ServerId other, long version, String text, String otherText)
-            implements Notice {
+    record ConfigDiffers(ServerId here, ServerId other, long version, String text, String otherText) implements Notice {
         @Override
         public String sentence() {
             return sentence("");
@@ -281,14 +264,8 @@ public sealed interface Notice {
         @Override
         public boolean isWarning() {
             return switch (code) {
-                case FENCE_ENDED,
-                        JOIN_WAITING,
-                        LEASE_ENDED,
-                        LEASE_HELD,
-                        SERVER_ANSWERS,
-                        SERVER_FIT,
-                        VIEW_REFUSED ->
-                        false;
+                case FENCE_ENDED, JOIN_WAITING, LEASE_ENDED, LEASE_HELD, SERVER_ANSWERS, SERVER_FIT, VIEW_REFUSED ->
+                    false;
                 default -> true;
             };
         }

@@ -5,8 +5,8 @@ import flip.membership.protocol.Moment;
 import java.time.Duration;
 
 /**
- * Keeps this server's own pauses, and its time without a quorum, from counting as silence of the
- * members. A server that is late itself may not suspect others (Lifeguard §IV.A).
+ * Keeps this server's own pauses, and its time without a quorum, from counting as silence of the members. A server that
+ * is late itself may not suspect others (Lifeguard §IV.A).
  */
 final class PauseDetector {
     private final LocalServer self;
@@ -19,9 +19,8 @@ final class PauseDetector {
     }
 
     /**
-     * Takes a pause of this process off the silence of all members. Silence is so counted only
-     * while this process runs. A process that pauses again and again still votes down a lost
-     * server.
+     * Takes a pause of this process off the silence of all members. Silence is so counted only while this process runs.
+     * A process that pauses again and again still votes down a lost server.
      *
      * @param due moment at which {@link Membership#tick} was due
      */
@@ -29,21 +28,17 @@ final class PauseDetector {
         Duration late = now.since(due);
         if (late.compareTo(self.timing().gossipInterval()) > 0) {
             self.members().paused(late);
-            effects.note(
-                    new Notice.Told(
-                                    Notice.Code.PROCESS_PAUSED,
-                                    "this process paused for "
-                                            + late.toMillis()
-                                            + " ms; no server is suspected for that")
-                            .with("paused_ms", late.toMillis()));
+            effects.note(new Notice.Told(
+                            Notice.Code.PROCESS_PAUSED,
+                            "this process paused for " + late.toMillis() + " ms; no server is suspected for that")
+                    .with("paused_ms", late.toMillis()));
         }
     }
 
     /**
-     * Gives the others time when this server reaches a quorum again: L, and as long as it had none,
-     * 2 L at most. A partition may heal link by link. So the first voters that meet wait for the
-     * others before they vote anybody down. Until they meet, {@link VotePolicy} has them say "not
-     * yet".
+     * Gives the others time when this server reaches a quorum again: L, and as long as it had none, 2 L at most. A
+     * partition may heal link by link. So the first voters that meet wait for the others before they vote anybody down.
+     * Until they meet, {@link VotePolicy} has them say "not yet".
      */
     void checkQuorum(Moment now) {
         boolean before = reachesQuorum;

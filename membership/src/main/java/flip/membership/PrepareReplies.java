@@ -42,20 +42,18 @@ final class PrepareReplies {
     }
 
     /**
-     * The reply whose accepted view is the base of the round (R3). At most N - Q voters can lack a
-     * chosen view. So among Q or more replies, sorted by ballot, the (N - Q + 1)-th lowest is the
-     * lowest that may have been chosen.
+     * The reply whose accepted view is the base of the round (R3). At most N - Q voters can lack a chosen view. So
+     * among Q or more replies, sorted by ballot, the (N - Q + 1)-th lowest is the lowest that may have been chosen.
      *
      * @param voters N
      * @param quorum Q; at least so many have replied
      * @param rules without R3 the highest ballot is taken, as in plain Paxos
      */
     Message.Promised base(int voters, int quorum, Rules rules) {
-        List<Message.Promised> sorted =
-                answers.values().stream()
-                        .map(Answer::promised)
-                        .sorted(Comparator.comparing(Message.Promised::acceptedBallot))
-                        .toList();
+        List<Message.Promised> sorted = answers.values().stream()
+                .map(Answer::promised)
+                .sorted(Comparator.comparing(Message.Promised::acceptedBallot))
+                .toList();
         int at = sorted.size() - 1;
         if (rules.has(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN)) {
             at = Math.min(at, voters - quorum);
@@ -70,20 +68,18 @@ final class PrepareReplies {
 
     /** Returns the number of voters that agree to a change, and know that epoch. */
     int votes(int change, long leastEpoch) {
-        return (int)
-                answers.values().stream()
-                        .filter(answer -> answer.promised().knownView().epoch() >= leastEpoch)
-                        .filter(answer -> answer.opinion(change) instanceof Vote.Agreed)
-                        .count();
+        return (int) answers.values().stream()
+                .filter(answer -> answer.promised().knownView().epoch() >= leastEpoch)
+                .filter(answer -> answer.opinion(change) instanceof Vote.Agreed)
+                .count();
     }
 
     /** Returns when enough voters may agree to one of the changes at the earliest. */
     Optional<Moment> quorumPossibleAt(int needed) {
-        int changes =
-                answers.values().stream()
-                        .mapToInt(answer -> answer.promised().votes().size())
-                        .findFirst()
-                        .orElse(0);
+        int changes = answers.values().stream()
+                .mapToInt(answer -> answer.promised().votes().size())
+                .findFirst()
+                .orElse(0);
         return IntStream.range(0, changes)
                 .mapToObj(change -> quorumPossibleAt(change, needed))
                 .flatMap(Optional::stream)

@@ -13,8 +13,8 @@ final class Probe {
     private Duration pause = Duration.ZERO;
 
     /**
-     * Notes a ping, which is repeated after the time-out unless an answer comes. An earlier repeat
-     * stays due. Otherwise frequent pings would put the repeat off for ever.
+     * Notes a ping, which is repeated after the time-out unless an answer comes. An earlier repeat stays due. Otherwise
+     * frequent pings would put the repeat off for ever.
      */
     void started(Moment now, Duration timeout) {
         if (!out) {
@@ -26,8 +26,8 @@ final class Probe {
     }
 
     /**
-     * Notes that the last ping carries news. Only the answer to it, or to a later one, ends the
-     * probe. An answer to an earlier ping does not prove that the news arrived.
+     * Notes that the last ping carries news. Only the answer to it, or to a later one, ends the probe. An answer to an
+     * earlier ping does not prove that the news arrived.
      */
     void bringsNews(Moment now) {
         newsAt = now;
@@ -47,8 +47,8 @@ final class Probe {
     }
 
     /**
-     * Puts the next repeat off, because an earlier ping was just answered. The link works, and the
-     * member may only be slow. TCP restarts its timer in the same way (RFC 6298, §5.3).
+     * Puts the next repeat off, because an earlier ping was just answered. The link works, and the member may only be
+     * slow. TCP restarts its timer in the same way (RFC 6298, §5.3).
      */
     void putOff(Moment until) {
         againAt = Moment.later(againAt, until);

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Probes the other members as SWIM does (§3.1): with pings, and with repeats through relays. It
- * suspects silent members, but does not spread that.
+ * Probes the other members as SWIM does (§3.1): with pings, and with repeats through relays. It suspects silent
+ * members, but does not spread that.
  */
 final class Prober {
     /** SWIM's k: number of relays for one ping. */
@@ -66,8 +66,8 @@ final class Prober {
     }
 
     /**
-     * Lets a ping of the first voter begin the next period, now and then. An idle server then wakes
-     * once in a period, and waking costs more than the work. No period gets longer by this.
+     * Lets a ping of the first voter begin the next period, now and then. An idle server then wakes once in a period,
+     * and waking costs more than the work. No period gets longer by this.
      */
     void fallIntoStep(Moment now, ServerId pinging) {
         View known = self.knownView();
@@ -87,10 +87,7 @@ final class Prober {
         return !now.isBefore(nextPeriodAt);
     }
 
-    /**
-     * Begins a period: pings all voters, and the other members whose turn it is. A voter pings all
-     * members.
-     */
+    /** Begins a period: pings all voters, and the other members whose turn it is. A voter pings all members. */
     void begin(Moment now, Effects effects) {
         relayed = 0;
         periodsSinceStep++;
@@ -140,8 +137,8 @@ final class Prober {
     }
 
     /**
-     * Pings all voters, because something changed. A voter also pings all other members that are
-     * up. If everybody pinged everybody, a view of 25 servers would cost 1,200 messages.
+     * Pings all voters, because something changed. A voter also pings all other members that are up. If everybody
+     * pinged everybody, a view of 25 servers would cost 1,200 messages.
      */
     void announce(Moment now, Effects effects) {
         announce(now, self.isVoter() ? this::isVoterOrUp : this::isVoter, effects);
@@ -174,9 +171,7 @@ final class Prober {
         ImmutableSortedMap.Builder<ServerId, Message> messages = ImmutableSortedMap.naturalOrder();
         for (Member member : self.members().all()) {
             if (isVoterOrUp(member.id())) {
-                messages.put(
-                        member.id(),
-                        messageBuilder.buildLastWill(now, member.id(), nextIncarnation));
+                messages.put(member.id(), messageBuilder.buildLastWill(now, member.id(), nextIncarnation));
             }
         }
         return messages.buildOrThrow();
@@ -187,9 +182,9 @@ final class Prober {
     }
 
     /**
-     * Repeats pings that were not answered in time, and after L/4 through relays, too. No ping is
-     * repeated before its answer can have come. Otherwise slow servers would get more to do, and
-     * stay slow (a metastable failure, Bronson et al., HotOS 2021).
+     * Repeats pings that were not answered in time, and after L/4 through relays, too. No ping is repeated before its
+     * answer can have come. Otherwise slow servers would get more to do, and stay slow (a metastable failure, Bronson
+     * et al., HotOS 2021).
      */
     void repeat(Moment now, Effects effects) {
         for (Member member : probed.values()) {
@@ -210,8 +205,7 @@ final class Prober {
             }
             Duration usual = self.pingTimeout().dividedBy(5);
             Duration timeout = member.roundTripTime().probeTimeout(self.pingTimeout());
-            probe.repeated(
-                    now, Comparators.max(timeout, usual), isRelayed ? Moment.FOREVER : relayedAt);
+            probe.repeated(now, Comparators.max(timeout, usual), isRelayed ? Moment.FOREVER : relayedAt);
         }
     }
 
@@ -241,8 +235,8 @@ final class Prober {
     }
 
     /**
-     * Suspects each member without a round trip for L, which gives it the time to answer. Members
-     * that are not pinged in every period are left to the voters.
+     * Suspects each member without a round trip for L, which gives it the time to answer. Members that are not pinged
+     * in every period are left to the voters.
      */
     void suspect(Moment now, Effects effects) {
         for (Watched each : watched()) {
@@ -252,23 +246,19 @@ final class Prober {
             if (silent && !member.isSuspected()) {
                 effects.note(new Notice.Suspected(member.id(), silence));
             } else if (!silent && member.isSuspected()) {
-                effects.note(
-                        new Notice.Told(
-                                        Notice.Code.SERVER_ANSWERS,
-                                        member.id()
-                                                + (self.isReached(now, member.id())
-                                                        ? " answers again: no longer suspected"
-                                                        : " gets new time to answer: no longer suspected"))
-                                .with("server", member.id()));
+                effects.note(new Notice.Told(
+                                Notice.Code.SERVER_ANSWERS,
+                                member.id()
+                                        + (self.isReached(now, member.id())
+                                                ? " answers again: no longer suspected"
+                                                : " gets new time to answer: no longer suspected"))
+                        .with("server", member.id()));
             }
             member.setSuspected(silent);
         }
     }
 
-    /**
-     * Moment at which a period begins, a ping must be repeated, or a member has been silent for too
-     * long.
-     */
+    /** Moment at which a period begins, a ping must be repeated, or a member has been silent for too long. */
     Moment wakeAt() {
         Moment wake = nextPeriodAt;
         probed.values().removeIf(member -> !member.probe().isOut());

@@ -9,18 +9,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Pauses of failed changes before they are proposed again. Each change has its own pause, so that
- * one without a quorum does not delay the others. The pauses grow.
+ * Pauses of failed changes before they are proposed again. Each change has its own pause, so that one without a quorum
+ * does not delay the others. The pauses grow.
  */
 final class ProposalBackoff {
     private record Pause(int failures, Moment until) {}
 
     private static final Pause NONE = new Pause(0, Moment.NEVER);
 
-    /**
-     * Most doublings of the pause after rounds that others disturbed, or that too few voters
-     * answered.
-     */
+    /** Most doublings of the pause after rounds that others disturbed, or that too few voters answered. */
     private static final int MAX_DOUBLINGS = 3;
 
     private final LocalServer self;
@@ -62,8 +59,8 @@ final class ProposalBackoff {
     /**
      * Notes that a round about these changes failed.
      *
-     * @param inVain whether a quorum answered and does not agree. Then the pause may grow longer,
-     *     because each round costs every voter a write.
+     * @param inVain whether a quorum answered and does not agree. Then the pause may grow longer, because each round
+     *     costs every voter a write.
      */
     void failed(Moment now, List<Change> changes, boolean inVain) {
         Duration usual = step().multipliedBy(1L << MAX_DOUBLINGS).dividedBy(2);
@@ -81,15 +78,12 @@ final class ProposalBackoff {
     }
 
     /**
-     * Forgets changes that are not due any more, after their pause. When such a change is due
-     * again, it begins anew.
+     * Forgets changes that are not due any more, after their pause. When such a change is due again, it begins anew.
      */
     void keep(Moment now, List<Change> due) {
         pauses.entrySet()
-                .removeIf(
-                        entry ->
-                                !due.contains(entry.getKey())
-                                        && !now.isBefore(entry.getValue().until()));
+                .removeIf(entry -> !due.contains(entry.getKey())
+                        && !now.isBefore(entry.getValue().until()));
     }
 
     /** Ends all pauses, because a new view is known and changes may succeed on it. */

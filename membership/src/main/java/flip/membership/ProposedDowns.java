@@ -7,9 +7,9 @@ import flip.membership.protocol.View;
 import java.util.TreeMap;
 
 /**
- * Incarnations that a proposed view shows as down, while no known view shows them ended (R8). A
- * voter grants no lease to them. An entry goes when a chosen view settles the matter: the
- * incarnation ended, or a view of that epoch or later left it alone.
+ * Incarnations that a proposed view shows as down, while no known view shows them ended (R8). A voter grants no lease
+ * to them. An entry goes when a chosen view settles the matter: the incarnation ended, or a view of that epoch or later
+ * left it alone.
  */
 final class ProposedDowns {
     private record ProposedDown(Incarnation incarnation, long proposedEpoch, long knownEpoch) {}
@@ -26,21 +26,13 @@ final class ProposedDowns {
         if (!rules.has(Rule.PROPOSED_DOWN_GETS_NO_GRANT)) {
             return;
         }
-        view.serverStates()
-                .forEach(
-                        (id, serverState) -> {
-                            ServerState before = known.serverStates().get(id);
-                            if (serverState.state() == ServerState.State.DOWN
-                                    && (before == null
-                                            || !before.showsEnded(serverState.incarnation()))) {
-                                proposed.put(
-                                        id,
-                                        new ProposedDown(
-                                                serverState.incarnation(),
-                                                view.epoch(),
-                                                known.epoch()));
-                            }
-                        });
+        view.serverStates().forEach((id, serverState) -> {
+            ServerState before = known.serverStates().get(id);
+            if (serverState.state() == ServerState.State.DOWN
+                    && (before == null || !before.showsEnded(serverState.incarnation()))) {
+                proposed.put(id, new ProposedDown(serverState.incarnation(), view.epoch(), known.epoch()));
+            }
+        });
     }
 
     /** Takes a newer chosen view. */
@@ -62,7 +54,6 @@ final class ProposedDowns {
     boolean has(ServerId id, Incarnation incarnation) {
         ProposedDown down = proposed.get(id);
         return down != null
-                && (down.incarnation().equals(incarnation)
-                        || down.incarnation().isAfter(incarnation));
+                && (down.incarnation().equals(incarnation) || down.incarnation().isAfter(incarnation));
     }
 }

@@ -19,10 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * The proposer of a round (CASPaxos §2.2). Safety never depends on who proposes or when; only
- * progress does.
- */
+/** The proposer of a round (CASPaxos §2.2). Safety never depends on who proposes or when; only progress does. */
 final class Proposer {
     private enum Phase {
         IDLE,
@@ -43,10 +40,7 @@ final class Proposer {
     /** Highest ballot that this voter has seen. */
     private Ballot rival = Ballot.ZERO;
 
-    /**
-     * Start of its round; {@link Moment#NEVER} if the round is this voter's own, or a view has
-     * ended it.
-     */
+    /** Start of its round; {@link Moment#NEVER} if the round is this voter's own, or a view has ended it. */
     private Moment rivalSince = Moment.NEVER;
 
     private Round round = new Round(0, 0, Ballot.ZERO);
@@ -121,8 +115,8 @@ final class Proposer {
     }
 
     /**
-     * Begins a new round when another change became due, and asks again when this voter now agrees
-     * to a change of this round. So no change waits for one that cannot be agreed to yet.
+     * Begins a new round when another change became due, and asks again when this voter now agrees to a change of this
+     * round. So no change waits for one that cannot be agreed to yet.
      */
     private void renew(Moment now, Effects effects) {
         nextLocalAgreementAt = Moment.FOREVER;
@@ -139,10 +133,7 @@ final class Proposer {
         }
     }
 
-    /**
-     * Returns the due changes that do not pause and have this voter's vote. Notes when there may be
-     * more.
-     */
+    /** Returns the due changes that do not pause and have this voter's vote. Notes when there may be more. */
     private ImmutableList<Change> agreedHere(Moment now) {
         ImmutableList<Change> due = dueChanges.due(now);
         proposalBackoff.keep(now, due);
@@ -152,8 +143,7 @@ final class Proposer {
             Vote vote = votePolicy.of(now, change);
             if (vote instanceof Vote.NotYet notYet) {
                 nextLocalAgreementAt = Moment.earlier(nextLocalAgreementAt, now.plus(notYet.in()));
-            } else if (vote instanceof Vote.Agreed
-                    && !now.isBefore(proposalBackoff.until(change))) {
+            } else if (vote instanceof Vote.Agreed && !now.isBefore(proposalBackoff.until(change))) {
                 agreed.add(change);
             }
         }
@@ -163,10 +153,7 @@ final class Proposer {
     private void consider(Moment now, Effects effects) {
         ImmutableList<Change> agreed = agreedHere(now);
         wakeAt = Moment.earlier(proposalBackoff.wakeAt(now), nextLocalAgreementAt);
-        boolean repair =
-                dueChanges.isRepairDue(now)
-                        && self.isVoter()
-                        && !now.isBefore(proposalBackoff.untilRepair());
+        boolean repair = dueChanges.isRepairDue(now) && self.isVoter() && !now.isBefore(proposalBackoff.untilRepair());
         if (agreed.isEmpty() && !repair) {
             dueSince = Optional.empty();
             prepareEarly(now, effects);
@@ -188,13 +175,11 @@ final class Proposer {
     }
 
     /**
-     * Moment by which the round of another proposer should be over. A higher ballot would undo its
-     * writes, and on slow disks two proposers would take turns at that for ever. Later rounds of
-     * rivals do not prolong the wait.
+     * Moment by which the round of another proposer should be over. A higher ballot would undo its writes, and on slow
+     * disks two proposers would take turns at that for ever. Later rounds of rivals do not prolong the wait.
      */
     private Moment rivalEndsAt(Moment now) {
-        if (rivalSince.equals(Moment.NEVER)
-                || !self.isAwaited(now, new ServerId(rival.proposer()))) {
+        if (rivalSince.equals(Moment.NEVER) || !self.isAwaited(now, new ServerId(rival.proposer()))) {
             return Moment.NEVER;
         }
         return Moment.earlier(rivalSince, notBefore)
@@ -210,8 +195,8 @@ final class Proposer {
     }
 
     /**
-     * Collects promises for the changes of servers that are about to leave, once. Such a server
-     * says so before it releases its data. When it has released them, only step 3 is left.
+     * Collects promises for the changes of servers that are about to leave, once. Such a server says so before it
+     * releases its data. When it has released them, only step 3 is left.
      */
     private void prepareEarly(Moment now, Effects effects) {
         ImmutableList<Change> leaving = dueChanges.announced(now);
@@ -226,11 +211,10 @@ final class Proposer {
     private void begin(Moment now, ImmutableList<Change> agreed, Effects effects) {
         View known = self.knownView();
         Ballot promised = self.stateTracker().current().promised();
-        round =
-                new Round(
-                        known.clusterId(),
-                        known.generation(),
-                        Comparators.max(promised, highestSeen).next(self.id()));
+        round = new Round(
+                known.clusterId(),
+                known.generation(),
+                Comparators.max(promised, highestSeen).next(self.id()));
         highestSeen = round.ballot();
         asked = agreed;
         changes = agreed;
@@ -250,13 +234,11 @@ final class Proposer {
     }
 
     /** Takes the reply of a voter to step 1. */
-    void promised(
-            Moment now, ServerId from, long identity, Message.Promised promised, Effects effects) {
-        boolean expected =
-                phase == Phase.PREPARING
-                        && promised.round().equals(round)
-                        && promised.votes().size() == changes.size()
-                        && voters.contains(from);
+    void promised(Moment now, ServerId from, long identity, Message.Promised promised, Effects effects) {
+        boolean expected = phase == Phase.PREPARING
+                && promised.round().equals(round)
+                && promised.votes().size() == changes.size()
+                && voters.contains(from);
         if (expected) {
             replies.put(now, from, identity, promised);
             decide(now, effects);
@@ -275,7 +257,8 @@ final class Proposer {
         }
         boolean unchosen = base.accepted().epoch() > known.epoch();
         View latest = unchosen ? base.accepted() : known;
-        List<Change> agreed = changes.stream().filter(change -> votes(change) >= quorum).toList();
+        List<Change> agreed =
+                changes.stream().filter(change -> votes(change) >= quorum).toList();
         // R3: another answer may show that the base was not chosen, or bring the missing vote.
         boolean waits = (unchosen || agreed.size() < changes.size()) && !allAnswered(now);
         if (waits && now.isBefore(startedAt.plus(self.roundTripBound()))) {
@@ -288,9 +271,7 @@ final class Proposer {
             propose(now, latest, effects);
             return;
         }
-        if (agreed.isEmpty()
-                && dueChanges.isBound(now)
-                && self.rules().has(Rule.UNCHOSEN_DOWN_IS_UNDONE)) {
+        if (agreed.isEmpty() && dueChanges.isBound(now) && self.rules().has(Rule.UNCHOSEN_DOWN_IS_UNDONE)) {
             // R9: this voter withholds grants because of a view that was not chosen, and too few
             // agree to that view by now. A view without changes frees all voters that do so.
             changes = ImmutableList.of();
@@ -315,8 +296,7 @@ final class Proposer {
         if (base.accepted().isFormed()) {
             changes = ImmutableList.of();
             propose(now, base.accepted(), effects);
-        } else if (!changes.isEmpty()
-                && changes.stream().allMatch(change -> votes(change) >= quorum)) {
+        } else if (!changes.isEmpty() && changes.stream().allMatch(change -> votes(change) >= quorum)) {
             ClusterConfig file = self.knownConfigs().latest();
             RecoveryOrder recovery = self.stateTracker().current().recovery();
             View first = ViewBuilder.first(file, replies.identities(), recovery, self.random());
@@ -345,12 +325,8 @@ final class Proposer {
     private void askWhenRipe(Moment now) {
         Optional<Moment> ripe = replies.quorumPossibleAt(quorum);
         // The deciding vote may still wait for a disk.
-        boolean isVotePending =
-                !allAnswered(now)
-                        && now.isBefore(
-                                startedAt
-                                        .plus(self.roundTripBound())
-                                        .plus(self.diskAllowance(now)));
+        boolean isVotePending = !allAnswered(now)
+                && now.isBefore(startedAt.plus(self.roundTripBound()).plus(self.diskAllowance(now)));
         if (ripe.isEmpty() && !isVotePending) {
             failed(now, true);
             return;

@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Carries out a recovery order: an operator states that voters are lost for good. All remaining
- * voters are asked whether they agree, and then told to follow. A server that follows releases
- * everything, and waits for a cluster that forms without the lost voters. The server that the
- * operator told follows last. So no server is left with an order that nobody repeats.
+ * Carries out a recovery order: an operator states that voters are lost for good. All remaining voters are asked
+ * whether they agree, and then told to follow. A server that follows releases everything, and waits for a cluster that
+ * forms without the lost voters. The server that the operator told follows last. So no server is left with an order
+ * that nobody repeats.
  */
 final class RecoveryProtocol {
     private enum Phase {
@@ -50,18 +50,13 @@ final class RecoveryProtocol {
         return outcome;
     }
 
-    /**
-     * State with which this server begins anew, after all agreed or another server told it to
-     * follow.
-     */
+    /** State with which this server begins anew, after all agreed or another server told it to follow. */
     Optional<PersistentState> newState() {
-        return followed.map(
-                recovery ->
-                        StateTracker.fresh(
-                                self.random(),
-                                file().text(),
-                                PossibleHoldings.NOTHING, // Everything was released before.
-                                recovery));
+        return followed.map(recovery -> StateTracker.fresh(
+                self.random(),
+                file().text(),
+                PossibleHoldings.NOTHING, // Everything was released before.
+                recovery));
     }
 
     /** Reason why this server would refuse the order; empty when it would ask the others. */
@@ -70,29 +65,25 @@ final class RecoveryProtocol {
         if (lost.isEmpty()) {
             return Optional.of("nobody is named; name every voter that is lost");
         }
-        Optional<ServerId> stranger = lost.stream().filter(id -> !voters.contains(id)).findFirst();
+        Optional<ServerId> stranger =
+                lost.stream().filter(id -> !voters.contains(id)).findFirst();
         if (stranger.isPresent()) {
             return Optional.of(stranger.get() + " is no voter here; the voters are " + voters);
         }
         if (!file().roster().voters().contains(self.id())) {
             return Optional.of(self.id() + " is no voter; run the command on a voter");
         }
-        Optional<ServerId> running =
-                self.otherClusterMember(now)
-                        .filter(
-                                id ->
-                                        self.isReached(now, id)
-                                                && self.members().current(id).isLeased());
+        Optional<ServerId> running = self.otherClusterMember(now)
+                .filter(id ->
+                        self.isReached(now, id) && self.members().current(id).isLeased());
         if (running.isPresent()) {
             return Optional.of(
-                    running.get()
-                            + " runs in a cluster with a quorum; copy its file here, and restart this agent");
+                    running.get() + " runs in a cluster with a quorum; copy its file here, and restart this agent");
         }
         if (formerClusterIds().size() > RecoveryHistory.MAX_RECOVERIES) {
-            return Optional.of(
-                    "this cluster was recovered "
-                            + RecoveryHistory.MAX_RECOVERIES
-                            + " times; stop all agents, remove their state files, and start them");
+            return Optional.of("this cluster was recovered "
+                    + RecoveryHistory.MAX_RECOVERIES
+                    + " times; stop all agents, remove their state files, and start them");
         }
         return objection(now, new RecoveryOrder(lost, formerClusterIds(), 0, Duration.ZERO))
                 .or(() -> missing(now, lost));
@@ -109,10 +100,7 @@ final class RecoveryProtocol {
         return self.knownConfigs().forFormation(self.knownView());
     }
 
-    /**
-     * Ids of the clusters that would end. If this server already follows an order, they are those
-     * of that order.
-     */
+    /** Ids of the clusters that would end. If this server already follows an order, they are those of that order. */
     private ImmutableList<Long> formerClusterIds() {
         RecoveryOrder followed = self.stateTracker().current().recovery();
         return followed.isNone() ? self.knownView().lineage() : followed.formerClusterIds();
@@ -127,23 +115,21 @@ final class RecoveryProtocol {
         for (ServerId other : others(lost)) {
             long clusterId = self.members().current(other).clusterId();
             if (!self.isReached(now, other)) {
-                return Optional.of(
-                        other
-                                + " does not answer: all voters that are not lost must be there; start it, or"
-                                + " name it too if it is lost for good");
+                return Optional.of(other
+                        + " does not answer: all voters that are not lost must be there; start it, or"
+                        + " name it too if it is lost for good");
             }
             if (clusterId != 0 && !formerClusterIds().contains(clusterId)) {
                 return Optional.of(
-                        other
-                                + " belongs to a cluster of which this server is no member; run the command there");
+                        other + " belongs to a cluster of which this server is no member; run the command there");
             }
         }
         return Optional.empty();
     }
 
     /**
-     * Reason why this server objects to the order: it reaches a quorum, has just heard a lost
-     * voter, or belongs to another cluster.
+     * Reason why this server objects to the order: it reaches a quorum, has just heard a lost voter, or belongs to
+     * another cluster.
      */
     private Optional<String> objection(Moment now, RecoveryOrder recovery) {
         View known = self.knownView();
@@ -151,11 +137,10 @@ final class RecoveryProtocol {
             return Optional.of(self.id() + " is running, so it is not lost");
         }
         ImmutableList<Long> own = formerClusterIds();
-        boolean about =
-                known.isFormed()
-                        ? recovery.formerClusterIds().equals(own)
-                        : own.equals(ImmutableList.of(0L))
-                                || recovery.formerClusterIds().containsAll(own);
+        boolean about = known.isFormed()
+                ? recovery.formerClusterIds().equals(own)
+                : own.equals(ImmutableList.of(0L))
+                        || recovery.formerClusterIds().containsAll(own);
         if (!about) {
             return Optional.of(self.id() + " belongs to another cluster; run the command there");
         }
@@ -163,30 +148,28 @@ final class RecoveryProtocol {
             return Optional.empty();
         }
         if (self.reachesQuorum(now)) {
-            return Optional.of(
-                    self.id()
-                            + " reaches "
-                            + known.quorum()
-                            + " voters, which are a quorum: the cluster goes on without the others");
+            return Optional.of(self.id()
+                    + " reaches "
+                    + known.quorum()
+                    + " voters, which are a quorum: the cluster goes on without the others");
         }
         for (ServerId lost : recovery.lost()) {
             Duration since = now.since(heardAt(lost));
             if (since.compareTo(self.longestBinding()) <= 0) {
-                return Optional.of(
-                        lost
-                                + " was heard by "
-                                + self.id()
-                                + " "
-                                + since.toMillis()
-                                + " ms ago: it is not lost; stop it for good first");
+                return Optional.of(lost
+                        + " was heard by "
+                        + self.id()
+                        + " "
+                        + since.toMillis()
+                        + " ms ago: it is not lost; stop it for good first");
             }
         }
         return Optional.empty();
     }
 
     /**
-     * Moment at which a lost voter was last heard. Only the identity that votes counts, because its
-     * successor is a new server.
+     * Moment at which a lost voter was last heard. Only the identity that votes counts, because its successor is a new
+     * server.
      */
     private Moment heardAt(ServerId lost) {
         ServerState serverState = self.knownView().serverStates().get(lost);
@@ -203,9 +186,7 @@ final class RecoveryProtocol {
             failed(refusal.get(), effects);
             return;
         }
-        order =
-                new RecoveryOrder(
-                        lost, formerClusterIds(), Math.max(epoch(), above), self.longestBinding());
+        order = new RecoveryOrder(lost, formerClusterIds(), Math.max(epoch(), above), self.longestBinding());
         ask(now, Phase.ASKING, effects);
     }
 
@@ -214,14 +195,11 @@ final class RecoveryProtocol {
         agreed.clear();
         giveUpAt = now.plus(self.longestBinding().multipliedBy(4));
         boolean ordered = phase == Phase.ORDERING;
-        outcome =
-                (ordered ? "the other voters are told" : "the other voters are asked")
-                        + " to go on without "
-                        + names(order.lost());
+        outcome = (ordered ? "the other voters are told" : "the other voters are asked")
+                + " to go on without "
+                + names(order.lost());
         effects.note(
-                new Notice.Told(
-                        Notice.Code.RECOVERY_ORDERED,
-                        "an operator says that voters are lost: " + outcome));
+                new Notice.Told(Notice.Code.RECOVERY_ORDERED, "an operator says that voters are lost: " + outcome));
         repeat(effects);
         advance(now, effects);
     }
@@ -251,21 +229,15 @@ final class RecoveryProtocol {
             repeat(effects);
             return;
         }
-        failed(
-                awaited().get(0) + " did not answer; check that server, and run the command again",
-                effects);
+        failed(awaited().get(0) + " did not answer; check that server, and run the command again", effects);
     }
 
     private void failed(String reason, Effects effects) {
         String words =
-                phase == Phase.ORDERING
-                        ? reason + ". Other voters were told already, and may have followed"
-                        : reason;
+                phase == Phase.ORDERING ? reason + ". Other voters were told already, and may have followed" : reason;
         outcome = "refused: " + words;
         phase = Phase.IDLE;
-        effects.note(
-                new Notice.Told(
-                        Notice.Code.RECOVERY_REFUSED, "a recovery order is refused: " + words));
+        effects.note(new Notice.Told(Notice.Code.RECOVERY_REFUSED, "a recovery order is refused: " + words));
     }
 
     private void advance(Moment now, Effects effects) {
@@ -297,19 +269,20 @@ final class RecoveryProtocol {
     private void raise(RecoveryOrder repeated) {
         RecoveryOrder stored = self.stateTracker().current().recovery();
         if (stored.isSameOrder(repeated)) {
-            self.stateTracker()
-                    .recovery(stored.atLeast(repeated.epoch(), repeated.longestBinding()));
+            self.stateTracker().recovery(stored.atLeast(repeated.epoch(), repeated.longestBinding()));
         }
     }
 
     /**
-     * First epoch for the new cluster: above every epoch that this server knows, and most likely
-     * above those that the lost voters agreed to.
+     * First epoch for the new cluster: above every epoch that this server knows, and most likely above those that the
+     * lost voters agreed to.
      */
     private long epoch() {
         PersistentState persistentState = self.stateTracker().current();
         return persistentState.knownView().isFormed()
-                ? Math.max(persistentState.knownView().epoch(), persistentState.accepted().epoch())
+                ? Math.max(
+                                persistentState.knownView().epoch(),
+                                persistentState.accepted().epoch())
                         + RecoveryOrder.EPOCH_GAP
                 : persistentState.recovery().epoch();
     }
@@ -319,9 +292,8 @@ final class RecoveryProtocol {
         ServerId from = header.sender();
         RecoveryOrder asked = question.recovery();
         boolean same = file().configVersion().equals(question.configVersion());
-        boolean followsAlready =
-                followed.filter(asked::isSameOrder).isPresent()
-                        || self.stateTracker().current().recovery().isSameOrder(asked);
+        boolean followsAlready = followed.filter(asked::isSameOrder).isPresent()
+                || self.stateTracker().current().recovery().isSameOrder(asked);
         Optional<String> refusal = followsAlready ? Optional.empty() : objection(now, asked);
         if (refusal.isEmpty() && !same) {
             refusal = Optional.of(differsFrom(from));
@@ -334,15 +306,12 @@ final class RecoveryProtocol {
         } else if (refusal.isEmpty()) {
             raise(asked);
         }
-        effects.send(
-                from,
-                new Message.RecoveryAnswered(
-                        Wire.digest(asked), question.ordered(), refusal.orElse("")));
+        effects.send(from, new Message.RecoveryAnswered(Wire.digest(asked), question.ordered(), refusal.orElse("")));
     }
 
     /**
-     * Returns whether a message may have been kept back. Its order may have been given up since,
-     * and its lost voters may be back (I3). A message is younger than the one that it echoes.
+     * Returns whether a message may have been kept back. Its order may have been given up since, and its lost voters
+     * may be back (I3). A message is younger than the one that it echoes.
      */
     private boolean isLate(Moment now, Header header) {
         Moment echoed = self.sequenceNumbers().sentAt(header.echo());
@@ -364,11 +333,10 @@ final class RecoveryProtocol {
 
     /** Takes the answer of another voter. */
     void answered(Moment now, ServerId from, Message.RecoveryAnswered answer, Effects effects) {
-        boolean expected =
-                phase != Phase.IDLE
-                        && answer.orderDigest() == Wire.digest(order)
-                        && answer.ordered() == (phase == Phase.ORDERING)
-                        && others(order.lost()).contains(from);
+        boolean expected = phase != Phase.IDLE
+                && answer.orderDigest() == Wire.digest(order)
+                && answer.ordered() == (phase == Phase.ORDERING)
+                && others(order.lost()).contains(from);
         if (!expected) {
             return;
         }

@@ -3,13 +3,11 @@ package flip.membership;
 import java.util.BitSet;
 
 /**
- * Sequence numbers of one sender that were seen. A number is accepted once, and only if it is less
- * than 1024 below the highest.
+ * Sequence numbers of one sender that were seen. A number is accepted once, and only if it is less than 1024 below the
+ * highest.
  */
 final class ReplayWindow {
-    /**
-     * Largest distance to the newest message. On a LAN, reordering is over a handful of messages.
-     */
+    /** Largest distance to the newest message. On a LAN, reordering is over a handful of messages. */
     static final int WIDTH = 1024;
 
     private final BitSet seen = new BitSet(WIDTH);

@@ -24,8 +24,8 @@ final class RoundTripTime {
     }
 
     /**
-     * Time to wait for an answer before the ping is repeated, within bounds that depend on L. It is
-     * L/10 until a round trip was measured.
+     * Time to wait for an answer before the ping is repeated, within bounds that depend on L. It is L/10 until a round
+     * trip was measured.
      */
     Duration probeTimeout(Duration pingTimeout) {
         long lowest = Math.max(Duration.ofMillis(5).toNanos(), pingTimeout.toNanos() / 30);

@@ -1,10 +1,9 @@
 package flip.membership;
 
 /**
- * Rules of the protocol that a test can switch off. Each switch is one condition. With the rule
- * off, the test must see a broken invariant. The agent always runs with all rules ({@link
- * Rules#ALL}). For the other rules, the lab compiles classes that break them.
- * docs/internals/design.md has the text of R1 to R21, and of the rules for recovery.
+ * Rules of the protocol that a test can switch off. Each switch is one condition. With the rule off, the test must see
+ * a broken invariant. The agent always runs with all rules ({@link Rules#ALL}). For the other rules, the lab compiles
+ * classes that break them. docs/internals/design.md has the text of R1 to R21, and of the rules for recovery.
  */
 public enum Rule {
     /** R3: the base of a round is the lowest ballot that may have been chosen. */
@@ -47,8 +46,6 @@ public enum Rule {
     RECOVERY_BY_ALL,
     /** Recovery: a voter refuses while it reaches a quorum, or has just heard a lost voter. */
     RECOVERY_ONLY_WITHOUT_QUORUM,
-    /**
-     * Recovery: a server that reaches a quorum of the cluster that replaced its own switches to it.
-     */
+    /** Recovery: a server that reaches a quorum of the cluster that replaced its own switches to it. */
     SUCCESSOR_IS_FOLLOWED
 }

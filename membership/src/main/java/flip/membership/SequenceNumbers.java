@@ -4,14 +4,13 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 
 /**
- * Sequence numbers of this server's messages, and when and to whom recent ones were sent. The
- * numbers only grow. So an echoed number proves a round trip. If this process sent that number, the
- * message that echoes it is no recorded one.
+ * Sequence numbers of this server's messages, and when and to whom recent ones were sent. The numbers only grow. So an
+ * echoed number proves a round trip. If this process sent that number, the message that echoes it is no recorded one.
  */
 final class SequenceNumbers {
     /**
-     * Most remembered messages. With 250 servers, each sends about 500 messages in an interval. So
-     * this covers sixteen intervals, while L is rarely more than three.
+     * Most remembered messages. With 250 servers, each sends about 500 messages in an interval. So this covers sixteen
+     * intervals, while L is rarely more than three.
      */
     private static final int HISTORY_SIZE = 8192;
 
@@ -45,13 +44,12 @@ final class SequenceNumbers {
     }
 
     /**
-     * Returns whether this process sent the number to that server. A server that echoes it has
-     * heard this process. A number that is no longer remembered may have gone to any server.
+     * Returns whether this process sent the number to that server. A server that echoes it has heard this process. A
+     * number that is no longer remembered may have gone to any server.
      */
     boolean wasSent(long sequenceNumber, ServerId to) {
         return isOfThisProcess(sequenceNumber)
-                && (!isRemembered(sequenceNumber)
-                        || to.equals(sentTo[(int) (sequenceNumber % HISTORY_SIZE)]));
+                && (!isRemembered(sequenceNumber) || to.equals(sentTo[(int) (sequenceNumber % HISTORY_SIZE)]));
     }
 
     private boolean isOfThisProcess(long sequenceNumber) {
@@ -63,30 +61,25 @@ final class SequenceNumbers {
     }
 
     /**
-     * Forgets when earlier messages were sent, because the clock stood still. An answer that waited
-     * while this server slept would otherwise grant a lease that ended long ago (I10).
+     * Forgets when earlier messages were sent, because the clock stood still. An answer that waited while this server
+     * slept would otherwise grant a lease that ended long ago (I10).
      *
-     * <p>Also leaves out many numbers. A machine that was set back to a snapshot has used the next
-     * ones before, and somebody may have recorded the answers.
+     * <p>Also leaves out many numbers. A machine that was set back to a snapshot has used the next ones before, and
+     * somebody may have recorded the answers.
      *
      * @param limit end of the numbers that the state on disk reserves
      */
     void clockJumped(Moment now, long limit) {
-        next +=
-                Math.min(
-                        MIN_SKIPPED + Math.floorMod(now.nanos(), MIN_SKIPPED),
-                        Math.max(0, limit - next) / 4);
+        next += Math.min(MIN_SKIPPED + Math.floorMod(now.nanos(), MIN_SKIPPED), Math.max(0, limit - next) / 4);
         datedFrom = next;
     }
 
     /**
-     * Moment at which a message was sent; {@link Moment#NEVER} when an earlier process sent it, or
-     * the moment is forgotten.
+     * Moment at which a message was sent; {@link Moment#NEVER} when an earlier process sent it, or the moment is
+     * forgotten.
      */
     Moment sentAt(long sequenceNumber) {
-        return isOfThisProcess(sequenceNumber)
-                        && sequenceNumber >= datedFrom
-                        && isRemembered(sequenceNumber)
+        return isOfThisProcess(sequenceNumber) && sequenceNumber >= datedFrom && isRemembered(sequenceNumber)
                 ? new Moment(sentAt[(int) (sequenceNumber % HISTORY_SIZE)])
                 : Moment.NEVER;
     }

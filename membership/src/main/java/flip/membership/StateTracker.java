@@ -10,20 +10,16 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Persistent state of this server: the present one, the last durable one, and pending writes. After
- * a change, no message that depends on it is sent before the change is durable.
+ * Persistent state of this server: the present one, the last durable one, and pending writes. After a change, no
+ * message that depends on it is sent before the change is durable.
  */
 final class StateTracker {
-    /**
-     * Sequence numbers that one write reserves. They last for weeks, so no message ever waits for
-     * the disk.
-     */
+    /** Sequence numbers that one write reserves. They last for weeks, so no message ever waits for the disk. */
     static final long SEQUENCE_BLOCK = 1L << 32;
 
     /**
-     * Most sequence numbers that a start leaves out, at random. Two starts from one state, as after
-     * a restored backup, must not use the same numbers: recorded acks would grant a lease (I10).
-     * The numbers last for 50 million starts.
+     * Most sequence numbers that a start leaves out, at random. Two starts from one state, as after a restored backup,
+     * must not use the same numbers: recorded acks would grant a lease (I10). The numbers last for 50 million starts.
      */
     private static final long MAX_SKIPPED = 1L << 38;
 
@@ -41,25 +37,12 @@ final class StateTracker {
         durable = start;
     }
 
-    /**
-     * Starts with the state from the disk and a new block of sequence numbers, or with a new state.
-     */
+    /** Starts with the state from the disk and a new block of sequence numbers, or with a new state. */
     static StateTracker of(Optional<PersistentState> remembered, RandomGenerator random) {
-        StateTracker stateTracker =
-                new StateTracker(
-                        remembered.orElseGet(
-                                () ->
-                                        fresh(
-                                                random,
-                                                "",
-                                                PossibleHoldings.OF_NEW_SERVER,
-                                                RecoveryOrder.NONE)));
-        remembered.ifPresent(
-                state ->
-                        stateTracker.sequenceLimit(
-                                state.sequenceLimit()
-                                        + random.nextLong(MAX_SKIPPED)
-                                        + SEQUENCE_BLOCK));
+        StateTracker stateTracker = new StateTracker(
+                remembered.orElseGet(() -> fresh(random, "", PossibleHoldings.OF_NEW_SERVER, RecoveryOrder.NONE)));
+        remembered.ifPresent(state ->
+                stateTracker.sequenceLimit(state.sequenceLimit() + random.nextLong(MAX_SKIPPED) + SEQUENCE_BLOCK));
         return stateTracker;
     }
 
@@ -88,8 +71,8 @@ final class StateTracker {
     }
 
     /**
-     * Makes the state of a new identity that knows a cluster. Without the view, a cut could let it
-     * form a second cluster from an old file (I3).
+     * Makes the state of a new identity that knows a cluster. Without the view, a cut could let it form a second
+     * cluster from an old file (I3).
      */
     static PersistentState joining(View view, RandomGenerator random) {
         StateTracker state = of(Optional.empty(), random);
@@ -110,9 +93,7 @@ final class StateTracker {
         return current.knownView();
     }
 
-    /**
-     * Returns whether the first write of this process is durable. Before that, no message is sent.
-     */
+    /** Returns whether the first write of this process is durable. Before that, no message is sent. */
     boolean isReady() {
         return durableNumber > 0;
     }
@@ -123,38 +104,27 @@ final class StateTracker {
     }
 
     void incarnation(long incarnation) {
-        change(
-                with(
-                        incarnation,
-                        current.sequenceLimit(),
-                        current.configurationText(),
-                        current.candidateText()));
+        change(with(incarnation, current.sequenceLimit(), current.configurationText(), current.candidateText()));
     }
 
     void sequenceLimit(long limit) {
-        change(
-                with(
-                        current.incarnation(),
-                        limit,
-                        current.configurationText(),
-                        current.candidateText()));
+        change(with(current.incarnation(), limit, current.configurationText(), current.candidateText()));
     }
 
     /** Replaces the recovery order that this server follows. */
     void recovery(RecoveryOrder order) {
-        change(
-                new PersistentState(
-                        current.identity(),
-                        current.incarnation(),
-                        current.sequenceLimit(),
-                        current.knownView(),
-                        current.promised(),
-                        current.acceptedBallot(),
-                        current.accepted(),
-                        current.configurationText(),
-                        current.candidateText(),
-                        current.possibleHoldings(),
-                        order));
+        change(new PersistentState(
+                current.identity(),
+                current.incarnation(),
+                current.sequenceLimit(),
+                current.knownView(),
+                current.promised(),
+                current.acceptedBallot(),
+                current.accepted(),
+                current.configurationText(),
+                current.candidateText(),
+                current.possibleHoldings(),
+                order));
     }
 
     void promised(Ballot ballot) {
@@ -176,17 +146,14 @@ final class StateTracker {
     }
 
     /**
-     * Sets the texts of the configuration in force, and of the one that may be agreed to next;
-     * empty when there is none.
+     * Sets the texts of the configuration in force, and of the one that may be agreed to next; empty when there is
+     * none.
      */
     void configurations(String text, String candidateText) {
         change(with(current.incarnation(), current.sequenceLimit(), text, candidateText));
     }
 
-    /**
-     * Asks for another write, because the last one lists data that are not held any more. No
-     * message waits for it.
-     */
+    /** Asks for another write, because the last one lists data that are not held any more. No message waits for it. */
     void rewrite() {
         changed = true;
     }
@@ -227,8 +194,7 @@ final class StateTracker {
         }
     }
 
-    private PersistentState with(
-            long incarnation, long sequenceLimit, String configurationText, String candidateText) {
+    private PersistentState with(long incarnation, long sequenceLimit, String configurationText, String candidateText) {
         return new PersistentState(
                 current.identity(),
                 incarnation,
@@ -243,8 +209,7 @@ final class StateTracker {
                 current.recovery());
     }
 
-    private PersistentState with(
-            View known, Ballot promised, Ballot acceptedBallot, View accepted) {
+    private PersistentState with(View known, Ballot promised, Ballot acceptedBallot, View accepted) {
         return new PersistentState(
                 current.identity(),
                 current.incarnation(),

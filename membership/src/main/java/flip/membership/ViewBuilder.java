@@ -57,8 +57,8 @@ final class ViewBuilder {
     }
 
     /**
-     * The first view of a new cluster, in which every server is out. Its epoch is 1. After a
-     * recovery the epoch is one above all that the survivors can have heard of.
+     * The first view of a new cluster, in which every server is out. Its epoch is 1. After a recovery the epoch is one
+     * above all that the survivors can have heard of.
      *
      * @param configuration that all voters have
      * @param identities of all voters that are there, as they answered
@@ -71,32 +71,25 @@ final class ViewBuilder {
             RecoveryOrder recovery,
             RandomGenerator random) {
         int voters = 0;
-        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates = ImmutableSortedMap.naturalOrder();
         for (Server server : configuration.roster().servers()) {
             long identity = identities.getOrDefault(server.id(), 0L);
             boolean votes = server.voter() && !recovery.lost().contains(server.id());
-            serverStates.put(
-                    server.id(),
-                    new ServerState(new Incarnation(identity, 0), ServerState.State.OUT, votes));
+            serverStates.put(server.id(), new ServerState(new Incarnation(identity, 0), ServerState.State.OUT, votes));
             voters += votes ? 1 : 0;
         }
-        RecoveryHistory recoveryHistory =
-                recovery.isNone()
-                        ? RecoveryHistory.NONE
-                        : new RecoveryHistory(
-                                        recovery.formerClusterIds(),
-                                        recovery.epoch(),
-                                        recovery.lost())
-                                .withVacant(
-                                        Sets.intersection(
-                                                recovery.lost(), configuration.roster().voters()));
+        RecoveryHistory recoveryHistory = recovery.isNone()
+                ? RecoveryHistory.NONE
+                : new RecoveryHistory(recovery.formerClusterIds(), recovery.epoch(), recovery.lost())
+                        .withVacant(Sets.intersection(
+                                recovery.lost(), configuration.roster().voters()));
         return new View(
                 1 + random.nextLong(Long.MAX_VALUE - 1),
                 1,
                 recovery.epoch() + 1,
                 configuration.configVersion(),
-                Comparators.max(recovery.longestBinding(), configuration.timing().longestBinding()),
+                Comparators.max(
+                        recovery.longestBinding(), configuration.timing().longestBinding()),
                 configuration.quorumOf(voters),
                 new ServerStates(serverStates.build()),
                 ImmutableSortedSet.of(),
@@ -155,9 +148,7 @@ final class ViewBuilder {
         if (was == null || !was.isUp(change.incarnation()) || was.leaving()) {
             return false;
         }
-        serverStates.put(
-                change.server(),
-                new ServerState(was.incarnation(), was.state(), was.voter(), true));
+        serverStates.put(change.server(), new ServerState(was.incarnation(), was.state(), was.voter(), true));
         return true;
     }
 
@@ -167,8 +158,7 @@ final class ViewBuilder {
     }
 
     private boolean stand(ServerId id, ServerState.State state, Incarnation incarnation) {
-        serverStates.computeIfPresent(
-                id, (same, was) -> new ServerState(incarnation, state, was.voter()));
+        serverStates.computeIfPresent(id, (same, was) -> new ServerState(incarnation, state, was.voter()));
         return true;
     }
 
@@ -190,8 +180,7 @@ final class ViewBuilder {
                 admit.server(),
                 admit.identity() == admit.formerIdentity()
                         ? serverState.withVoter(seat)
-                        : new ServerState(
-                                new Incarnation(admit.identity(), 0), ServerState.State.OUT, seat));
+                        : new ServerState(new Incarnation(admit.identity(), 0), ServerState.State.OUT, seat));
         if (seat && rules.has(Rule.VOTERS_CHANGE_BY_GENERATION)) {
             generation++;
         }
@@ -202,9 +191,8 @@ final class ViewBuilder {
         configVersion = configuration.configVersion();
         longestBinding = Comparators.max(longestBinding, configuration.timing().longestBinding());
         ImmutableSortedSet<ServerId> staying = base.votersUnder(configuration);
-        recoveryHistory =
-                recoveryHistory.withVacant(
-                        Sets.difference(configuration.roster().voters(), staying));
+        recoveryHistory = recoveryHistory.withVacant(
+                Sets.difference(configuration.roster().voters(), staying));
         if (base.endsGeneration(configuration)) {
             serverStates.replaceAll((id, was) -> was.withVoter(staying.contains(id)));
             quorum = configuration.quorumOf(staying.size());
@@ -213,9 +201,7 @@ final class ViewBuilder {
         for (Server server : configuration.roster().servers()) {
             // A new server gets its vote in a later generation. A removed one stays in the
             // view, so that all know when it is down or out.
-            serverStates.putIfAbsent(
-                    server.id(),
-                    new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false));
+            serverStates.putIfAbsent(server.id(), new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false));
         }
         return configuration;
     }
@@ -231,9 +217,8 @@ final class ViewBuilder {
     }
 
     private ImmutableSortedMap<ServerId, ServerConditions> keptConditions() {
-        return ImmutableSortedMap.copyOf(
-                Maps.filterEntries(
-                        conditions, it -> isUp(it.getKey()) && !it.getValue().isEmpty()));
+        return ImmutableSortedMap.copyOf(Maps.filterEntries(
+                conditions, it -> isUp(it.getKey()) && !it.getValue().isEmpty()));
     }
 
     private boolean isUp(ServerId server) {
@@ -242,8 +227,8 @@ final class ViewBuilder {
     }
 
     /**
-     * Exclusions of servers that are up. A server that is not up is given nothing anyway. If it
-     * never came back, nobody would end its exclusions.
+     * Exclusions of servers that are up. A server that is not up is given nothing anyway. If it never came back, nobody
+     * would end its exclusions.
      */
     private ImmutableSortedSet<Exclusion> kept() {
         return ImmutableSortedSet.copyOf(Sets.filter(exclusions, it -> isUp(it.server())));

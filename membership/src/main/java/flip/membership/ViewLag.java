@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Detects that this server has known a chosen view for long and cannot act on it, while a quorum of
- * voters does (R20). Either its disk takes no writes, or it does not get the view's configuration.
- * Until it gives way, no server holds the data that the view gives to it.
+ * Detects that this server has known a chosen view for long and cannot act on it, while a quorum of voters does (R20).
+ * Either its disk takes no writes, or it does not get the view's configuration. Until it gives way, no server holds the
+ * data that the view gives to it.
  */
 final class ViewLag {
     /** Time for which a stalled disk has no consequence. L + g counts where that is more. */
@@ -41,9 +41,8 @@ final class ViewLag {
         durable = reached;
         Duration timeout = Comparators.max(LAG_TIMEOUT, self.longestBinding());
         View known = self.knownView();
-        isTooOld =
-                since.filter(from -> now.since(from).compareTo(timeout) > 0).isPresent()
-                        && self.isQuorumActing(now, known, known.epoch());
+        isTooOld = since.filter(from -> now.since(from).compareTo(timeout) > 0).isPresent()
+                && self.isQuorumActing(now, known, known.epoch());
         if (isTooOld && !before) {
             effects.note(new Notice.Told(Notice.Code.VIEW_LAGGING, reason()));
         }

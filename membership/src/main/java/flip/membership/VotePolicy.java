@@ -16,8 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Decides how this voter votes on changes, and whether it accepts a view (R5;
- * docs/internals/design.md, "Agreement").
+ * Decides how this voter votes on changes, and whether it accepts a view (R5; docs/internals/design.md, "Agreement").
  */
 final class VotePolicy {
     private static final Vote AGREED = new Vote.Agreed();
@@ -44,10 +43,7 @@ final class VotePolicy {
         this.generationAt = Moment.NEVER;
     }
 
-    /**
-     * R6: notes that a generation begins. This voter may replace one that granted a lease just
-     * before.
-     */
+    /** R6: notes that a generation begins. This voter may replace one that granted a lease just before. */
     void generationEntered(Moment now) {
         generationAt = now;
     }
@@ -59,9 +55,7 @@ final class VotePolicy {
         } else if (change instanceof Change.Up up) {
             return up(now, up);
         } else if (change instanceof Change.Leaving leaving) {
-            return local.isLeaving(leaving.server(), leaving.incarnation())
-                    ? AGREED
-                    : opposed(Reason.NOT_ASKED);
+            return local.isLeaving(leaving.server(), leaving.incarnation()) ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Out out) {
             return out(out);
         } else if (change instanceof Change.Admit admit) {
@@ -69,9 +63,7 @@ final class VotePolicy {
         } else if (change instanceof Change.Configure configure) {
             return configure(now, configure);
         } else if (change instanceof Change.SetConditions set) {
-            return self.exclusionRequests().wants(set, self.knownView())
-                    ? AGREED
-                    : opposed(Reason.NOT_ASKED);
+            return self.exclusionRequests().wants(set, self.knownView()) ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Exclude exclude) {
             return wants(exclude.exclusion()).orElse(false) ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Include include) {
@@ -99,18 +91,13 @@ final class VotePolicy {
         }
         Waits waits = new Waits();
         if (!self.proposedDowns().has(down.server(), down.incarnation())) {
-            waits.until(
-                    self.silenceLeft(now, down.server(), down.incarnation().identity()),
-                    Reason.REACHED);
+            waits.until(self.silenceLeft(now, down.server(), down.incarnation().identity()), Reason.REACHED);
         }
         waitForGrants(now, down.server(), waits);
         return waits.vote();
     }
 
-    /**
-     * Returns whether a higher incarnation of the server was heard. That proves that every lower
-     * one holds nothing.
-     */
+    /** Returns whether a higher incarnation of the server was heard. That proves that every lower one holds nothing. */
     private boolean hasNewerIncarnation(ServerId server, Incarnation incarnation) {
         return local.incarnationOf(server, incarnation.identity()).isAfter(incarnation);
     }
@@ -148,7 +135,8 @@ final class VotePolicy {
                 || !out.incarnation().isAfter(serverState.incarnation())) {
             return opposed(Reason.NOT_FITTING);
         }
-        Incarnation incarnation = local.incarnationOf(out.server(), out.incarnation().identity());
+        Incarnation incarnation =
+                local.incarnationOf(out.server(), out.incarnation().identity());
         if (local.wantsOf(out.server(), out.incarnation().identity()) != Header.Wants.OUT) {
             return opposed(Reason.NOT_ASKED);
         } else if (incarnation.equals(out.incarnation())) {
@@ -166,8 +154,7 @@ final class VotePolicy {
             return opposed(Reason.NOT_FITTING);
         }
         MemberIdentity memberIdentity = self.members().identity(admit.server(), admit.identity());
-        if (!self.isUpToDate(serverState, memberIdentity)
-                || !self.isReached(now, admit.server(), admit.identity())) {
+        if (!self.isUpToDate(serverState, memberIdentity) || !self.isReached(now, admit.server(), admit.identity())) {
             return opposed(Reason.NOT_REACHED);
         }
         if (admit.formerIdentity() != 0 && admit.formerIdentity() != admit.identity()) {
@@ -183,23 +170,16 @@ final class VotePolicy {
     }
 
     private boolean reachesQuorumWith(Moment now, Change.Admit admit) {
-        long reached =
-                self.knownView().serverStates().entrySet().stream()
-                        .filter(
-                                entry ->
-                                        entry.getValue().voter()
-                                                && !entry.getKey().equals(admit.server()))
-                        .filter(
-                                entry ->
-                                        self.isReached(
-                                                now, entry.getKey(), entry.getValue().identity()))
-                        .count();
+        long reached = self.knownView().serverStates().entrySet().stream()
+                .filter(entry -> entry.getValue().voter() && !entry.getKey().equals(admit.server()))
+                .filter(entry ->
+                        self.isReached(now, entry.getKey(), entry.getValue().identity()))
+                .count();
         return reached + 1 >= quorumWith(admit.server());
     }
 
     /**
-     * Quorum after this server is admitted. It is higher than any count of voters while the
-     * configuration is missing.
+     * Quorum after this server is admitted. It is higher than any count of voters while the configuration is missing.
      */
     private int quorumWith(ServerId server) {
         View known = self.knownView();
@@ -214,10 +194,9 @@ final class VotePolicy {
 
     private Vote configure(Moment now, Change.Configure configure) {
         View known = self.knownView();
-        Optional<ClusterConfig> found =
-                self.knownConfigs()
-                        .candidate(now)
-                        .filter(it -> it.configVersion().equals(configure.configVersion()));
+        Optional<ClusterConfig> found = self.knownConfigs()
+                .candidate(now)
+                .filter(it -> it.configVersion().equals(configure.configVersion()));
         if (found.isEmpty()) {
             return opposed(Reason.CONFIGURATION);
         }
@@ -233,16 +212,14 @@ final class VotePolicy {
     private boolean isQuorumLeft(Moment now, ClusterConfig next) {
         View known = self.knownView();
         ImmutableSortedSet<ServerId> staying = known.votersUnder(next);
-        return staying.stream().filter(voter -> isAbreast(now, voter)).count()
-                >= next.quorumOf(staying.size());
+        return staying.stream().filter(voter -> isAbreast(now, voter)).count() >= next.quorumOf(staying.size());
     }
 
     private boolean isAbreast(Moment now, ServerId voter) {
         ServerState state = self.knownView().stateOf(voter).orElseThrow();
         return voter.equals(self.id())
                 || (self.isReached(now, voter, state.identity())
-                        && self.isUpToDate(
-                                state, self.members().identity(voter, state.identity())));
+                        && self.isUpToDate(state, self.members().identity(voter, state.identity())));
     }
 
     private Vote form(Moment now, Change.Form form) {
@@ -262,10 +239,10 @@ final class VotePolicy {
     }
 
     /**
-     * R5: reason why this voter does not accept a view now; empty when it does. At every accept,
-     * also of a repeated proposal, it checks every server that is down in the view. A server that
-     * is already down in a known chosen view is not checked. A server that is reached again is no
-     * reason to object. Otherwise a half-accepted "down" could never be finished.
+     * R5: reason why this voter does not accept a view now; empty when it does. At every accept, also of a repeated
+     * proposal, it checks every server that is down in the view. A server that is already down in a known chosen view
+     * is not checked. A server that is reached again is no reason to object. Otherwise a half-accepted "down" could
+     * never be finished.
      */
     Optional<String> objection(Moment now, View view) {
         if (!self.rules().has(Rule.LOOK_AGAIN_AT_ACCEPT)) {

@@ -5,9 +5,7 @@ import flip.membership.protocol.Moment;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/**
- * Measures how long this server waits for its disk: from a change of the state until it is durable.
- */
+/** Measures how long this server waits for its disk: from a change of the state until it is durable. */
 final class WriteLatency {
     /** Highest estimate. Such a disk counts as hung, and nobody waits for its vote. */
     static final Duration HUNG = Duration.ofSeconds(20);
@@ -34,9 +32,7 @@ final class WriteLatency {
         }
     }
 
-    /**
-     * Expected latency of the next write. It grows while a write takes longer than the last one.
-     */
+    /** Expected latency of the next write. It grows while a write takes longer than the last one. */
     Duration estimate(Moment now) {
         return Comparators.min(Comparators.max(last, oldestPending(now)), HUNG);
     }

@@ -32,9 +32,7 @@ final class ClusterTest {
     void threeNewServersFormAClusterAndAllComeUpWithLeases() {
         cluster.start("a", "b", "c").runFor(SECOND);
 
-        assertThat(cluster.view("a"))
-                .as(String.join("\n", cluster.notices()))
-                .isEqualTo("a up, b up, c up");
+        assertThat(cluster.view("a")).as(String.join("\n", cluster.notices())).isEqualTo("a up, b up, c up");
         assertThat(cluster.get("b").view()).isEqualTo(cluster.get("a").view());
         assertThat(isLeased("a") && isLeased("b") && isLeased("c")).isTrue();
     }
@@ -174,8 +172,7 @@ final class ClusterTest {
     @Test
     void aTotalPartitionHealsWithoutAMoveWhicheverLinkComesFirst() {
         for (int pause = 1; pause < 150; pause += 7) {
-            MembershipCluster three =
-                    new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+            MembershipCluster three = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
             three.start("a", "b", "c").runFor(SECOND).isolate("a").isolate("b").isolate("c");
             three.runFor(SECOND.plusMillis(pause * 3L));
             long epoch = three.get("a").view().epoch();
@@ -200,14 +197,13 @@ final class ClusterTest {
     }
 
     /**
-     * Limits for the time after the release: news of it, step 3 and its outcome, and two writes. A
-     * server that proposes its own leave must ask once more.
+     * Limits for the time after the release: news of it, step 3 and its outcome, and two writes. A server that proposes
+     * its own leave must ask once more.
      */
     @Test
     void theOthersPromiseWhileAServerReleasesItsData() {
         for (String leaver : List.of("a", "b", "c")) {
-            MembershipCluster three =
-                    new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+            MembershipCluster three = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
             three.start("a", "b", "c").runFor(SECOND);
             String other = leaver.equals("b") ? "a" : "b";
 
@@ -226,8 +222,8 @@ final class ClusterTest {
     }
 
     /**
-     * Voters that accept a configuration must keep it across a restart. Otherwise it could come
-     * into force while no voter has it. The files here are still the old ones.
+     * Voters that accept a configuration must keep it across a restart. Otherwise it could come into force while no
+     * voter has it. The files here are still the old ones.
      */
     @ParameterizedTest
     @ValueSource(strings = {"a", "abc"})
@@ -253,9 +249,7 @@ final class ClusterTest {
 
         cluster.runFor(SECOND.multipliedBy(2));
 
-        assertThat(cluster.view("a"))
-                .as(String.join("\n", cluster.notices()))
-                .isEqualTo("a up, b up, c up");
+        assertThat(cluster.view("a")).as(String.join("\n", cluster.notices())).isEqualTo("a up, b up, c up");
         assertThat(cluster.get("b").view().generation()).isEqualTo(generation + 1);
         assertThat(isLeased("a") && isLeased("b") && isLeased("c")).isTrue();
         // The new identity votes: without c, a and b are the quorum.
@@ -263,9 +257,7 @@ final class ClusterTest {
         assertThat(cluster.view("a")).isEqualTo("a up, b up, c down");
     }
 
-    /**
-     * The new identity may have higher incarnations than the old one. They say nothing about it.
-     */
+    /** The new identity may have higher incarnations than the old one. They say nothing about it. */
     @Test
     void aServerWithALostDiskIsSuspectedOnceHoweverOftenItStarts() {
         cluster.start("a", "b", "c").runFor(SECOND).crash("a").loseDisk("a");
@@ -291,13 +283,10 @@ final class ClusterTest {
 
     @Test
     void aServerThatIsNoVoterIsAdmittedAndHoldsALease() {
-        MembershipCluster four =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
+        MembershipCluster four = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
         four.start("a", "b", "c").runFor(SECOND).start("n").runFor(SECOND);
 
-        assertThat(four.view("a"))
-                .as(String.join("\n", four.notices()))
-                .isEqualTo("a up, b up, c up, n up");
+        assertThat(four.view("a")).as(String.join("\n", four.notices())).isEqualTo("a up, b up, c up, n up");
         assertThat(four.now().isBefore(four.get("n").leaseUntil())).isTrue();
 
         four.crash("n").runFor(SECOND);
@@ -306,9 +295,7 @@ final class ClusterTest {
 
     @Test
     void aQuorumOfFiveSurvivesWhenTheOtherVotersCrashTogether() {
-        MembershipCluster five =
-                new MembershipCluster(
-                        MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "d", "e");
+        MembershipCluster five = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "d", "e");
         five.start("a", "b", "c", "d", "e").runFor(SECOND).crash("a", "b");
 
         five.runFor(Duration.ofMillis(220));

@@ -14,8 +14,7 @@ class DifferingFilesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static ClusterConfig file(long version, long digest) {
-        return Files.differing(
-                Files.of(1, MembershipCluster.quick(), "a", "b", "c"), version, digest);
+        return Files.differing(Files.of(1, MembershipCluster.quick(), "a", "b", "c"), version, digest);
     }
 
     private static MembershipCluster three() {
@@ -24,18 +23,19 @@ class DifferingFilesTest {
 
     private static AtomicInteger prepares(MembershipCluster cluster) {
         AtomicInteger prepares = new AtomicInteger();
-        cluster.lose(
-                letter -> {
-                    if (letter.message().body() instanceof Message.Prepare) {
-                        prepares.incrementAndGet();
-                    }
-                    return false;
-                });
+        cluster.lose(letter -> {
+            if (letter.message().body() instanceof Message.Prepare) {
+                prepares.incrementAndGet();
+            }
+            return false;
+        });
         return prepares;
     }
 
     private static List<String> differing(MembershipCluster cluster) {
-        return cluster.notices().stream().filter(line -> line.contains("differs between")).toList();
+        return cluster.notices().stream()
+                .filter(line -> line.contains("differs between"))
+                .toList();
     }
 
     @Test
@@ -47,19 +47,14 @@ class DifferingFilesTest {
 
         assertThat(cluster.get("a").view().isFormed()).isFalse();
         assertThat(cluster.get("a").waitingFor())
-                .hasValueSatisfying(
-                        reason -> assertThat(reason).startsWith("b has another configuration"));
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("b has another configuration"));
         assertThat(cluster.get("b").waitingFor())
-                .hasValueSatisfying(
-                        reason -> assertThat(reason).startsWith("a, c has another configuration"));
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("a, c has another configuration"));
         assertThat(prepares.get()).as("prepares in a minute").isLessThan(10);
         assertThat(differing(cluster))
                 .as("each is told once of each other")
                 .hasSize(4)
-                .anyMatch(
-                        line ->
-                                line.contains(
-                                        "version 1 of the configuration differs between a (here) and b"))
+                .anyMatch(line -> line.contains("version 1 of the configuration differs between a (here) and b"))
                 .anyMatch(line -> line.contains("differs between b (here) and a"));
     }
 
@@ -71,11 +66,9 @@ class DifferingFilesTest {
 
         assertThat(cluster.get("a").view().isFormed()).isFalse();
         assertThat(cluster.get("a").waitingFor())
-                .hasValueSatisfying(
-                        reason -> assertThat(reason).startsWith("b has another configuration"));
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("b has another configuration"));
         assertThat(cluster.get("b").waitingFor())
-                .hasValueSatisfying(
-                        reason -> assertThat(reason).startsWith("a, c has another configuration"));
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("a, c has another configuration"));
     }
 
     @Test
@@ -102,8 +95,7 @@ class DifferingFilesTest {
 
     @Test
     void twoRivalsAreNotProposedWithoutEnd() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         AtomicInteger prepares = prepares(cluster);
 

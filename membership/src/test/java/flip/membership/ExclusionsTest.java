@@ -57,9 +57,7 @@ final class ExclusionsTest {
         assertThat(exclusions()).isEmpty();
     }
 
-    /**
-     * Seed 33004507: b does not hear c any more, and would propose the exclusion again and again.
-     */
+    /** Seed 33004507: b does not hear c any more, and would propose the exclusion again and again. */
     @Test
     void anExclusionThatWasWithdrawnUnheardIsNotProposedForEver() {
         List<InFlightMessage> proposals = new ArrayList<>();
@@ -84,18 +82,16 @@ final class ExclusionsTest {
 
     @Test
     void exclusionsOfServersThatNeverComeBackTakeNoRoom() {
-        String[] all =
-                IntStream.range(0, View.MAX_EXCLUSIONS)
-                        .mapToObj(String::valueOf)
-                        .toArray(String[]::new);
+        String[] all = IntStream.range(0, View.MAX_EXCLUSIONS)
+                .mapToObj(String::valueOf)
+                .toArray(String[]::new);
         cluster.excluding("c", "ip", all);
         cluster.runUntil(() -> exclusions().size() == View.MAX_EXCLUSIONS);
         cluster.crash("c").runUntil(() -> cluster.view("a").endsWith("c down"));
 
         cluster.excluding("b", "ip", "1");
 
-        cluster.runUntil(
-                () -> exclusions().equals(List.of(new Exclusion(new ServerId("b"), "ip", "1"))));
+        cluster.runUntil(() -> exclusions().equals(List.of(new Exclusion(new ServerId("b"), "ip", "1"))));
     }
 
     /** Otherwise the group would move to this server, and at once away again. */
@@ -125,16 +121,15 @@ final class ExclusionsTest {
     void theNextViewDropsExclusionsOfServersThatAreNotUp() {
         cluster.crash("c").runUntil(() -> cluster.view("a").endsWith("c down"));
         View view = cluster.get("a").view();
-        View keeping =
-                new View(
-                        view.clusterId(),
-                        view.generation(),
-                        view.epoch(),
-                        view.configVersion(),
-                        view.longestBinding(),
-                        view.quorum(),
-                        view.serverStates(),
-                        ImmutableSortedSet.of(OF_C));
+        View keeping = new View(
+                view.clusterId(),
+                view.generation(),
+                view.epoch(),
+                view.configVersion(),
+                view.longestBinding(),
+                view.quorum(),
+                view.serverStates(),
+                ImmutableSortedSet.of(OF_C));
 
         assertThat(new ViewBuilder(keeping, Rules.ALL).view().exclusions()).isEmpty();
     }

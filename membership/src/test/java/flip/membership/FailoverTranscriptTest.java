@@ -7,13 +7,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * Conversation of three servers from their first ping to a failover, in the order in which one
- * learns the protocol. {@link MaintenanceTranscriptTest} goes on from there.
+ * Conversation of three servers from their first ping to a failover, in the order in which one learns the protocol.
+ * {@link MaintenanceTranscriptTest} goes on from there.
  *
- * <p>Each line begins with the milliseconds since the start of the scene. A message takes 0.3 ms,
- * and a write to the disk 1 ms. Servers probe each other every 100 ms; a lease lasts 150 ms, and
- * the guard 50 ms. Most scenes begin 99 ms after the last pings. So the last leases end at 51, and
- * the guard at 101.
+ * <p>Each line begins with the milliseconds since the start of the scene. A message takes 0.3 ms, and a write to the
+ * disk 1 ms. Servers probe each other every 100 ms; a lease lasts 150 ms, and the guard 50 ms. Most scenes begin 99 ms
+ * after the last pings. So the last leases end at 51, and the guard at 101.
  */
 final class FailoverTranscriptTest {
     private final MembershipCluster cluster =
@@ -37,9 +36,7 @@ final class FailoverTranscriptTest {
         cluster.start("b");
         runFor(95);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.0  b to a: are you there?
                           1.0  b: begins incarnation 1, wants up
                           1.3  a to b: yes
@@ -56,8 +53,8 @@ final class FailoverTranscriptTest {
     }
 
     /**
-     * All voters must be reached, and must have run for as long as a forgotten lease may last. In
-     * the first view, no server is up yet.
+     * All voters must be reached, and must have run for as long as a forgotten lease may last. In the first view, no
+     * server is up yet.
      */
     @Test
     void threeVotersFormACluster() {
@@ -66,9 +63,7 @@ final class FailoverTranscriptTest {
         cluster.start("a", "b", "c");
         runFor(220);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.0  a: begins incarnation 1, wants up
                           1.0  b: begins incarnation 1, wants up
                           1.0  c: begins incarnation 1, wants up
@@ -98,9 +93,7 @@ final class FailoverTranscriptTest {
                         """);
     }
 
-    /**
-     * Two grants are a lease, the server's own included: every quorum has one of the two voters.
-     */
+    /** Two grants are a lease, the server's own included: every quorum has one of the two voters. */
     @Test
     void theAnswerToAPingGrantsALease() {
         formed();
@@ -108,9 +101,7 @@ final class FailoverTranscriptTest {
         Transcript transcript = cluster.transcribe();
         runFor(10);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.0  a to b, c: are you there?
                           1.0  b to a, c: are you there?
                           1.0  c to a, b: are you there?
@@ -126,16 +117,11 @@ final class FailoverTranscriptTest {
         formed();
 
         Transcript transcript = cluster.transcribe();
-        cluster.lose(
-                letter ->
-                        letter.from().equals("a")
-                                && letter.to().equals("b")
-                                && letter.body() instanceof Message.Ping);
+        cluster.lose(letter ->
+                letter.from().equals("a") && letter.to().equals("b") && letter.body() instanceof Message.Ping);
         runFor(40);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.0  a to b: are you there? (lost)
                           1.0  a to c: are you there?
                           1.0  b to a, c: are you there?
@@ -165,9 +151,7 @@ final class FailoverTranscriptTest {
         cluster.heal();
         runFor(50);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                          51.0  c: has no lease any more
                          51.0  a: suspects c
                          51.0  b: suspects c
@@ -182,9 +166,9 @@ final class FailoverTranscriptTest {
     }
 
     /**
-     * Steps 1 to 4 of a failover in docs/internals/design.md. The vote waits until the last lease
-     * of the crashed server, and the guard, are over. Then the new owner runs {@code alive}, which
-     * is in the module systems. Messages to the crashed server are not shown.
+     * Steps 1 to 4 of a failover in docs/internals/design.md. The vote waits until the last lease of the crashed
+     * server, and the guard, are over. Then the new owner runs {@code alive}, which is in the module systems. Messages
+     * to the crashed server are not shown.
      */
     @Test
     void aCrashedServerIsVotedDown() {
@@ -194,9 +178,7 @@ final class FailoverTranscriptTest {
         cluster.crash("c");
         runFor(150);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                          51.0  a: suspects c
                          51.0  b: suspects c
                         102.3  a to b: promise ballot 3@a; shall c go down?

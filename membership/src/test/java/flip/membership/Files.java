@@ -15,9 +15,7 @@ import java.util.Locale;
 final class Files {
     private Files() {}
 
-    /**
-     * Makes a configuration with a majority quorum. Servers whose names begin with n do not vote.
-     */
+    /** Makes a configuration with a majority quorum. Servers whose names begin with n do not vote. */
     static ClusterConfig of(long version, Timing timing, String... ids) {
         Roster roster = roster(ids);
         return of(version, timing, roster.voters().size() / 2 + 1, roster);
@@ -34,12 +32,7 @@ final class Files {
     /** Returns the configuration with another version and digest. */
     static ClusterConfig differing(ClusterConfig other, long version, long digest) {
         return new ClusterConfig(
-                version,
-                digest,
-                other.quorum(),
-                other.roster(),
-                other.timing(),
-                "v" + version + " " + digest);
+                version, digest, other.quorum(), other.roster(), other.timing(), "v" + version + " " + digest);
     }
 
     /** Short text for a configuration in a test. */

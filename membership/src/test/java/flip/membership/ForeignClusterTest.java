@@ -10,12 +10,9 @@ import org.junit.jupiter.api.Test;
 /** A server comes from a cluster with version 12 to one with version 1, and the same key. */
 class ForeignClusterTest {
     private static final Duration LONG = Duration.ofSeconds(5);
-    private static final ClusterConfig FIRST =
-            Files.of(1, MembershipCluster.quick(), "a", "b", "c", "n");
-    private static final ClusterConfig TWELFTH =
-            Files.of(12, MembershipCluster.quick(), "a", "b", "c", "n");
-    private static final ClusterConfig WITH_X =
-            Files.of(2, MembershipCluster.quick(), "a", "b", "c", "n", "x");
+    private static final ClusterConfig FIRST = Files.of(1, MembershipCluster.quick(), "a", "b", "c", "n");
+    private static final ClusterConfig TWELFTH = Files.of(12, MembershipCluster.quick(), "a", "b", "c", "n");
+    private static final ClusterConfig WITH_X = Files.of(2, MembershipCluster.quick(), "a", "b", "c", "n", "x");
 
     private final MembershipCluster cluster =
             new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
@@ -73,7 +70,9 @@ class ForeignClusterTest {
 
     /** The server x was the only voter of its cluster. The healthy one has added it since. */
     private void addAFormerSoleVoter() {
-        cluster.file("x", Files.of(12, MembershipCluster.quick(), "x")).start("x").runFor(LONG);
+        cluster.file("x", Files.of(12, MembershipCluster.quick(), "x"))
+                .start("x")
+                .runFor(LONG);
         cluster.crash("x").start("a", "b", "c").runFor(LONG);
         cluster.offers("a", WITH_X);
         cluster.runFor(LONG).file("x", WITH_X);
@@ -87,7 +86,8 @@ class ForeignClusterTest {
 
         assertThat(cluster.get("x").view().clusterId())
                 .isEqualTo(cluster.get("a").view().clusterId());
-        assertThat(cluster.noticesWith("x starts anew: a quorum of the voters belongs")).hasSize(1);
+        assertThat(cluster.noticesWith("x starts anew: a quorum of the voters belongs"))
+                .hasSize(1);
     }
 
     /** The file may be an old one, with voters that were removed. */
@@ -211,7 +211,9 @@ class ForeignClusterTest {
     void aServerThatIsCutOffWhileItSwitchesFormsNoCluster() {
         cluster.start("a", "b", "c").runFor(LONG).crash("a", "c").runFor(LONG);
         cluster.recover("b", "a", "c");
-        cluster.runFor(LONG).file("a", Files.of(1, MembershipCluster.quick(), "a")).start("a");
+        cluster.runFor(LONG)
+                .file("a", Files.of(1, MembershipCluster.quick(), "a"))
+                .start("a");
         cluster.runUntil(() -> !cluster.noticesWith("a starts anew").isEmpty());
 
         cluster.cutBoth("a", "b").runFor(LONG);

@@ -17,14 +17,12 @@ import org.junit.jupiter.api.Test;
 
 /** Configurations that one server keeps. */
 class KnownConfigsTest {
-    private static final ClusterConfig FIRST =
-            Files.of(5, MembershipCluster.quick(), "a", "b", "c");
+    private static final ClusterConfig FIRST = Files.of(5, MembershipCluster.quick(), "a", "b", "c");
 
     private static final Moment NOW = new Moment(0);
     private static final Moment END = NOW.plus(Duration.ofSeconds(2));
 
-    private final KnownConfigs knownConfigs =
-            new KnownConfigs(text -> FIRST, FIRST, Optional.empty());
+    private final KnownConfigs knownConfigs = new KnownConfigs(text -> FIRST, FIRST, Optional.empty());
 
     private static ClusterConfig of(long version, long digest) {
         return Files.differing(FIRST, version, digest);
@@ -39,8 +37,7 @@ class KnownConfigsTest {
                 inForce.configVersion(),
                 Duration.ofSeconds(1),
                 2,
-                ImmutableSortedMap.of(
-                        new ServerId("a"), up, new ServerId("b"), up, new ServerId("c"), up),
+                ImmutableSortedMap.of(new ServerId("a"), up, new ServerId("b"), up, new ServerId("c"), up),
                 View.NONE.exclusions());
     }
 
@@ -106,15 +103,7 @@ class KnownConfigsTest {
         String text = "€".repeat(ClusterConfig.MAX_BYTES / 3 + 1);
 
         assertThatThrownBy(
-                        () ->
-                                new ClusterConfig(
-                                        6,
-                                        1,
-                                        2,
-                                        FIRST.roster(),
-                                        FIRST.timing(),
-                                        text,
-                                        FIRST.configVersion()))
+                        () -> new ClusterConfig(6, 1, 2, FIRST.roster(), FIRST.timing(), text, FIRST.configVersion()))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

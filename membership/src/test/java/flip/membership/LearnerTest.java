@@ -18,16 +18,15 @@ import org.junit.jupiter.api.Test;
 final class LearnerTest {
     private static final Moment NOW = new Moment(0);
     private static final View KNOWN = Samples.view();
-    private static final View SECOND =
-            new View(
-                    KNOWN.clusterId(),
-                    KNOWN.generation(),
-                    KNOWN.epoch(),
-                    KNOWN.configVersion(),
-                    KNOWN.longestBinding(),
-                    KNOWN.quorum(),
-                    KNOWN.serverStates(),
-                    ImmutableSortedSet.of());
+    private static final View SECOND = new View(
+            KNOWN.clusterId(),
+            KNOWN.generation(),
+            KNOWN.epoch(),
+            KNOWN.configVersion(),
+            KNOWN.longestBinding(),
+            KNOWN.quorum(),
+            KNOWN.serverStates(),
+            ImmutableSortedSet.of());
 
     private final LocalServer self = self();
     private final Learner learner = register(self);
@@ -53,8 +52,7 @@ final class LearnerTest {
     private static Learner register(LocalServer self) {
         LocalIncarnation local = new LocalIncarnation(self, Moment.NEVER);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
-        VotePolicy votePolicy =
-                new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), NOW);
+        VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), NOW);
         Proposer proposer = new Proposer(self, new DueChanges(self, local), votePolicy);
         return new Learner(self, local, votePolicy, proposer, new ForeignViews(self));
     }

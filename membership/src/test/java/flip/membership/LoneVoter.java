@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * Voter v of a cluster in which the test plays all other servers: the voters a and p, and the
- * server nx. So exactly the messages of the test arrive, and no others.
+ * Voter v of a cluster in which the test plays all other servers: the voters a and p, and the server nx. So exactly the
+ * messages of the test arrive, and no others.
  */
 final class LoneVoter {
     static final Duration L = Duration.ofSeconds(1);
@@ -46,10 +46,7 @@ final class LoneVoter {
 
     private long ballot = 10;
 
-    /**
-     * Starts a voter that has run for longer than L + g. It knows the first view, in which nx has
-     * this state.
-     */
+    /** Starts a voter that has run for longer than L + g. It knows the first view, in which nx has this state. */
     LoneVoter(ServerState nx) {
         this(nx, L);
     }
@@ -58,14 +55,7 @@ final class LoneVoter {
     LoneVoter(ServerState nx, Duration pingTimeout) {
         file = file(pingTimeout);
         membership =
-                new Membership(
-                        SELF,
-                        file,
-                        text -> file,
-                        Optional.empty(),
-                        new SplittableRandom(1),
-                        now,
-                        Rules.ALL);
+                new Membership(SELF, file, text -> file, Optional.empty(), new SplittableRandom(1), now, Rules.ALL);
         perform(membership.tick(now));
         perform(membership.released(now));
         passes(L.plus(GUARD).multipliedBy(2));
@@ -95,9 +85,7 @@ final class LoneVoter {
                         new ServerState(new Incarnation(2, 1), ServerState.State.UP, true),
                         SELF,
                         new ServerState(
-                                new Incarnation(membership.incarnation().identity(), 1),
-                                ServerState.State.UP,
-                                true)),
+                                new Incarnation(membership.incarnation().identity(), 1), ServerState.State.UP, true)),
                 ImmutableSortedSet.of());
     }
 
@@ -119,8 +107,7 @@ final class LoneVoter {
 
     /** Has p ask the voter to accept a view, with a new highest ballot. */
     List<Message.Body> isAskedToAccept(View view) {
-        return hears(
-                "p", new Message.Accept(new Round(CLUSTER_ID, 1, new Ballot(++ballot, "p")), view));
+        return hears("p", new Message.Accept(new Round(CLUSTER_ID, 1, new Ballot(++ballot, "p")), view));
     }
 
     /** Grant for nx, which pings with this identity and incarnation 1. */
@@ -138,16 +125,10 @@ final class LoneVoter {
 
     /** Delivers a ping that echoes nothing, as a recorded one would. */
     void hearsRecorded(String from, long identity) {
-        perform(
-                membership.received(
-                        now,
-                        new Message(header(new ServerId(from), identity, 0), new Message.Ping())));
+        perform(membership.received(now, new Message(header(new ServerId(from), identity, 0), new Message.Ping())));
     }
 
-    /**
-     * Delivers a ping from a machine with a copy of the disk of that server. Its answer goes to the
-     * real one.
-     */
+    /** Delivers a ping from a machine with a copy of the disk of that server. Its answer goes to the real one. */
     void hearsCopy(String from, long identity) {
         long present = lastNumber;
         lastNumber += StateTracker.SEQUENCE_BLOCK;
@@ -162,7 +143,10 @@ final class LoneVoter {
 
     /** Sequence number that the voter echoes to a server. */
     long echoTo(String to) {
-        return membership.addHeader(now, new ServerId(to), new Message.Ping()).header().echo();
+        return membership
+                .addHeader(now, new ServerId(to), new Message.Ping())
+                .header()
+                .echo();
     }
 
     /** Incarnation of a server, as far as the voter knows. */
@@ -184,14 +168,16 @@ final class LoneVoter {
     /** Makes a message that echoes the latest one of the voter. */
     Message message(String from, long identity, Message.Body body) {
         ServerId sender = new ServerId(from);
-        long echo = membership.addHeader(now, sender, new Message.Ping()).header().sequenceNumber();
+        long echo =
+                membership.addHeader(now, sender, new Message.Ping()).header().sequenceNumber();
         return new Message(header(sender, identity, echo), body);
     }
 
     List<Message.Body> hears(Message message) {
         List<Message.Body> said = new ArrayList<>();
         for (Effect effect : perform(membership.received(now, message))) {
-            if (effect instanceof Effect.Send say && say.to().equals(message.header().sender())) {
+            if (effect instanceof Effect.Send say
+                    && say.to().equals(message.header().sender())) {
                 said.add(say.body());
             }
         }

@@ -14,12 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** Answers of one voter that receives exactly the messages of a test. */
 final class LoneVoterTest {
-    private static final ServerState NEW =
-            new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false);
-    private static final ServerState UP =
-            new ServerState(new Incarnation(55, 1), ServerState.State.UP, false);
-    private static final ServerState DOWN =
-            new ServerState(new Incarnation(55, 1), ServerState.State.DOWN, false);
+    private static final ServerState NEW = new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false);
+    private static final ServerState UP = new ServerState(new Incarnation(55, 1), ServerState.State.UP, false);
+    private static final ServerState DOWN = new ServerState(new Incarnation(55, 1), ServerState.State.DOWN, false);
 
     private static boolean isAccepted(List<Message.Body> said) {
         return said.stream().anyMatch(Message.Accepted.class::isInstance);
@@ -99,10 +96,8 @@ final class LoneVoterTest {
         voter.goesBackInTime();
         voter.passes(Duration.ofSeconds(5));
 
-        assertThat(voter.hears("a", new Message.ViewWanted()))
-                .noneMatch(Message.Chosen.class::isInstance);
-        assertThat(voter.notices)
-                .anyMatch(line -> line.startsWith("a is refused, because it lacks"));
+        assertThat(voter.hears("a", new Message.ViewWanted())).noneMatch(Message.Chosen.class::isInstance);
+        assertThat(voter.notices).anyMatch(line -> line.startsWith("a is refused, because it lacks"));
     }
 
     /** R10: an attacker with a recorded message must not end the lease of a server. */
@@ -152,11 +147,15 @@ final class LoneVoterTest {
         LoneVoter voter = new LoneVoter(UP);
         Message.Body forText = new Message.ConfigurationWanted(voter.view(1, UP).configVersion());
         for (Message.Body request : List.of(forText, new Message.ViewWanted())) {
-            List<Message> keptBack =
-                    Stream.generate(() -> voter.message("nx", 55, request)).limit(100).toList();
+            List<Message> keptBack = Stream.generate(() -> voter.message("nx", 55, request))
+                    .limit(100)
+                    .toList();
             voter.passes(LoneVoter.L.plusMillis(1));
 
-            assertThat(keptBack.stream().map(voter::hears).filter(LoneVoterTest::isAnswer).count())
+            assertThat(keptBack.stream()
+                            .map(voter::hears)
+                            .filter(LoneVoterTest::isAnswer)
+                            .count())
                     .isOne();
             assertThat(isAnswer(voter.hears(voter.message("nx", 55, request))))
                     .as("a new request is answered")
@@ -165,11 +164,7 @@ final class LoneVoterTest {
     }
 
     private static boolean isAnswer(List<Message.Body> said) {
-        return said.stream()
-                .anyMatch(
-                        it ->
-                                it instanceof Message.Chosen
-                                        || it instanceof Message.ConfigurationOffered);
+        return said.stream().anyMatch(it -> it instanceof Message.Chosen || it instanceof Message.ConfigurationOffered);
     }
 
     @Test

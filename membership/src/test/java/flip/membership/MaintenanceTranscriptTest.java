@@ -6,12 +6,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * What three servers say to each other when one returns, stops, or gets another disk or
- * configuration. {@link FailoverTranscriptTest} comes first.
+ * What three servers say to each other when one returns, stops, or gets another disk or configuration.
+ * {@link FailoverTranscriptTest} comes first.
  *
- * <p>Each line begins with the milliseconds since the start of the scene. A message takes 0.3 ms,
- * and a write to the disk 1 ms. Servers probe each other every 100 ms; a lease lasts 150 ms, and
- * the guard 50 ms. Most scenes begin 99 ms after the last pings.
+ * <p>Each line begins with the milliseconds since the start of the scene. A message takes 0.3 ms, and a write to the
+ * disk 1 ms. Servers probe each other every 100 ms; a lease lasts 150 ms, and the guard 50 ms. Most scenes begin 99 ms
+ * after the last pings.
  */
 final class MaintenanceTranscriptTest {
     private final MembershipCluster cluster =
@@ -35,9 +35,7 @@ final class MaintenanceTranscriptTest {
         cluster.start("c");
         runFor(8);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.0  c: acts on view 2 (a up, b up, c up)
                           1.0  c: begins incarnation 3, wants up
                           1.6  c to a, b: which view do you know?
@@ -72,9 +70,7 @@ final class MaintenanceTranscriptTest {
         cluster.heal();
         runFor(60);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                          51.0  a: has no lease any more
                          51.0  a: suspects b
                          51.0  a: suspects c
@@ -115,8 +111,8 @@ final class MaintenanceTranscriptTest {
     }
 
     /**
-     * A ping of c says that it wants to leave. Voters promise while c still releases what it holds.
-     * When it has, a asks again, and the view is chosen at once. Nobody waits for a lease to end.
+     * A ping of c says that it wants to leave. Voters promise while c still releases what it holds. When it has, a asks
+     * again, and the view is chosen at once. Nobody waits for a lease to end.
      */
     @Test
     void aPlannedStopWaitsForNoTimeout() {
@@ -128,9 +124,7 @@ final class MaintenanceTranscriptTest {
         cluster.letGo("c");
         runFor(5);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.3  a to b, c: promise ballot 3@a; shall c go out?
                           2.6  b to a: promised, not yet: not asked
                           2.6  c to a: promised, not yet: not asked
@@ -150,8 +144,8 @@ final class MaintenanceTranscriptTest {
     }
 
     /**
-     * A server that may have forgotten a promise does not vote. The view still has its former
-     * incarnation up. That one is voted down first, and then the new disk is let in.
+     * A server that may have forgotten a promise does not vote. The view still has its former incarnation up. That one
+     * is voted down first, and then the new disk is let in.
      */
     @Test
     void aServerComesBackWithoutItsDisk() {
@@ -161,9 +155,7 @@ final class MaintenanceTranscriptTest {
         cluster.start("c");
         runFor(130);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           1.0  c: begins incarnation 1, wants up
                           1.6  c to a, b: which view do you know?
                           1.9  a to c: view 2 is chosen
@@ -210,9 +202,7 @@ final class MaintenanceTranscriptTest {
         cluster.offers("a", 2, 99);
         runFor(10);
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           0.3  b to a: send me configuration 2
                           0.3  c to a: send me configuration 2
                           0.6  a to b, c: here is configuration 2
@@ -230,13 +220,12 @@ final class MaintenanceTranscriptTest {
     }
 
     /**
-     * An operator declares c lost for good, in a cluster that needs all three voters. The others
-     * form a new cluster, with new identities, and with epochs above all that c can know.
+     * An operator declares c lost for good, in a cluster that needs all three voters. The others form a new cluster,
+     * with new identities, and with epochs above all that c can know.
      */
     @Test
     void anOperatorGivesUpALostVoter() {
-        MembershipCluster all =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
+        MembershipCluster all = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
         all.start("a", "b", "c").runFor(Duration.ofMillis(999));
         all.crash("c").runFor(Duration.ofMillis(500));
 
@@ -244,9 +233,7 @@ final class MaintenanceTranscriptTest {
         all.recover("a", "c");
         all.runFor(Duration.ofMillis(330));
 
-        assertThat(transcript)
-                .hasToString(
-                        """
+        assertThat(transcript).hasToString("""
                           0.0  a to b: shall we go on without [c]?
                           0.3  b to a: yes
                           0.6  a to b: go on without [c]

@@ -19,16 +19,12 @@ final class ManyServersTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final int NEW_SERVERS = 252;
 
-    /**
-     * Makes a configuration with the three voters, and with servers that no earlier version has.
-     */
+    /** Makes a configuration with the three voters, and with servers that no earlier version has. */
     private static ClusterConfig version(int version) {
-        String[] ids =
-                Stream.concat(
-                                Stream.of("a", "b", "c"),
-                                IntStream.range(0, NEW_SERVERS)
-                                        .mapToObj(number -> "n" + version + "-" + number))
-                        .toArray(String[]::new);
+        String[] ids = Stream.concat(
+                        Stream.of("a", "b", "c"),
+                        IntStream.range(0, NEW_SERVERS).mapToObj(number -> "n" + version + "-" + number))
+                .toArray(String[]::new);
         return Files.of(version, MembershipCluster.quick(), ids);
     }
 
@@ -36,8 +32,7 @@ final class ManyServersTest {
     @Test
     @Tag("slow")
     void aConfigurationWithTooManyServersForAViewIsRefusedWithAReason() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         for (int version = 2; version <= 5; version++) {
             int expected = version;
@@ -64,19 +59,14 @@ final class ManyServersTest {
     /** Each view makes the others' newest view an old one. That must not send them back. */
     @Test
     void newServersComeInTogether() {
-        String[] ids =
-                Stream.concat(
-                                Stream.of("a", "b", "c"),
-                                IntStream.range(0, 30).mapToObj(number -> "n" + number))
-                        .toArray(String[]::new);
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
+        String[] ids = Stream.concat(
+                        Stream.of("a", "b", "c"), IntStream.range(0, 30).mapToObj(number -> "n" + number))
+                .toArray(String[]::new);
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
         cluster.start(ids);
 
         cluster.runUntil(
-                () ->
-                        Stream.of(ids)
-                                .allMatch(id -> cluster.get("a").view().isUp(new ServerId(id))));
+                () -> Stream.of(ids).allMatch(id -> cluster.get("a").view().isUp(new ServerId(id))));
 
         assertThat(cluster.get("a").view().epoch()).isLessThan(10);
     }
@@ -84,14 +74,12 @@ final class ManyServersTest {
     /** 45 such servers kept five voters from forming their cluster for 20 s. */
     @Test
     void aServerWithoutAVoteRepeatsNoPingBeforeTheClusterIsFormed() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
         Set<Message> sent = new HashSet<>();
-        cluster.lose(
-                letter -> {
-                    sent.add(letter.message());
-                    return true;
-                });
+        cluster.lose(letter -> {
+            sent.add(letter.message());
+            return true;
+        });
 
         cluster.start("n").runFor(MembershipCluster.quick().gossipInterval().multipliedBy(20));
 

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Several memberships without data, on one perfect clock, with a fast network and fast disks, and
- * the faults that a test causes. A process has the name of its server. With an apostrophe, as in
- * c', it is another machine with the same id.
+ * Several memberships without data, on one perfect clock, with a fast network and fast disks, and the faults that a
+ * test causes. A process has the name of its server. With an apostrophe, as in c', it is another machine with the same
+ * id.
  */
 final class MembershipCluster {
     private static final Duration DELAY = Duration.ofNanos(300_000);
@@ -74,12 +74,7 @@ final class MembershipCluster {
     }
 
     static Timing quick() {
-        return new Timing(
-                Duration.ofMillis(100),
-                Duration.ofMillis(150),
-                Duration.ofMillis(50),
-                Duration.ZERO,
-                3);
+        return new Timing(Duration.ofMillis(100), Duration.ofMillis(150), Duration.ofMillis(50), Duration.ZERO, 3);
     }
 
     private static ServerId id(String process) {
@@ -96,15 +91,14 @@ final class MembershipCluster {
     MembershipCluster start(String... processes) {
         for (String name : processes) {
             int process = starts.merge(name, 1, Integer::sum);
-            Membership membership =
-                    new Membership(
-                            id(name),
-                            files.getOrDefault(name, configuration),
-                            texts.reader(name),
-                            Optional.ofNullable(disks.get(name)),
-                            new SplittableRandom(name.hashCode() * 31L + process),
-                            now,
-                            rules);
+            Membership membership = new Membership(
+                    id(name),
+                    files.getOrDefault(name, configuration),
+                    texts.reader(name),
+                    Optional.ofNullable(disks.get(name)),
+                    new SplittableRandom(name.hashCode() * 31L + process),
+                    now,
+                    rules);
             running.put(name, membership);
             durable.put(name, 0L);
             waiting.removeAll(name);
@@ -257,8 +251,7 @@ final class MembershipCluster {
 
     /** Has a server ask for exclusions from these groups. */
     void excluding(String process, String system, String... groups) {
-        Stream<Exclusion> all =
-                Stream.of(groups).map(group -> new Exclusion(id(process), system, group));
+        Stream<Exclusion> all = Stream.of(groups).map(group -> new Exclusion(id(process), system, group));
         perform(process, get(process).requestExclusions(now, all.toList(), ServerConditions.NONE));
     }
 
@@ -357,7 +350,8 @@ final class MembershipCluster {
             } else if (effect instanceof Effect.Install install) {
                 later(
                         Duration.ZERO,
-                        () -> perform(name, membership.settled(now, install.view().epoch(), true)));
+                        () -> perform(
+                                name, membership.settled(now, install.view().epoch(), true)));
             } else if (effect instanceof Effect.Note note) {
                 notices.add(now + " " + name + ": " + note.notice().sentence());
                 transcript.ifPresent(it -> it.followed(now, name, note.notice()));
@@ -373,8 +367,9 @@ final class MembershipCluster {
         }
         disks.put(name, persist.persistentState());
         durable.put(name, persist.number());
-        List<Effect.Send> ready =
-                waiting.get(name).stream().filter(say -> say.after() <= persist.number()).toList();
+        List<Effect.Send> ready = waiting.get(name).stream()
+                .filter(say -> say.after() <= persist.number())
+                .toList();
         waiting.get(name).removeAll(ready);
         perform(name, membership.persisted(now, persist.number()));
         ready.forEach(say -> say(name, membership, say));
@@ -401,13 +396,11 @@ final class MembershipCluster {
             if (isLate) {
                 held.add(letter);
             } else if (!isLost) {
-                later(
-                        DELAY,
-                        () -> {
-                            if (!cut.contains(from + ">" + process)) {
-                                arrives(letter);
-                            }
-                        });
+                later(DELAY, () -> {
+                    if (!cut.contains(from + ">" + process)) {
+                        arrives(letter);
+                    }
+                });
             }
         }
     }

@@ -84,8 +84,7 @@ class ProposalsTest {
     @Test
     void theNewerFileOfAServerThatLacksTheTextInForceIsNoCandidate() {
         cluster.crash("c").runFor(SECOND);
-        cluster.lose(
-                it -> it.to().equals("c") && it.body() instanceof Message.ConfigurationOffered);
+        cluster.lose(it -> it.to().equals("c") && it.body() instanceof Message.ConfigurationOffered);
 
         cluster.loseDisk("c").file("c", file(7, "a", "b", "c")).start("c");
         cluster.runFor(SECOND.multipliedBy(5));

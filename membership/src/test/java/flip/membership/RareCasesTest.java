@@ -31,8 +31,7 @@ final class RareCasesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static MembershipCluster of(String... ids) {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
         return cluster.start(ids).runFor(SECOND);
     }
 
@@ -60,19 +59,13 @@ final class RareCasesTest {
     /** The next ping of the voter echoes the ping, but only an ack carries a grant. */
     @Test
     void aLostAckIsAskedForAgainBeforeTheLeaseEnds() {
-        Timing usual =
-                new Timing(
-                        SECOND, Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
+        Timing usual = new Timing(SECOND, Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
         MembershipCluster cluster = new MembershipCluster(usual, Rules.ALL, "a", "b", "c");
         cluster.start("a").runFor(Duration.ofMillis(1)); // So b and c ping just after a.
         cluster.start("b", "c").runFor(SECOND.multipliedBy(5));
         Set<String> lost = new TreeSet<>();
 
-        cluster.lose(
-                it ->
-                        it.to().equals("a")
-                                && it.body() instanceof Message.Ack
-                                && lost.add(it.from()));
+        cluster.lose(it -> it.to().equals("a") && it.body() instanceof Message.Ack && lost.add(it.from()));
         cluster.runFor(SECOND.multipliedBy(3));
 
         assertThat(lost).containsExactly("b", "c");
@@ -118,12 +111,7 @@ final class RareCasesTest {
     @Test
     void serversWithoutAVoteSuspectOnlyServersThatTheyPinged() {
         Timing timing =
-                new Timing(
-                        Duration.ofMillis(100),
-                        Duration.ofMillis(150),
-                        Duration.ofMillis(50),
-                        Duration.ZERO,
-                        1);
+                new Timing(Duration.ofMillis(100), Duration.ofMillis(150), Duration.ofMillis(50), Duration.ZERO, 1);
         String[] ids = {"a", "b", "c", "n1", "n2", "n3", "n4", "n5", "n6"};
         MembershipCluster cluster = new MembershipCluster(timing, Rules.ALL, ids);
         cluster.start(ids).runFor(SECOND.multipliedBy(2));
@@ -137,12 +125,7 @@ final class RareCasesTest {
     @Test
     void aLongTimeoutHasRoomForRetriesThroughRelays() {
         Timing timing =
-                new Timing(
-                        Duration.ofMillis(10),
-                        Duration.ofMillis(300),
-                        Duration.ofMillis(50),
-                        Duration.ZERO,
-                        3);
+                new Timing(Duration.ofMillis(10), Duration.ofMillis(300), Duration.ofMillis(50), Duration.ZERO, 3);
         MembershipCluster cluster = new MembershipCluster(timing, Rules.ALL, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
@@ -169,8 +152,7 @@ final class RareCasesTest {
     void recordedAcksGiveNoLeaseToAMachineThatWasSetBackToASnapshot() {
         List<InFlightMessage> recorded = new ArrayList<>();
         of("a", "b", "c").lose(letter -> !recorded.add(letter)).runFor(SECOND);
-        recorded.removeIf(
-                it -> !it.to().equals("a") || !(it.message().body() instanceof Message.Ack));
+        recorded.removeIf(it -> !it.to().equals("a") || !(it.message().body() instanceof Message.Ack));
         MembershipCluster restored = of("a", "b", "c").isolate("a");
 
         restored.jump("a");
@@ -189,7 +171,8 @@ final class RareCasesTest {
         Map<String, PersistentState> backup = Map.copyOf(cluster.disks);
         cluster.lose(letter -> !recorded.add(letter)).start("a").runFor(SECOND.multipliedBy(2));
         assertThat(cluster.isLeased("a")).isTrue();
-        List<InFlightMessage> toA = recorded.stream().filter(it -> it.to().equals("a")).toList();
+        List<InFlightMessage> toA =
+                recorded.stream().filter(it -> it.to().equals("a")).toList();
 
         cluster.crash("a").isolate("a").runFor(SECOND);
         cluster.disks.compute("a", (name, newer) -> backup.get(name));
@@ -198,8 +181,7 @@ final class RareCasesTest {
         for (int millis = 0; millis < 500; millis++) {
             toA.forEach(cluster.runFor(Duration.ofMillis(1))::arrives);
             assertThat(cluster.isLeased("a")).isFalse();
-            assertThat(cluster.get("a").members(cluster.now()).values())
-                    .noneMatch(MemberStatus::reached);
+            assertThat(cluster.get("a").members(cluster.now()).values()).noneMatch(MemberStatus::reached);
         }
     }
 
@@ -212,8 +194,7 @@ final class RareCasesTest {
                 view(2, x, new ServerState(new Incarnation(1, 5), ServerState.State.DOWN, true)),
                 view(1, x, new ServerState(new Incarnation(1, 5), ServerState.State.UP, true)));
         assertThat(proposedDowns.has(x, new Incarnation(1, 5))).isTrue();
-        proposedDowns.learned(
-                view(3, x, new ServerState(new Incarnation(2, 0), ServerState.State.OUT, true)));
+        proposedDowns.learned(view(3, x, new ServerState(new Incarnation(2, 0), ServerState.State.OUT, true)));
 
         assertThat(proposedDowns.has(x, new Incarnation(2, 1))).isFalse();
     }
@@ -223,19 +204,16 @@ final class RareCasesTest {
     void aContradictingViewIsNotBelieved() {
         MembershipCluster cluster = of("a", "b", "c");
         View known = cluster.get("a").view();
-        View other =
-                new View(
-                        known.clusterId(),
-                        known.generation(),
-                        known.epoch(),
-                        known.configVersion(),
-                        known.longestBinding(),
-                        known.quorum(),
-                        known.serverStates(),
-                        ImmutableSortedSet.of(new Exclusion(new ServerId("c"), "ip", "lot")));
-        Message lie =
-                cluster.get("b")
-                        .addHeader(cluster.now(), new ServerId("a"), new Message.Chosen(other));
+        View other = new View(
+                known.clusterId(),
+                known.generation(),
+                known.epoch(),
+                known.configVersion(),
+                known.longestBinding(),
+                known.quorum(),
+                known.serverStates(),
+                ImmutableSortedSet.of(new Exclusion(new ServerId("c"), "ip", "lot")));
+        Message lie = cluster.get("b").addHeader(cluster.now(), new ServerId("a"), new Message.Chosen(other));
 
         List<Effect> effects = cluster.get("a").received(cluster.now(), lie);
 
@@ -262,10 +240,8 @@ final class RareCasesTest {
     @Test
     void requestsOfAnEarlierIncarnationAreNotProposed() {
         MembershipCluster cluster = of("a", "b", "c");
-        cluster.lose(
-                letter ->
-                        letter.body() instanceof Message.ExclusionRequest
-                                && !letter.to().equals("a"));
+        cluster.lose(letter -> letter.body() instanceof Message.ExclusionRequest
+                && !letter.to().equals("a"));
         cluster.excluding("b", "ip", "1");
         cluster.runFor(Duration.ofMillis(1)).crash("b").heal();
         cluster.start("b").runFor(SECOND);
@@ -280,8 +256,7 @@ final class RareCasesTest {
 
     @Test
     void anUnchosenFirstViewIsNotReplacedByOneWithoutVotes() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         List<InFlightMessage> accepts = new ArrayList<>();
         cluster.lose(letter -> letter.body() instanceof Message.Accept && accepts.add(letter));
         cluster.start("a", "b", "c").runUntil(() -> !accepts.isEmpty());
@@ -325,9 +300,7 @@ final class RareCasesTest {
         Round round = new Round(known.clusterId(), known.generation(), new Ballot(1000, "c"));
         List<InFlightMessage> answers = new ArrayList<>();
         cluster.lose(
-                letter ->
-                        letter.body() instanceof Message.Prepare
-                                || (isAnswer(letter, round) && answers.add(letter)));
+                letter -> letter.body() instanceof Message.Prepare || (isAnswer(letter, round) && answers.add(letter)));
 
         cluster.says("c", new Message.Accept(round, one));
         cluster.runFor(Duration.ofMillis(5));
@@ -347,7 +320,8 @@ final class RareCasesTest {
 
     private static boolean isAnswerIn(Round round, Message.Body body) {
         return (body instanceof Message.Promised promised && promised.round().equals(round))
-                || (body instanceof Message.Accepted accepted && accepted.round().equals(round));
+                || (body instanceof Message.Accepted accepted
+                        && accepted.round().equals(round));
     }
 
     @Test
@@ -363,16 +337,13 @@ final class RareCasesTest {
 
     @Test
     void aPingThatWasRecordedBeforeTheLastRestartGetsNoAnswer() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         List<Message> recorded = new ArrayList<>();
         cluster.start("a", "b", "c").runFor(Duration.ofSeconds(1));
-        cluster.lose(
-                letter ->
-                        letter.to().equals("a")
-                                && letter.body() instanceof Message.Ping
-                                && recorded.isEmpty()
-                                && recorded.add(letter.message()));
+        cluster.lose(letter -> letter.to().equals("a")
+                && letter.body() instanceof Message.Ping
+                && recorded.isEmpty()
+                && recorded.add(letter.message()));
         cluster.runFor(Duration.ofSeconds(1)).crash("a").start("a").runFor(Duration.ofSeconds(2));
 
         assertThat(cluster.get("a").received(cluster.now(), recorded.get(0))).isEmpty();
@@ -380,30 +351,22 @@ final class RareCasesTest {
 
     @Test
     void aRecordedPingOfAnEarlierIdentityTakesNoAnswerFromThePresentOne() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         List<Message> pings = new ArrayList<>();
-        cluster.lose(
-                letter ->
-                        letter.to().equals("a")
-                                && letter.body() instanceof Message.Ping
-                                && pings.add(letter.message()));
+        cluster.lose(letter ->
+                letter.to().equals("a") && letter.body() instanceof Message.Ping && pings.add(letter.message()));
         cluster.cut("a", "b").start("a", "b").runFor(Duration.ofSeconds(1));
         cluster.crash("b").loseDisk("b").start("b").runFor(Duration.ofSeconds(1));
 
         cluster.get("a").received(cluster.now(), pings.get(0));
 
         assertThat(cluster.get("a").received(cluster.now(), pings.get(pings.size() - 1)))
-                .anyMatch(
-                        effect ->
-                                effect instanceof Effect.Send send
-                                        && send.body() instanceof Message.Ack);
+                .anyMatch(effect -> effect instanceof Effect.Send send && send.body() instanceof Message.Ack);
     }
 
     @Test
     void aFewServersFallIntoStep() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         Duration period = MembershipCluster.quick().gossipInterval();
         List.of("a", "b", "c").forEach(it -> cluster.start(it).runFor(period.dividedBy(3)));
         cluster.runFor(period.multipliedBy(50).plus(period.dividedBy(2)));
@@ -413,7 +376,6 @@ final class RareCasesTest {
                 .runFor(period);
 
         assertThat(pings).hasSizeGreaterThan(5);
-        assertThat(pings.get(pings.size() - 1).since(pings.get(0)))
-                .isLessThan(period.dividedBy(10));
+        assertThat(pings.get(pings.size() - 1).since(pings.get(0))).isLessThan(period.dividedBy(10));
     }
 }

@@ -10,16 +10,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Recovery: an operator states that voters are lost for good, and a new cluster goes on without
- * them.
- */
+/** Recovery: an operator states that voters are lost for good, and a new cluster goes on without them. */
 final class RecoveryTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static MembershipCluster formed(String... ids) {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
         return cluster.start(ids).runFor(SECOND);
     }
 
@@ -68,8 +64,7 @@ final class RecoveryTest {
     /** A stranger may keep the order back until the next partition. */
     @Test
     void anOrderThatArrivesLongAfterItWasGivenUpIsNotFollowed() {
-        MembershipCluster cluster =
-                recoveryWithout(it -> it instanceof Message.RecoveryAsked asked && asked.ordered());
+        MembershipCluster cluster = recoveryWithout(it -> it instanceof Message.RecoveryAsked asked && asked.ordered());
         assertThat(cluster.noticesWith("b did not answer")).isNotEmpty();
 
         cluster.release().runFor(SECOND);
@@ -80,8 +75,7 @@ final class RecoveryTest {
     @Test
     void anOrderThatIsGivenUpAfterItWasSentSaysThatVotersMayHaveFollowed() {
         MembershipCluster cluster =
-                recoveryWithout(
-                        it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
+                recoveryWithout(it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
 
         assertThat(cluster.noticesWith("starts anew")).hasSize(1);
         assertThat(cluster.noticesWith("may have followed")).hasSize(1);
@@ -121,15 +115,18 @@ final class RecoveryTest {
 
         assertThat(cluster.get("a").recoveryOutcome())
                 .isEqualTo(
-                        "refused: a reaches 2 voters, which are a quorum: the cluster goes on without the"
-                                + " others");
+                        "refused: a reaches 2 voters, which are a quorum: the cluster goes on without the" + " others");
         assertThat(cluster.get("a").view().clusterId()).isEqualTo(before.clusterId());
     }
 
     @Test
     void recoveryIsRefusedWhileAnotherVoterHearsALostOne() {
         MembershipCluster cluster = formed("a", "b", "c", "d", "e");
-        cluster.crash("d", "e").cutBoth("a", "c").cutBoth("b", "c").cut("a", "b").mend("c", "b");
+        cluster.crash("d", "e")
+                .cutBoth("a", "c")
+                .cutBoth("b", "c")
+                .cut("a", "b")
+                .mend("c", "b");
         cluster.mend("a", "b").runFor(SECOND);
 
         cluster.recover("a", "c", "d", "e");
@@ -143,8 +140,7 @@ final class RecoveryTest {
     /** No view names its identity yet, and it has proven none. */
     @Test
     void aFirstRecoveryIsRefusedWhileALostVoterIsHeard() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         cluster.cut("a", "b").start("a", "b").runFor(SECOND);
 
         cluster.recover("a", "b", "c");
@@ -172,16 +168,14 @@ final class RecoveryTest {
         cluster.runFor(SECOND);
 
         assertThat(cluster.get("a").recoveryOutcome())
-                .isEqualTo(
-                        "refused: the configuration file of b, version 2, is not that of a: make them"
-                                + " equal, and reload both agents");
+                .isEqualTo("refused: the configuration file of b, version 2, is not that of a: make them"
+                        + " equal, and reload both agents");
         assertThat(cluster.noticesWith("starts anew")).isEmpty();
     }
 
     @Test
     void aClusterCanFormBeforeAllItsVotersExist() {
-        MembershipCluster cluster =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
         cluster.start("a", "b").runFor(SECOND);
         assertThat(cluster.get("a").view().isFormed()).isFalse();
 
@@ -250,8 +244,7 @@ final class RecoveryTest {
 
         assertThat(cluster.get("a").view().isFormed()).isFalse();
         assertThat(cluster.get("a").waitingFor())
-                .hasValueSatisfying(
-                        reason -> assertThat(reason).startsWith("b was said to be lost for good"));
+                .hasValueSatisfying(reason -> assertThat(reason).startsWith("b was said to be lost for good"));
         cluster.crash("b").runFor(SECOND);
         assertThat(cluster.view("a")).isEqualTo("a up, b out, c out");
     }
@@ -285,8 +278,7 @@ final class RecoveryTest {
     @Test
     void aRepeatedOrderRaisesTheEpochOfThoseThatFollowAlready() {
         MembershipCluster cluster =
-                recoveryWithout(
-                        it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
+                recoveryWithout(it -> it instanceof Message.RecoveryAnswered answer && answer.ordered());
         cluster.release().lose(it -> it.message().body() instanceof Message.Prepare);
         cluster.recover("a", "c", "d", "e");
 

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Controls of the rules about rounds and grants that random simulation does not find. The same
- * steps do harm without the rule, and none with it.
+ * Controls of the rules about rounds and grants that random simulation does not find. The same steps do harm without
+ * the rule, and none with it.
  */
 final class RuleControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -46,27 +46,25 @@ final class RuleControlsTest {
     }
 
     /**
-     * Server a is cut off from three of five voters. The proposer b asks c to accept that a is
-     * down, and dies before it asks the others. At that moment the link heals.
+     * Server a is cut off from three of five voters. The proposer b asks c to accept that a is down, and dies before it
+     * asks the others. At that moment the link heals.
      */
     private static MembershipCluster oneVoterAccepted(Rules rules) {
         MembershipCluster all = formed(rules, "a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
-        all.lose(
-                letter ->
-                        letter.body() instanceof Message.Relay
-                                || (letter.body() instanceof Message.Accept
-                                        && !letter.to().equals("c")));
+        all.lose(letter -> letter.body() instanceof Message.Relay
+                || (letter.body() instanceof Message.Accept && !letter.to().equals("c")));
         all.runUntil(() -> hasAccepted(all, "c", epoch));
         return all.crash("b").heal().runFor(SECOND);
     }
 
     @Test
     void withoutR3AProposalThatOneVoterAcceptedTakesDownAHealthyServer() {
-        MembershipCluster off =
-                oneVoterAccepted(Rules.without(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN));
-        assertThat(off.get("a").incarnation().number()).as("its first life ended").isGreaterThan(1);
+        MembershipCluster off = oneVoterAccepted(Rules.without(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN));
+        assertThat(off.get("a").incarnation().number())
+                .as("its first life ended")
+                .isGreaterThan(1);
 
         MembershipCluster on = oneVoterAccepted(Rules.ALL);
         assertThat(on.get("a").incarnation().number()).isEqualTo(1);
@@ -75,24 +73,18 @@ final class RuleControlsTest {
     }
 
     /**
-     * Voters a and b accept the view that admits c again and ends the generation. The last answer
-     * to the proposer a is late. Meanwhile b asks for an exclusion.
+     * Voters a and b accept the view that admits c again and ends the generation. The last answer to the proposer a is
+     * late. Meanwhile b asks for an exclusion.
      */
     private static MembershipCluster anAnswerIsLate(Rules rules) {
         MembershipCluster all = formed(rules, "a", "b", "c").crash("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).loseDisk("c");
-        all.hold(
-                letter ->
-                        letter.from().equals("b")
-                                && letter.to().equals("a")
-                                && (letter.body() instanceof Message.Accepted
-                                        || letter.body() instanceof Message.Refused));
+        all.hold(letter -> letter.from().equals("b")
+                && letter.to().equals("a")
+                && (letter.body() instanceof Message.Accepted || letter.body() instanceof Message.Refused));
         all.start("c").runUntil(all::isHolding);
         all.excluding("b", "ip", "10.0.0.1");
-        all.runUntil(
-                () ->
-                        all.notices().stream()
-                                .anyMatch(line -> line.matches(".* b: view .* is chosen.*")));
+        all.runUntil(() -> all.notices().stream().anyMatch(line -> line.matches(".* b: view .* is chosen.*")));
         return all.isolate("b").release().runFor(SECOND);
     }
 
@@ -106,10 +98,7 @@ final class RuleControlsTest {
         assertThat(on.view("a")).isEqualTo("a up, b down, c up");
     }
 
-    /**
-     * Server a is cut off, and b accepts that it is down. The message to c is late, and a reaches b
-     * again.
-     */
+    /** Server a is cut off, and b accepts that it is down. The message to c is late, and a reaches b again. */
     private static MembershipCluster aQuestionIsLate(Rules rules) {
         MembershipCluster all = formed(rules, "a", "b", "c");
         long epoch = nextEpoch(all);
@@ -123,15 +112,13 @@ final class RuleControlsTest {
 
     @Test
     void withoutR8AVoterGrantsToAnIncarnationThatItAgreedToEnd() {
-        assertThat(aQuestionIsLate(Rules.without(Rule.PROPOSED_DOWN_GETS_NO_GRANT)).violations())
+        assertThat(aQuestionIsLate(Rules.without(Rule.PROPOSED_DOWN_GETS_NO_GRANT))
+                        .violations())
                 .anyMatch(broken -> broken.startsWith("I10: a "));
         assertThat(aQuestionIsLate(Rules.ALL).violations()).isEmpty();
     }
 
-    /**
-     * Voters a and b accept the view that admits c again. They do not hear each other's answers
-     * until c is gone.
-     */
+    /** Voters a and b accept the view that admits c again. They do not hear each other's answers until c is gone. */
     private static MembershipCluster nobodyKnowsThatItIsChosen(Rules rules) {
         MembershipCluster all = formed(rules, "a", "b", "c").crash("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).loseDisk("c");
@@ -157,18 +144,15 @@ final class RuleControlsTest {
     }
 
     /**
-     * Server a is cut off from three of five voters. Voters b and c accept that it is down. Nobody
-     * else is asked, and the links heal. So d and e, which reach a, refuse for ever.
+     * Server a is cut off from three of five voters. Voters b and c accept that it is down. Nobody else is asked, and
+     * the links heal. So d and e, which reach a, refuse for ever.
      */
     private static MembershipCluster anEndIsHalfAccepted(Rules rules) {
         MembershipCluster all = formed(rules, "a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
-        all.lose(
-                letter ->
-                        letter.body() instanceof Message.Relay
-                                || (letter.body() instanceof Message.Accept
-                                        && !letter.to().equals("c")));
+        all.lose(letter -> letter.body() instanceof Message.Relay
+                || (letter.body() instanceof Message.Accept && !letter.to().equals("c")));
         all.runUntil(() -> hasAccepted(all, "c", epoch));
         all.mendBoth("a", "b").mendBoth("a", "c").mendBoth("a", "d");
         return all.runFor(SECOND).heal().runFor(SECOND.multipliedBy(2));
@@ -183,7 +167,9 @@ final class RuleControlsTest {
                 .as("it is asked for still")
                 .isNotEmpty();
         off.crash("d").runFor(LEASE);
-        assertThat(off.noticesWith(" a: no lease")).as("b and c grant it nothing").isNotEmpty();
+        assertThat(off.noticesWith(" a: no lease"))
+                .as("b and c grant it nothing")
+                .isNotEmpty();
 
         assertUndone(anEndIsHalfAccepted(Rules.ALL));
     }
@@ -199,11 +185,10 @@ final class RuleControlsTest {
     }
 
     /**
-     * The same with other voters that accepted "a down": b, and maybe another one. From the moment
-     * when a is reached again, some messages never arrive.
+     * The same with other voters that accepted "a down": b, and maybe another one. From the moment when a is reached
+     * again, some messages never arrive.
      */
-    private static MembershipCluster anEndIsAcceptedBy(
-            String last, Predicate<InFlightMessage> never) {
+    private static MembershipCluster anEndIsAcceptedBy(String last, Predicate<InFlightMessage> never) {
         MembershipCluster all = formed(Rules.ALL, "a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
@@ -218,9 +203,7 @@ final class RuleControlsTest {
         return letter.body() instanceof Message.Accept && !letter.to().equals(butTo);
     }
 
-    /**
-     * Relays carry only pings and their answers. So b asks d in vain, although d answers all pings.
-     */
+    /** Relays carry only pings and their answers. So b asks d in vain, although d answers all pings. */
     @Test
     void r9DoesNotWaitForEverForAVoterBehindRelays() {
         MembershipCluster all = anEndIsAcceptedBy("b", letter -> letter.isBetween("b", "d"));
@@ -234,8 +217,7 @@ final class RuleControlsTest {
 
     @Test
     void r9DoesNotWaitForEverForAVoterWithAFullDisk() {
-        assertUndone(
-                anEndIsAcceptedBy("b", letter -> letter.from().equals("d") && isAgreement(letter)));
+        assertUndone(anEndIsAcceptedBy("b", letter -> letter.from().equals("d") && isAgreement(letter)));
     }
 
     @Test

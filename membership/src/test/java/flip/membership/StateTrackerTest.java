@@ -13,11 +13,9 @@ import org.junit.jupiter.api.Test;
 /** Messages wait for the write that they depend on, and for no other. */
 class StateTrackerTest {
     private static final ServerId OTHER = new ServerId("b");
-    private static final Message.Body ANSWER =
-            new Message.Refused(new Round(1, 1, Ballot.ZERO), Ballot.ZERO);
+    private static final Message.Body ANSWER = new Message.Refused(new Round(1, 1, Ballot.ZERO), Ballot.ZERO);
 
-    private final StateTracker stateTracker =
-            StateTracker.of(Optional.empty(), new SplittableRandom(1));
+    private final StateTracker stateTracker = StateTracker.of(Optional.empty(), new SplittableRandom(1));
 
     private Effect.Send said() {
         Effects effects = new Effects(stateTracker);

@@ -13,9 +13,8 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A conversation of servers in words. Each line has the milliseconds since the start, the server
- * that speaks, those that it speaks to, and what it says. A line without listeners says what the
- * server does.
+ * A conversation of servers in words. Each line has the milliseconds since the start, the server that speaks, those
+ * that it speaks to, and what it says. A line without listeners says what the server does.
  */
 final class Transcript {
     private record Line(String at, String from, List<String> to, String words) {
@@ -127,9 +126,7 @@ final class Transcript {
             return "here is configuration " + offered.configVersion().version();
         } else if (body instanceof Message.RecoveryAsked asked) {
             String lost = asked.recovery().lost().toString();
-            return asked.ordered()
-                    ? "go on without " + lost
-                    : "shall we go on without " + lost + "?";
+            return asked.ordered() ? "go on without " + lost : "shall we go on without " + lost + "?";
         } else if (body instanceof Message.RecoveryAnswered answered) {
             return answered.refusal().isEmpty() ? "yes" : "no: " + answered.refusal();
         }
@@ -172,7 +169,8 @@ final class Transcript {
         return view.epoch()
                 + " ("
                 + view.serverStates().entrySet().stream()
-                        .map(entry -> entry.getKey() + " " + Files.word(entry.getValue().state()))
+                        .map(entry -> entry.getKey() + " "
+                                + Files.word(entry.getValue().state()))
                         .collect(joining(", "))
                 + (view.configVersion().version() > 1
                         ? "; configuration " + view.configVersion().version()

@@ -25,20 +25,16 @@ class UnusableConfigurationTest {
 
     @BeforeEach
     void counts() {
-        cluster.lose(
-                letter -> {
-                    Message.Body body = letter.body();
-                    prepares.addAndGet(body instanceof Message.Prepare ? 1 : 0);
-                    wanted.addAndGet(body instanceof Message.ConfigurationWanted ? 1 : 0);
-                    return false;
-                });
+        cluster.lose(letter -> {
+            Message.Body body = letter.body();
+            prepares.addAndGet(body instanceof Message.Prepare ? 1 : 0);
+            wanted.addAndGet(body instanceof Message.ConfigurationWanted ? 1 : 0);
+            return false;
+        });
     }
 
     private void keepConfigurationsFromC() {
-        cluster.lose(
-                letter ->
-                        letter.to().equals("c")
-                                && letter.body() instanceof Message.ConfigurationOffered);
+        cluster.lose(letter -> letter.to().equals("c") && letter.body() instanceof Message.ConfigurationOffered);
     }
 
     private long version(String at) {
@@ -128,9 +124,7 @@ class UnusableConfigurationTest {
         cluster.offers("a", second);
         // These servers ignore an unknown key, so they read another configuration from the same
         // text.
-        cluster.texts.write(
-                new ClusterConfig(
-                        2, 9, second.quorum(), second.roster(), second.timing(), second.text()));
+        cluster.texts.write(new ClusterConfig(2, 9, second.quorum(), second.roster(), second.timing(), second.text()));
 
         cluster.runFor(SECOND.multipliedBy(5));
 
@@ -156,10 +150,9 @@ class UnusableConfigurationTest {
     /** The file has one voter, and the view three. No quorum agreed to that file. */
     @Test
     void oneVoterOfAnotherClusterDoesNotTakeAServerOutOfItsOwn() {
-        MembershipCluster both =
-                new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n")
-                        .file("a'", file(9, 1, "a", "n"))
-                        .isolate("a'");
+        MembershipCluster both = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n")
+                .file("a'", file(9, 1, "a", "n"))
+                .isolate("a'");
         both.start("a", "b", "c", "n", "a'").runFor(SECOND).crash("n").runFor(SECOND);
         assertThat(both.view("a'")).startsWith("a up");
         both.lose(letter -> letter.body() instanceof Message.ConfigurationOffered);

@@ -27,58 +27,45 @@ final class Violations {
             View view = news.view();
             View other = installed.putIfAbsent(new Place(view.clusterId(), view.epoch()), view);
             if (other != null && !other.equals(view)) {
-                found.add(
-                        "I1: "
-                                + process
-                                + " acts on another view "
-                                + view.epoch()
-                                + " than a server before it, at "
-                                + now);
+                found.add("I1: "
+                        + process
+                        + " acts on another view "
+                        + view.epoch()
+                        + " than a server before it, at "
+                        + now);
             }
         }
     }
 
     void look(Moment now, Map<String, Membership> running) {
-        running.forEach(
-                (process, member) -> {
-                    if (now.isBefore(member.leaseUntil())) {
-                        deadLease(process, member);
-                        twoClusters(now, process, member, running);
-                    }
-                });
+        running.forEach((process, member) -> {
+            if (now.isBefore(member.leaseUntil())) {
+                deadLease(process, member);
+                twoClusters(now, process, member, running);
+            }
+        });
     }
 
     private void deadLease(String process, Membership holder) {
         for (View view : chosen) {
-            ServerState serverState =
-                    view.serverStates().get(new ServerId(process.replace("'", "")));
+            ServerState serverState = view.serverStates().get(new ServerId(process.replace("'", "")));
             if (serverState != null
                     && view.clusterId() == holder.view().clusterId()
                     && serverState.showsEnded(holder.incarnation())) {
                 found.add(
-                        "I10: "
-                                + process
-                                + " has a lease in the life that is over in the chosen view "
-                                + view.epoch());
+                        "I10: " + process + " has a lease in the life that is over in the chosen view " + view.epoch());
             }
         }
     }
 
-    private void twoClusters(
-            Moment now, String process, Membership holder, Map<String, Membership> running) {
-        running.forEach(
-                (other, member) -> {
-                    if (now.isBefore(member.leaseUntil())
-                            && member.view().clusterId() != holder.view().clusterId()
-                            && process.compareTo(other) < 0) {
-                        found.add(
-                                "I3: "
-                                        + process
-                                        + " and "
-                                        + other
-                                        + " hold leases of two clusters at once");
-                    }
-                });
+    private void twoClusters(Moment now, String process, Membership holder, Map<String, Membership> running) {
+        running.forEach((other, member) -> {
+            if (now.isBefore(member.leaseUntil())
+                    && member.view().clusterId() != holder.view().clusterId()
+                    && process.compareTo(other) < 0) {
+                found.add("I3: " + process + " and " + other + " hold leases of two clusters at once");
+            }
+        });
     }
 
     ImmutableList<String> found() {

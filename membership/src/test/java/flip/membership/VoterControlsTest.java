@@ -6,9 +6,7 @@ import flip.membership.protocol.Message;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * Controls of the rules about voters. The same steps do harm without the rule, and none with it.
- */
+/** Controls of the rules about voters. The same steps do harm without the rule, and none with it. */
 final class VoterControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LEASE = MembershipCluster.quick().pingTimeout();
@@ -21,14 +19,12 @@ final class VoterControlsTest {
 
     /** Returns whether the message carries a whole view. */
     private static boolean isOfAView(Message.Body body) {
-        return body instanceof Message.Promised
-                || body instanceof Message.Accept
-                || body instanceof Message.Chosen;
+        return body instanceof Message.Promised || body instanceof Message.Accept || body instanceof Message.Chosen;
     }
 
     /**
-     * The voter c is cut off, and another machine replaces it. Then b is cut off from both other
-     * voters. It reaches only the old c, which never hears of its successor.
+     * The voter c is cut off, and another machine replaces it. Then b is cut off from both other voters. It reaches
+     * only the old c, which never hears of its successor.
      */
     private static MembershipCluster aReplacedVoterStillGrants(Rules rules) {
         MembershipCluster all = formed(rules, "a", "b", "c").isolate("c");
@@ -43,8 +39,7 @@ final class VoterControlsTest {
     @Test
     void withoutR12TheGrantOfAReplacedVoterCountsBesideItsSuccessorsVote() {
         Rules off = Rules.without(Rule.VOTERS_CHANGE_BY_GENERATION);
-        assertThat(aReplacedVoterStillGrants(off).violations())
-                .anyMatch(broken -> broken.startsWith("I10: b "));
+        assertThat(aReplacedVoterStillGrants(off).violations()).anyMatch(broken -> broken.startsWith("I10: b "));
         assertThat(aReplacedVoterStillGrants(Rules.ALL).violations()).isEmpty();
     }
 

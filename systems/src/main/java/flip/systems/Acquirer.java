@@ -32,9 +32,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Acquires the groups that this server should hold and does not. Only this class starts {@code
- * alive}, and only while all of I4 holds. {@link MembershipSnapshot#mayHold} checks the part of
- * this server, {@link ReleaseGate} that of the others (R11).
+ * Acquires the groups that this server should hold and does not. Only this class starts {@code alive}, and only while
+ * all of I4 holds. {@link MembershipSnapshot#mayHold} checks the part of this server, {@link ReleaseGate} that of the
+ * others (R11).
  */
 final class Acquirer {
     private final ServerId self;
@@ -100,8 +100,8 @@ final class Acquirer {
     /**
      * Checks every group, and starts every {@code alive} that may start.
      *
-     * @param living false before the start sweep is over, and while this incarnation is being
-     *     released; then nothing may be acquired
+     * @param living false before the start sweep is over, and while this incarnation is being released; then nothing
+     *     may be acquired
      */
     void start(Moment now, MembershipSnapshot snapshot, boolean living) {
         missing.clear();
@@ -111,12 +111,10 @@ final class Acquirer {
     }
 
     /**
-     * Checks only the groups that ended runs can affect, when nothing else happened. They are the
-     * groups of these data, groups of other systems with the same id, and groups that had no free
-     * run.
+     * Checks only the groups that ended runs can affect, when nothing else happened. They are the groups of these data,
+     * groups of other systems with the same id, and groups that had no free run.
      */
-    void startNext(
-            Moment now, MembershipSnapshot snapshot, boolean living, Collection<DatumName> ended) {
+    void startNext(Moment now, MembershipSnapshot snapshot, boolean living, Collection<DatumName> ended) {
         check(
                 now,
                 snapshot,
@@ -127,8 +125,7 @@ final class Acquirer {
                         .toList());
     }
 
-    private void check(
-            Moment now, MembershipSnapshot snapshot, boolean living, List<PlacedGroup> concerned) {
+    private void check(Moment now, MembershipSnapshot snapshot, boolean living, List<PlacedGroup> concerned) {
         for (PlacedGroup placed : concerned) {
             ready.remove(placed.name());
             if (isAlive(placed)) {
@@ -146,12 +143,11 @@ final class Acquirer {
             pendingGroups.stopWaiting(); // Such time does not count.
             return;
         }
-        Terms terms =
-                new Terms(
-                        now,
-                        snapshot,
-                        living && snapshot.mayHold(now, self),
-                        snapshot.members().get());
+        Terms terms = new Terms(
+                now,
+                snapshot,
+                living && snapshot.mayHold(now, self),
+                snapshot.members().get());
         for (PlacedGroup placed : concerned) {
             if (missing.containsKey(placed.name()) && mayStart(placed, terms)) {
                 ready.put(placed.name(), placed);
@@ -166,9 +162,8 @@ final class Acquirer {
     }
 
     /**
-     * Runs {@code alive} again for removed data. No {@code down} comes first, because that would
-     * end the connections of clients. Without a lease, and in a pause, the data are released
-     * instead.
+     * Runs {@code alive} again for removed data. No {@code down} comes first, because that would end the connections of
+     * clients. Without a lease, and in a pause, the data are released instead.
      */
     void repair(Moment now, MembershipSnapshot snapshot, boolean living) {
         for (Holding holding : removed) {
@@ -188,9 +183,8 @@ final class Acquirer {
                 && desiredState.isGivenHere(datum.name())
                 && !holdings.isNamesakeBeingReleased(datum.name())
                 && runs.isRoomFor(Verb.ALIVE, datum.spec(), holding.position())) {
-            long run =
-                    runs.startAlive(
-                            datum, holding.position(), snapshot.leaseUntil().since(now), actions);
+            long run = runs.startAlive(
+                    datum, holding.position(), snapshot.leaseUntil().since(now), actions);
             holdings.startRepair(holding, run, snapshot.leaseUntil());
         }
     }
@@ -230,8 +224,8 @@ final class Acquirer {
     }
 
     /**
-     * Next step of the group. Its data get their first step one after the other, then their second,
-     * and so on. So no address waits for a script.
+     * Next step of the group. Its data get their first step one after the other, then their second, and so on. So no
+     * address waits for a script.
      */
     private Optional<NextStep> next(PlacedGroup placed) {
         NextStep next = null;
@@ -267,10 +261,9 @@ final class Acquirer {
     }
 
     private boolean isAlive(PlacedGroup placed, ConfiguredDatum datum, int position) {
-        Optional<Holding> step =
-                datum.spec().isGroupJob(position)
-                        ? holdings.groupJob(placed.name())
-                        : holdings.find(datum.name(), position);
+        Optional<Holding> step = datum.spec().isGroupJob(position)
+                ? holdings.groupJob(placed.name())
+                : holdings.find(datum.name(), position);
         return step.isPresent() && step.get().state() == HoldingState.ALIVE;
     }
 
@@ -293,7 +286,9 @@ final class Acquirer {
         boolean released = isReleased(placed, terms);
         return terms.mayHold()
                 && released
-                && next(placed).filter(it -> lastWill.allows(it.resourceAgent())).isPresent()
+                && next(placed)
+                        .filter(it -> lastWill.allows(it.resourceAgent()))
+                        .isPresent()
                 && fences.allow(placed.spec())
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && hasRole(placed.spec())
@@ -307,12 +302,11 @@ final class Acquirer {
     }
 
     /**
-     * I3, R11: returns whether every server that may hold the group has released it, or the wait is
-     * over under {@code freeze}.
+     * I3, R11: returns whether every server that may hold the group has released it, or the wait is over under
+     * {@code freeze}.
      */
     private boolean isReleased(PlacedGroup placed, Terms terms) {
-        ImmutableSortedSet<ServerId> awaited =
-                releaseGate.awaited(placed, desiredState.plan(), terms.members());
+        ImmutableSortedSet<ServerId> awaited = releaseGate.awaited(placed, desiredState.plan(), terms.members());
         if (awaited.isEmpty()) {
             pendingGroups.find(placed.name()).ifPresent(PendingGroup::stopWaiting);
             return true;
@@ -321,18 +315,16 @@ final class Acquirer {
         pendingGroup.waitFor(terms.now(), awaited, terms.snapshot().isLeased(terms.now()));
         boolean overdue = !pendingGroup.overdueAt().isAfter(terms.now());
         if (overdue && pendingGroup.markWarned()) {
-            actions.add(
-                    new Action.Publish(
-                            new Notice.Told(
-                                            Notice.Code.HANDOVER_TIMED_OUT,
-                                            placed
-                                                    + " is acquired although "
-                                                    + awaited
-                                                    + " did not release it within "
-                                                    + placed.spec().handoverTimeout().toMillis()
-                                                    + " ms: it may be held twice")
-                                    .with("system", placed.spec().name())
-                                    .with("group", placed.group().name())));
+            actions.add(new Action.Publish(new Notice.Told(
+                            Notice.Code.HANDOVER_TIMED_OUT,
+                            placed
+                                    + " is acquired although "
+                                    + awaited
+                                    + " did not release it within "
+                                    + placed.spec().handoverTimeout().toMillis()
+                                    + " ms: it may be held twice")
+                    .with("system", placed.spec().name())
+                    .with("group", placed.group().name())));
         }
         return overdue;
     }
@@ -354,8 +346,8 @@ final class Acquirer {
     }
 
     /**
-     * A group has one {@code alive} at a time, and none during a release. But a lost address does
-     * not wait for a later step.
+     * A group has one {@code alive} at a time, and none during a release. But a lost address does not wait for a later
+     * step.
      */
     private static boolean blocks(Holding step, NextStep next) {
         return switch (step.state()) {
@@ -370,9 +362,7 @@ final class Acquirer {
         if (mayStart(placed, terms)) {
             NextStep next = next(placed).orElseThrow();
             Moment leaseUntil = terms.snapshot().leaseUntil();
-            long run =
-                    runs.startAlive(
-                            next.datum(), next.position(), leaseUntil.since(terms.now()), actions);
+            long run = runs.startAlive(next.datum(), next.position(), leaseUntil.since(terms.now()), actions);
             holdings.startAlive(placed.name(), next.datum(), next.position(), run, leaseUntil);
         }
     }

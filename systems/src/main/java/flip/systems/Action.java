@@ -23,8 +23,7 @@ sealed interface Action {
     record Hurry(long run, Duration limit) implements Action {}
 
     /**
-     * Tell the others that this server has settled: it holds nothing outside the plan of that
-     * epoch.
+     * Tell the others that this server has settled: it holds nothing outside the plan of that epoch.
      *
      * @param isNews whether another server may wait for that
      */
@@ -40,11 +39,9 @@ sealed interface Action {
     record ReportReleased() implements Action {}
 
     /**
-     * Ask that this server is not given these groups for now, and report its conditions. Both
-     * replace the last ones.
+     * Ask that this server is not given these groups for now, and report its conditions. Both replace the last ones.
      */
-    record Exclude(ImmutableList<Exclusion> exclusions, ServerConditions conditions)
-            implements Action {}
+    record Exclude(ImmutableList<Exclusion> exclusions, ServerConditions conditions) implements Action {}
 
     /** Announce to the network that this server holds the datum. */
     record Defend(DatumName name) implements Action {}

@@ -48,9 +48,8 @@ final class ActiveRuns {
     }
 
     /**
-     * Returns whether the system has a free run. {@code down} does not wait for {@code alive},
-     * because one that hangs must not keep another datum up. Likewise, each step has runs of its
-     * own.
+     * Returns whether the system has a free run. {@code down} does not wait for {@code alive}, because one that hangs
+     * must not keep another datum up. Likewise, each step has runs of its own.
      */
     boolean isRoomFor(Verb verb, SystemSpec spec, int position) {
         return active.count(new Kind(verb, spec.name(), position)) < spec.parallel();
@@ -60,12 +59,9 @@ final class ActiveRuns {
     long startAlive(ConfiguredDatum datum, int position, Duration leaseLeft, List<Action> actions) {
         Run run = newRun(Verb.ALIVE, datum, position, false);
         if (desiredState.policy(datum)
-                == SystemSpec.NoQuorumPolicy
-                        .STOP) { // Value at this moment. The agent updates it when it starts the
+                == SystemSpec.NoQuorumPolicy.STOP) { // Value at this moment. The agent updates it when it starts the
             // script.
-            run =
-                    run.withVariable(
-                            ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
+            run = run.withVariable(ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
         }
         return start(run, position, actions);
     }
@@ -77,10 +73,7 @@ final class ActiveRuns {
      */
     long startDown(Holding holding, ReleaseReason reason, boolean urgent, List<Action> actions) {
         Run run = newRun(Verb.DOWN, holding.configuredDatum(), holding.position(), urgent);
-        return start(
-                run.withVariable(ScriptEnvironment.REASON, reason.word()),
-                holding.position(),
-                actions);
+        return start(run.withVariable(ScriptEnvironment.REASON, reason.word()), holding.position(), actions);
     }
 
     private long start(Run run, int position, List<Action> actions) {
@@ -117,39 +110,29 @@ final class ActiveRuns {
 
     /** Ends an {@code alive} run early. */
     Action cancel(Holding holding) {
-        return new Action.Cancel(
-                holding.run(), grace(desiredState.policy(holding.configuredDatum())));
+        return new Action.Cancel(holding.run(), grace(desiredState.policy(holding.configuredDatum())));
     }
 
-    /**
-     * I3: after a lease has ended, {@code alive} must end, and {@code down} after that, both within
-     * {@code guard}.
-     */
+    /** I3: after a lease has ended, {@code alive} must end, and {@code down} after that, both within {@code guard}. */
     private Duration grace(SystemSpec.NoQuorumPolicy policy) {
         Duration share = desiredState.plan().timing().guard().dividedBy(GRACES_IN_A_GUARD);
-        return policy == SystemSpec.NoQuorumPolicy.STOP
-                ? Comparators.min(share, MAX_GRACE)
-                : MAX_GRACE;
+        return policy == SystemSpec.NoQuorumPolicy.STOP ? Comparators.min(share, MAX_GRACE) : MAX_GRACE;
     }
 
     /** I3: a driver that hangs must be replaced, and its data released, within {@code guard}. */
     private Duration answerLimit() {
         // The other half is for the next process.
-        return Comparators.max(
-                desiredState.plan().timing().guard().dividedBy(2), MIN_REPLY_TIMEOUT);
+        return Comparators.max(desiredState.plan().timing().guard().dividedBy(2), MIN_REPLY_TIMEOUT);
     }
 
     /**
-     * I3: shortens the time of a {@code down} request to a driver. A script keeps its time: if it
-     * were ended half-way, the next run would have to begin again.
+     * I3: shortens the time of a {@code down} request to a driver. A script keeps its time: if it were ended half-way,
+     * the next run would have to begin again.
      */
     Optional<Action> hurry(Holding holding) {
         return Optional.ofNullable(runs.get(holding.run()))
                 .map(Active::run)
-                .filter(
-                        run ->
-                                run.verb() == Verb.DOWN
-                                        && run.resourceAgent() instanceof ResourceAgent.Driver)
+                .filter(run -> run.verb() == Verb.DOWN && run.resourceAgent() instanceof ResourceAgent.Driver)
                 .map(run -> new Action.Hurry(run.id(), answerLimit()));
     }
 

@@ -22,26 +22,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Notices for the groups that a new plan gives to other servers than the plan before. There is none
- * for a group that is not configured any more: it has no owner because an operator wants that.
+ * Notices for the groups that a new plan gives to other servers than the plan before. There is none for a group that is
+ * not configured any more: it has no owner because an operator wants that.
  */
 final class AssignmentChanges {
 
     private AssignmentChanges() {}
 
-    private record Move(
-            String system,
-            ImmutableList<ServerId> from,
-            ImmutableList<ServerId> to,
-            String cause) {}
+    private record Move(String system, ImmutableList<ServerId> from, ImmutableList<ServerId> to, String cause) {}
 
     static List<Action> between(Plan before, Plan after) {
         ListMultimap<Move, PlacedGroup> moves =
                 MultimapBuilder.linkedHashKeys().arrayListValues().build();
         for (PlacedGroup placed : after.groups().values()) {
             PlacedGroup former = before.groups().get(placed.name());
-            ImmutableList<ServerId> previous =
-                    former == null ? ImmutableList.of() : former.owners();
+            ImmutableList<ServerId> previous = former == null ? ImmutableList.of() : former.owners();
             if (!placed.owners().equals(previous)) {
                 moves.put(
                         new Move(
@@ -59,26 +54,19 @@ final class AssignmentChanges {
                 && !after.revision().summary().isEmpty()) {
             changes.add(
                     0,
-                    new Action.Publish(
-                            new Notice.Revised(
-                                    after.view().configVersion().version(),
-                                    after.revision().sentence(),
-                                    after.revision().isPaused())));
+                    new Action.Publish(new Notice.Revised(
+                            after.view().configVersion().version(),
+                            after.revision().sentence(),
+                            after.revision().isPaused())));
         }
         for (Move move : moves.keySet()) {
-            changes.add(
-                    new Action.Publish(
-                            new Notice.Assigned(
-                                    move.system,
-                                    moves.get(move).stream()
-                                            .map(it -> it.group().name())
-                                            .collect(ImmutableList.toImmutableList()),
-                                    moves.get(move).stream()
-                                            .map(PlacedGroup::label)
-                                            .collect(ImmutableList.toImmutableList()),
-                                    move.from,
-                                    move.to,
-                                    move.cause)));
+            changes.add(new Action.Publish(new Notice.Assigned(
+                    move.system,
+                    moves.get(move).stream().map(it -> it.group().name()).collect(ImmutableList.toImmutableList()),
+                    moves.get(move).stream().map(PlacedGroup::label).collect(ImmutableList.toImmutableList()),
+                    move.from,
+                    move.to,
+                    move.cause)));
         }
         return changes;
     }
@@ -89,7 +77,8 @@ final class AssignmentChanges {
         for (ServerId server : Sets.filter(after.serverStates().keySet(), after::isUp)) {
             ServerConditions former = before.conditionsOf(server);
             ServerConditions present = after.conditionsOf(server);
-            for (String system : Sets.union(former.health().keySet(), present.health().keySet())) {
+            for (String system :
+                    Sets.union(former.health().keySet(), present.health().keySet())) {
                 HealthCondition was = former.healthOf(system);
                 HealthCondition health = present.healthOf(system);
                 if (health.fitness() != was.fitness()
@@ -106,11 +95,9 @@ final class AssignmentChanges {
         return changes;
     }
 
-    private static Notice fitness(
-            ServerId server, String system, HealthCondition health, Plan plan) {
+    private static Notice fitness(ServerId server, String system, HealthCondition health, Plan plan) {
         boolean unfit = health.fitness() == Fitness.UNFIT;
-        String sentence =
-                health.sentence(server, system) + (unfit ? stays(server, system, plan) : "");
+        String sentence = health.sentence(server, system) + (unfit ? stays(server, system, plan) : "");
         return new Notice.Told(unfit ? Notice.Code.SERVER_UNFIT : Notice.Code.SERVER_FIT, sentence)
                 .with("server", server)
                 .with("system", system)
@@ -119,9 +106,8 @@ final class AssignmentChanges {
     }
 
     private static Notice fenceEnded(ServerId by, Fence fence) {
-        String sentence =
-                "%s says that %s need not wait for a fence of %s any more"
-                        .formatted(by, fence.system(), fence.server());
+        String sentence = "%s says that %s need not wait for a fence of %s any more"
+                .formatted(by, fence.system(), fence.server());
         return new Notice.Told(Notice.Code.FENCE_ENDED, sentence)
                 .with("server", fence.server())
                 .with("system", fence.system())
@@ -129,8 +115,7 @@ final class AssignmentChanges {
     }
 
     /** Why a group moves, as a part of a sentence; empty for the first plan. */
-    private static String cause(
-            Plan before, Plan after, PlacedGroup placed, List<ServerId> previous) {
+    private static String cause(Plan before, Plan after, PlacedGroup placed, List<ServerId> previous) {
         if (!before.view().isFormed()) {
             return "";
         }
@@ -143,28 +128,14 @@ final class AssignmentChanges {
                             ? " is not known yet"
                             : " is on " + owner);
         }
-        Stream<String> left =
-                previous.stream()
-                        .filter(it -> !placed.owners().contains(it))
-                        .flatMap(
-                                it ->
-                                        obstacle(after, it, placed)
-                                                .map(why -> it + " is " + why)
-                                                .stream());
-        Stream<String> came =
-                placed.owners().stream()
-                        .filter(it -> !previous.contains(it))
-                        .flatMap(
-                                it ->
-                                        obstacle(before, it, placed)
-                                                .map(
-                                                        why ->
-                                                                it
-                                                                        + (before.view().isUp(it)
-                                                                                ? " is no longer "
-                                                                                        + why
-                                                                                : " came up"))
-                                                .stream());
+        Stream<String> left = previous.stream()
+                .filter(it -> !placed.owners().contains(it))
+                .flatMap(it -> obstacle(after, it, placed).map(why -> it + " is " + why).stream());
+        Stream<String> came = placed.owners().stream()
+                .filter(it -> !previous.contains(it))
+                .flatMap(it -> obstacle(before, it, placed)
+                        .map(why -> it + (before.view().isUp(it) ? " is no longer " + why : " came up"))
+                        .stream());
         return Stream.concat(left, came)
                 .findFirst()
                 .orElse(

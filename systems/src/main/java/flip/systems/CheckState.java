@@ -8,8 +8,8 @@ import java.util.Optional;
 /** Turns the tries of one health check into a fitness, by {@code rise} and {@code fall}. */
 final class CheckState {
     /**
-     * Equal results in a row after which a check may be undecided again. So one that fails now and
-     * then does not cause a view each time.
+     * Equal results in a row after which a check may be undecided again. So one that fails now and then does not cause
+     * a view each time.
      */
     private static final int STABLE_RESULTS = 10;
 
@@ -72,11 +72,10 @@ final class CheckState {
         tried = true;
         Fitness fitness = fitness();
         String words = fitness == Fitness.RISING ? check + ": it has begun to pass" : reason;
-        condition =
-                fitness == Fitness.FIT
-                        ? HealthCondition.FIT
-                        : new HealthCondition(fitness, words, false)
-                                .withPenalty(fitness == Fitness.AVOIDED ? check.penalty() : 0);
+        condition = fitness == Fitness.FIT
+                ? HealthCondition.FIT
+                : new HealthCondition(fitness, words, false)
+                        .withPenalty(fitness == Fitness.AVOIDED ? check.penalty() : 0);
     }
 
     private Fitness fitness() {

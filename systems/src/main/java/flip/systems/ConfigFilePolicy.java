@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a server proposes its configuration file, and what {@code flip apply} does with a
- * file. A file that was edited from an old copy must not take back what others have changed since.
+ * Decides whether a server proposes its configuration file, and what {@code flip apply} does with a file. A file that
+ * was edited from an old copy must not take back what others have changed since.
  */
 public final class ConfigFilePolicy {
     /** Decision about a file that was read at the start, or for a reload. */
@@ -41,8 +41,7 @@ public final class ConfigFilePolicy {
      *
      * @param changed paths of the settings that differ from those in force, sorted
      * @param undone the changed paths that a command had set; the operator must force them
-     * @param isManualChange whether this is a change by command, which {@code managed_by_file}
-     *     forbids
+     * @param isManualChange whether this is a change by command, which {@code managed_by_file} forbids
      * @param endsProtection whether later files may undo the earlier changes by command
      */
     public record ApplyDecision(
@@ -67,8 +66,7 @@ public final class ConfigFilePolicy {
      * @param parser gives each value of a file's text by its path, except for the version
      * @param atStart file with which the process started; empty if it had errors
      */
-    public ConfigFilePolicy(
-            Function<String, Map<String, String>> parser, Optional<ClusterSpec> atStart) {
+    public ConfigFilePolicy(Function<String, Map<String, String>> parser, Optional<ClusterSpec> atStart) {
         this.parser = parser;
         this.atStart = atStart;
     }
@@ -83,17 +81,15 @@ public final class ConfigFilePolicy {
             return isSame(file, inForce) ? new Unchanged() : decideOlder(file, inForce, base);
         }
         // Without a base, a file that was not newer at the start counts. Any other may only add.
-        Map<String, String> old =
-                base.map(parser)
-                        .or(() -> atStart.filter(it -> !isNewer(it, inForce)).map(this::values))
-                        .orElse(ImmutableMap.of());
+        Map<String, String> old = base.map(parser)
+                .or(() -> atStart.filter(it -> !isNewer(it, inForce)).map(this::values))
+                .orElse(ImmutableMap.of());
         Map<String, String> present = values(inForce);
         Map<String, String> wanted = values(file);
         ManualChanges manual = inForce.revision().manualChanges();
-        ImmutableList<String> reverted =
-                differences(present, wanted)
-                        .filter(path -> manual.contains(path) || isEqual(old, wanted, path))
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<String> reverted = differences(present, wanted)
+                .filter(path -> manual.contains(path) || isEqual(old, wanted, path))
+                .collect(ImmutableList.toImmutableList());
         return reverted.isEmpty() ? new Propose() : new Stale(reverted);
     }
 
@@ -101,26 +97,24 @@ public final class ConfigFilePolicy {
     private Decision decideOlder(ClusterSpec file, ClusterSpec inForce, Optional<String> base) {
         Map<String, String> wanted = values(file);
         Map<String, String> old = base.map(parser).orElse(wanted);
-        ImmutableList<String> edited =
-                differences(values(inForce), wanted)
-                        .filter(path -> !isEqual(old, wanted, path))
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<String> edited = differences(values(inForce), wanted)
+                .filter(path -> !isEqual(old, wanted, path))
+                .collect(ImmutableList.toImmutableList());
         return edited.isEmpty() ? new Outdated() : new Ignored(edited);
     }
 
     /**
      * Decides about a file that an operator applies, whatever its version is.
      *
-     * @param isOwnFile whether the server's own file has these settings. That is a deployment; any
-     *     other file is a change by command
+     * @param isOwnFile whether the server's own file has these settings. That is a deployment; any other file is a
+     *     change by command
      */
     public ApplyDecision decideApply(ClusterSpec file, ClusterSpec inForce, boolean isOwnFile) {
         ImmutableList<String> changed =
                 differences(values(inForce), values(file)).collect(ImmutableList.toImmutableList());
-        ImmutableList<String> undone =
-                changed.stream()
-                        .filter(inForce.revision().manualChanges()::contains)
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<String> undone = changed.stream()
+                .filter(inForce.revision().manualChanges()::contains)
+                .collect(ImmutableList.toImmutableList());
         return new ApplyDecision(
                 changed,
                 undone,
@@ -129,8 +123,8 @@ public final class ConfigFilePolicy {
     }
 
     /**
-     * A file from {@code flip config --save} has the changes by command, although its source in git
-     * may lack them. It keeps the version that was in force, also when it is edited.
+     * A file from {@code flip config --save} has the changes by command, although its source in git may lack them. It
+     * keeps the version that was in force, also when it is edited.
      */
     private static boolean mayBeSavedCopy(ClusterSpec file, ClusterSpec inForce) {
         return file.configuration().file().version() > 0 && !isNewer(file, inForce);
@@ -142,8 +136,7 @@ public final class ConfigFilePolicy {
                 .sorted();
     }
 
-    private static boolean isEqual(
-            Map<String, String> one, Map<String, String> other, String path) {
+    private static boolean isEqual(Map<String, String> one, Map<String, String> other, String path) {
         return Objects.equals(one.get(path), other.get(path));
     }
 
@@ -154,7 +147,8 @@ public final class ConfigFilePolicy {
     }
 
     private static boolean isNewer(ClusterSpec file, ClusterSpec inForce) {
-        return file.configuration().file().version() > inForce.configuration().file().version();
+        return file.configuration().file().version()
+                > inForce.configuration().file().version();
     }
 
     private Map<String, String> values(ClusterSpec spec) {

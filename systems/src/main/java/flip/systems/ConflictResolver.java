@@ -16,17 +16,16 @@ import java.util.TreeMap;
 /**
  * Decides what happens when another host claims a datum that is held here.
  *
- * <p>R15: a server with a lease is the owner, whatever others claim. No quorum gives the datum to
- * another server before that lease has ended (I10). Without a lease, the rival may be the new
- * owner.
+ * <p>R15: a server with a lease is the owner, whatever others claim. No quorum gives the datum to another server before
+ * that lease has ended (I10). Without a lease, the rival may be the new owner.
  */
 final class ConflictResolver {
     /** Shortest time between two equal notices about a datum. */
     static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
 
     /**
-     * Most notices in that time about data that stay. A stranger who claims a thousand addresses
-     * would otherwise push all other events out of the history within a minute.
+     * Most notices in that time about data that stay. A stranger who claims a thousand addresses would otherwise push
+     * all other events out of the history within a minute.
      */
     static final int MAX_NOTICES = 10;
 
@@ -63,26 +62,19 @@ final class ConflictResolver {
     /** Other hosts that lately claimed a datum which stays here, by the datum. */
     ImmutableSortedMap<DatumName, String> rivals(Moment now) {
         ImmutableSortedMap.Builder<DatumName, String> rivals = ImmutableSortedMap.naturalOrder();
-        lastNotices.forEach(
-                (name, told) ->
-                        told.rival()
-                                .filter(rival -> !told.at().plus(NOTICE_RETENTION).isBefore(now))
-                                .ifPresent(rival -> rivals.put(name, rival)));
+        lastNotices.forEach((name, told) -> told.rival()
+                .filter(rival -> !told.at().plus(NOTICE_RETENTION).isBefore(now))
+                .ifPresent(rival -> rivals.put(name, rival)));
         return rivals.buildOrThrow();
     }
 
     /**
-     * Decides one conflict, and reports it. Returns whether the datum must be released; otherwise
-     * it is announced again if its system wants that.
+     * Decides one conflict, and reports it. Returns whether the datum must be released; otherwise it is announced again
+     * if its system wants that.
      *
      * @param conflict how the system of the datum reacts to conflicts
      */
-    boolean resolve(
-            Moment now,
-            DatumName name,
-            SystemSpec.Conflict conflict,
-            String rival,
-            boolean leased) {
+    boolean resolve(Moment now, DatumName name, SystemSpec.Conflict conflict, String rival, boolean leased) {
         count++;
         boolean owner = leased && rules.has(Rule.LEASE_OUTWEIGHS_RIVAL);
         if (conflict == SystemSpec.Conflict.YIELD && !owner) {
@@ -99,26 +91,25 @@ final class ConflictResolver {
     }
 
     /**
-     * Reports a conflict, with a pause between equal ones. A rival may go on without end, and under
-     * a new name each time.
+     * Reports a conflict, with a pause between equal ones. A rival may go on without end, and under a new name each
+     * time.
      */
-    private void report(
-            Moment now, DatumName name, String rival, boolean stays, String consequence) {
+    private void report(Moment now, DatumName name, String rival, boolean stays, String consequence) {
         // A stranger can claim thousands of addresses a second, so not every claim looks at all
         // notices.
         if (sweepAt.isBefore(now)) {
-            lastNotices.values().removeIf(line -> line.at().plus(NOTICE_RETENTION).isBefore(now));
+            lastNotices
+                    .values()
+                    .removeIf(line -> line.at().plus(NOTICE_RETENTION).isBefore(now));
             sweepAt = now.plus(REPORT_PERIOD);
             toldSinceSweep = 0;
         }
-        Optional<LastNotice> same =
-                Optional.ofNullable(lastNotices.get(name))
-                        .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
-                        .filter(last -> last.what().equals(consequence));
+        Optional<LastNotice> same = Optional.ofNullable(lastNotices.get(name))
+                .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
+                .filter(last -> last.what().equals(consequence));
         if (same.filter(last -> now.isBefore(last.at().plus(REPORT_PERIOD))).isPresent()) {
             LastNotice last = same.get();
-            lastNotices.put(
-                    name, new LastNotice(consequence, last.rival(), last.at(), last.repeats() + 1));
+            lastNotices.put(name, new LastNotice(consequence, last.rival(), last.at(), last.repeats() + 1));
             return;
         }
         Optional<String> lasting = Optional.of(rival).filter(it -> stays);
@@ -127,21 +118,15 @@ final class ConflictResolver {
             return; // The status still names the rival.
         }
         long repeats = same.map(LastNotice::repeats).orElse(0L);
-        actions.add(
-                new Action.Publish(
-                        new Notice.Told(
-                                        Notice.Code.DATUM_CONTESTED,
-                                        name
-                                                + " is claimed by another host, "
-                                                + rival
-                                                + ": "
-                                                + consequence
-                                                + (repeats == 0
-                                                        ? ""
-                                                        : " (and "
-                                                                + repeats
-                                                                + " more times since the last notice)"))
-                                .with("system", name.system())
-                                .with("datum", name.datum())));
+        actions.add(new Action.Publish(new Notice.Told(
+                        Notice.Code.DATUM_CONTESTED,
+                        name
+                                + " is claimed by another host, "
+                                + rival
+                                + ": "
+                                + consequence
+                                + (repeats == 0 ? "" : " (and " + repeats + " more times since the last notice)"))
+                .with("system", name.system())
+                .with("datum", name.datum())));
     }
 }

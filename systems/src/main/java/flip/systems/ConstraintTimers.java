@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Time that is left of the orders with {@code --for}. An order ends at its time of day, which
- * survives a restart. A wrong clock must not prolong it, so it also ends when this agent has known
- * it for its whole length.
+ * Time that is left of the orders with {@code --for}. An order ends at its time of day, which survives a restart. A
+ * wrong clock must not prolong it, so it also ends when this agent has known it for its whole length.
  */
 public final class ConstraintTimers {
     /** Longest pause between two checks, because the clock may be set. */
@@ -43,38 +42,27 @@ public final class ConstraintTimers {
      * @param nowMillis time of day, since 1970
      * @param nowNanos reading of a clock that nobody sets
      */
-    public Optional<Due> check(
-            ServerId self, View view, List<Constraint> inForce, long nowMillis, long nowNanos) {
+    public Optional<Due> check(ServerId self, View view, List<Constraint> inForce, long nowMillis, long nowNanos) {
         // The servers take turns. The first one usually does it.
-        long turn =
-                view.serverStates().keySet().stream()
-                        .filter(it -> view.isUp(it) && it.compareTo(self) < 0)
-                        .count();
+        long turn = view.serverStates().keySet().stream()
+                .filter(it -> view.isUp(it) && it.compareTo(self) < 0)
+                .count();
         Map<Constraint, Duration> left = left(inForce, nowMillis, nowNanos);
-        left.replaceAll(
-                (order, time) ->
-                        isAbandoned(order, view)
-                                ? Duration.ofNanos(-1)
-                                : time.plus(RETRY_DELAY.multipliedBy(turn)));
-        ImmutableList<Constraint> expired =
-                ImmutableList.copyOf(Maps.filterValues(left, Duration::isNegative).keySet());
+        left.replaceAll((order, time) ->
+                isAbandoned(order, view) ? Duration.ofNanos(-1) : time.plus(RETRY_DELAY.multipliedBy(turn)));
+        ImmutableList<Constraint> expired = ImmutableList.copyOf(
+                Maps.filterValues(left, Duration::isNegative).keySet());
         Duration maxDelay =
-                inForce.stream().anyMatch(it -> it.note().initiator().isPresent())
-                        ? MAX_STEP_DELAY
-                        : MAX_DELAY;
+                inForce.stream().anyMatch(it -> it.note().initiator().isPresent()) ? MAX_STEP_DELAY : MAX_DELAY;
         return left.values().stream()
                 .min(Duration::compareTo)
-                .map(
-                        it ->
-                                it.isNegative()
-                                        ? RETRY_DELAY
-                                        : Comparators.min(maxDelay, it.plusMillis(1)))
+                .map(it -> it.isNegative() ? RETRY_DELAY : Comparators.min(maxDelay, it.plusMillis(1)))
                 .map(pause -> new Due(expired, pause));
     }
 
     /**
-     * Takes the orders in force. Returns the time that is left of each one that ends by itself.
-     * That time is negative once it is over.
+     * Takes the orders in force. Returns the time that is left of each one that ends by itself. That time is negative
+     * once it is over.
      *
      * @param nowMillis time of day, since 1970
      * @param nowNanos reading of a clock that nobody sets
@@ -89,8 +77,7 @@ public final class ConstraintTimers {
                 left.put(
                         order,
                         Comparators.min(
-                                Duration.ofMillis(note.untilMillis() - nowMillis),
-                                length.minusNanos(knownNanos)));
+                                Duration.ofMillis(note.untilMillis() - nowMillis), length.minusNanos(knownNanos)));
             }
         }
         knownSinceNanos.keySet().retainAll(left.keySet());

@@ -11,10 +11,7 @@ import flip.systems.placement.Plan;
 import flip.systems.placement.PlanHistory;
 import java.util.List;
 
-/**
- * Installed view, and the plan that is in force. A new plan comes into force a little after its
- * view.
- */
+/** Installed view, and the plan that is in force. A new plan comes into force a little after its view. */
 final class DesiredState {
     private final ServerId self;
     private final PlanHistory history = new PlanHistory();
@@ -35,8 +32,7 @@ final class DesiredState {
     /** Takes an installed view. */
     void installed(View installed) {
         if (installed.clusterId() == view.clusterId() && installed.epoch() < view.epoch()) {
-            throw new AssertionError(
-                    "I2: view " + installed.epoch() + " is installed after " + view.epoch());
+            throw new AssertionError("I2: view " + installed.epoch() + " is installed after " + view.epoch());
         }
         view = installed;
     }
@@ -47,10 +43,9 @@ final class DesiredState {
         plan = next;
         // A server that was given nothing has nothing to release. For a datum that is new in the
         // configuration, its owner waits for all the same (R11).
-        news |=
-                !before.ours().isEmpty()
-                        || !next.ours().isEmpty()
-                        || !before.view().configVersion().equals(next.view().configVersion());
+        news |= !before.ours().isEmpty()
+                || !next.ours().isEmpty()
+                || !before.view().configVersion().equals(next.view().configVersion());
         history.add(plan);
         return AssignmentChanges.between(before, plan);
     }
@@ -100,10 +95,7 @@ final class DesiredState {
 
     /** Returns whether the plan in force gives the datum to other servers only. */
     boolean isOfAnother(DatumName name) {
-        return view.isFormed()
-                && !isPlanMissing()
-                && !plan.owners(name).isEmpty()
-                && !isGivenHere(name);
+        return view.isFormed() && !isPlanMissing() && !plan.owners(name).isEmpty() && !isGivenHere(name);
     }
 
     /** Policy of the datum's system for a server without a lease. */
@@ -111,14 +103,9 @@ final class DesiredState {
         return spec(configuredDatum).policy();
     }
 
-    /**
-     * System of a held datum, as configured now. A system that is gone counts as it was last
-     * configured.
-     */
+    /** System of a held datum, as configured now. A system that is gone counts as it was last configured. */
     SystemSpec spec(ConfiguredDatum configuredDatum) {
-        return plan.find(configuredDatum.name())
-                .map(PlacedGroup::spec)
-                .orElse(configuredDatum.spec());
+        return plan.find(configuredDatum.name()).map(PlacedGroup::spec).orElse(configuredDatum.spec());
     }
 
     /** Returns whether the datum was acquired with another tool or config than the one in force. */

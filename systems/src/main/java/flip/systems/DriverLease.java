@@ -6,8 +6,8 @@ import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
 import java.time.Duration;
 
 /**
- * Time for which a driver may hold the data of a system without a word from its agent. After that
- * it releases them by itself. docs/reference/driver.md derives the values.
+ * Time for which a driver may hold the data of a system without a word from its agent. After that it releases them by
+ * itself. docs/reference/driver.md derives the values.
  *
  * @param until end of that time
  * @param own whether the agent alone grants it, without a quorum
@@ -15,14 +15,13 @@ import java.time.Duration;
  */
 public record DriverLease(Moment until, boolean own, Moment ownFrom) {
     /**
-     * Computes the lease at one moment. Under {@code freeze} a server keeps its data without a
-     * quorum's lease. So its agent goes on alone shortly before that lease ends. It does not begin
-     * earlier, because an agent that hangs is replaced soon after its lease ends.
+     * Computes the lease at one moment. Under {@code freeze} a server keeps its data without a quorum's lease. So its
+     * agent goes on alone shortly before that lease ends. It does not begin earlier, because an agent that hangs is
+     * replaced soon after its lease ends.
      *
      * @param quorumLease end of the lease that a quorum granted
      */
-    public static DriverLease of(
-            NoQuorumPolicy policy, Timing timing, Moment quorumLease, Moment now) {
+    public static DriverLease of(NoQuorumPolicy policy, Timing timing, Moment quorumLease, Moment now) {
         if (policy == NoQuorumPolicy.STOP) {
             return new DriverLease(quorumLease, false, Moment.FOREVER);
         }
@@ -37,8 +36,8 @@ public record DriverLease(Moment until, boolean own, Moment ownFrom) {
     }
 
     /**
-     * Rest of a lease when its renewal is overdue. L - G is left when the next ping is sent, and a
-     * quarter of that is for the round trip.
+     * Rest of a lease when its renewal is overdue. L - G is left when the next ping is sent, and a quarter of that is
+     * for the round trip.
      */
     private static Duration overdue(Timing timing) {
         return Duration.ofNanos(
@@ -46,8 +45,8 @@ public record DriverLease(Moment until, boolean own, Moment ownFrom) {
     }
 
     /**
-     * Time by which it may outlast the quorum's lease: half of the guard, less the clock drift. The
-     * others acquire nothing before the guard is over. The other half is for the release.
+     * Time by which it may outlast the quorum's lease: half of the guard, less the clock drift. The others acquire
+     * nothing before the guard is over. The other half is for the release.
      */
     private static Duration excess(Timing timing) {
         long driftNanos = 2 * timing.pingTimeout().toNanos() / Timing.DRIFT_DIVISOR;

@@ -46,10 +46,7 @@ public sealed interface Event {
      */
     record Probed(String system, long check, Optional<String> failure) implements Report {}
 
-    /**
-     * The interfaces or drivers of this host give a system another fitness. The reason is empty if
-     * it is fit.
-     */
+    /** The interfaces or drivers of this host give a system another fitness. The reason is empty if it is fit. */
     record Checked(String system, Fitness fitness, String reason) implements Report {}
 
     /**
@@ -60,8 +57,8 @@ public sealed interface Event {
     record Validated(long revision, ImmutableSortedSet<String> unusable) implements Report {}
 
     /**
-     * A held datum does not work: its job has ended, or its check has failed. A check is about the
-     * scripts. A step that the system lacks stands for its first one.
+     * A held datum does not work: its job has ended, or its check has failed. A check is about the scripts. A step that
+     * the system lacks stands for its first one.
      */
     record Failed(String system, String datum, Step step, String reason) implements Report {}
 
@@ -88,8 +85,8 @@ public sealed interface Event {
     record DriverReady(String driver) implements Event {}
 
     /**
-     * The process of the driver has ended, or is about to be ended. It may have sent its last will,
-     * or may still send it.
+     * The process of the driver has ended, or is about to be ended. It may have sent its last will, or may still send
+     * it.
      */
     record DriverEnded(String driver) implements Event {}
 
@@ -105,10 +102,7 @@ public sealed interface Event {
     /** An operator proposes a document, which was made from revision {@code base}. */
     record Propose(long base, String text) implements Event {}
 
-    /**
-     * An operator states that these voters are lost for good. The new epochs are higher than {@code
-     * above}.
-     */
+    /** An operator states that these voters are lost for good. The new epochs are higher than {@code above}. */
     record Recover(ImmutableSortedSet<ServerId> lost, long above) implements Event {}
 
     /** An operator wants this server to hand everything over, and to leave. */

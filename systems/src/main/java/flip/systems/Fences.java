@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Fences that the data of a system wait for. The first server of the system that is up runs them,
- * and tells the others in its {@link ServerConditions}.
+ * Fences that the data of a system wait for. The first server of the system that is up runs them, and tells the others
+ * in its {@link ServerConditions}.
  */
 final class Fences {
     private final ServerId self;
@@ -74,27 +74,22 @@ final class Fences {
     private void update(Moment now, SystemSpec spec, Fence fence, MembershipSnapshot snapshot) {
         View view = snapshot.view();
         boolean leased = snapshot.isUp(self) && snapshot.isLeased(now);
-        Moment until =
-                open.merge(
-                        fence,
-                        leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER,
-                        Moment::earlier);
+        Moment until = open.merge(
+                fence, leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER, Moment::earlier);
         if (hasReturned(fence, snapshot)
                 || spec.servers().stream()
                         .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
             ended.add(fence);
         } else if (!until.isAfter(now) && ended.add(fence)) {
-            actions.add(
-                    new Action.Publish(
-                            new Notice.Told(
-                                            Notice.Code.FENCE_TIMED_OUT,
-                                            "the fence of "
-                                                    + fence.server()
-                                                    + " did not succeed within fence_timeout: "
-                                                    + spec.name()
-                                                    + " goes on without it")
-                                    .with("server", fence.server())
-                                    .with("system", spec.name())));
+            actions.add(new Action.Publish(new Notice.Told(
+                            Notice.Code.FENCE_TIMED_OUT,
+                            "the fence of "
+                                    + fence.server()
+                                    + " did not succeed within fence_timeout: "
+                                    + spec.name()
+                                    + " goes on without it")
+                    .with("server", fence.server())
+                    .with("system", spec.name())));
         }
         boolean first =
                 spec.servers().stream().filter(view::isAvailable).limit(1).anyMatch(self::equals);
@@ -112,8 +107,8 @@ final class Fences {
     }
 
     /**
-     * A server that speaks as a newer incarnation has proven that it let go. That is reported like
-     * any end of a fence, because the next owner may not have heard it (I6).
+     * A server that speaks as a newer incarnation has proven that it let go. That is reported like any end of a fence,
+     * because the next owner may not have heard it (I6).
      */
     private static boolean hasReturned(Fence fence, MembershipSnapshot snapshot) {
         MemberStatus member = snapshot.members().get().get(fence.server());

@@ -24,24 +24,19 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
         moves = List.copyOf(moves);
     }
 
-    /**
-     * Time that the configuration allows for each {@code down}, and for each {@code alive} with its
-     * retries.
-     */
+    /** Time that the configuration allows for each {@code down}, and for each {@code alive} with its retries. */
     public Duration timeout() {
         Duration total = Duration.ZERO;
         for (SystemSpec spec : document.systems().values()) {
-            long count =
-                    moves.stream()
-                            .filter(
-                                    it ->
-                                            it.isHandover()
-                                                    && it.datum().system().equals(spec.name()))
-                            .count();
+            long count = moves.stream()
+                    .filter(it -> it.isHandover() && it.datum().system().equals(spec.name()))
+                    .count();
             if (count > 0) {
                 // The data of one group run one after the other.
-                int largest =
-                        spec.groups().stream().mapToInt(it -> it.data().size()).max().orElse(1);
+                int largest = spec.groups().stream()
+                        .mapToInt(it -> it.data().size())
+                        .max()
+                        .orElse(1);
                 long turns = Math.min(count, (count - 1) / spec.parallel() + largest);
                 total = total.plus(timeoutOfOne(spec).multipliedBy(turns));
             }
@@ -86,20 +81,14 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
         Map<DatumName, Move> planned = Maps.uniqueIndex(Move.ofAll(inForce, now), Move::datum);
         return moves.stream()
                 .filter(Move::isHandover)
-                .filter(
-                        it ->
-                                !new Move(it.datum(), ImmutableList.of(), it.to())
-                                        .equals(planned.get(it.datum())))
+                .filter(it -> !new Move(it.datum(), ImmutableList.of(), it.to()).equals(planned.get(it.datum())))
                 .findFirst();
     }
 
     /** Systems that follow a leader, and whose data leave it for no server. */
     public List<SystemSpec> leaderless() {
         return document.systems().values().stream()
-                .filter(
-                        spec ->
-                                spec.isFollower()
-                                        && moves.stream().anyMatch(it -> it.unassigns(spec)))
+                .filter(spec -> spec.isFollower() && moves.stream().anyMatch(it -> it.unassigns(spec)))
                 .toList();
     }
 }

@@ -14,12 +14,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * State of one step of a datum on this server. At most one run of it is active: {@code down} never
- * starts while {@code alive} runs, nor the reverse. Only {@link Holdings} changes a holding.
+ * State of one step of a datum on this server. At most one run of it is active: {@code down} never starts while
+ * {@code alive} runs, nor the reverse. Only {@link Holdings} changes a holding.
  */
 final class Holding {
-    static final Comparator<Holding> ORDER =
-            Comparator.comparing(Holding::name).thenComparingInt(Holding::position);
+    static final Comparator<Holding> ORDER = Comparator.comparing(Holding::name).thenComparingInt(Holding::position);
 
     /** Meaning of the end of a run. */
     enum RunResult {
@@ -29,10 +28,7 @@ final class Holding {
         NOT_ACQUIRED,
         /** {@code alive} had no lease; the datum must be released, and waits for the next lease. */
         UNLEASED,
-        /**
-         * {@code down} is due: an unwanted {@code alive} has ended, or one of several {@code down}
-         * runs.
-         */
+        /** {@code down} is due: an unwanted {@code alive} has ended, or one of several {@code down} runs. */
         DOWN_DUE,
         /** The datum is released. */
         RELEASED,
@@ -40,10 +36,7 @@ final class Holding {
         NOT_RELEASED
     }
 
-    /**
-     * Configured datum with which it was acquired. After a restart there may be several possible
-     * ones.
-     */
+    /** Configured datum with which it was acquired. After a restart there may be several possible ones. */
     private final ArrayDeque<ConfiguredDatum> variants;
 
     /** Index in the steps of its system. */
@@ -65,9 +58,7 @@ final class Holding {
     /** Set if the release became urgent after its run had started. */
     private boolean urgentSinceStart;
 
-    /**
-     * Whether the datum was held before the last {@code alive}. Then any failure needs a release.
-     */
+    /** Whether the datum was held before the last {@code alive}. Then any failure needs a release. */
     private boolean repairing;
 
     private int aliveFailures;
@@ -133,8 +124,8 @@ final class Holding {
     }
 
     /**
-     * Returns whether the datum counts as held: from the start of {@code alive} to the end of
-     * {@code down}, and while that is unknown.
+     * Returns whether the datum counts as held: from the start of {@code alive} to the end of {@code down}, and while
+     * that is unknown.
      */
     boolean isHeld() {
         return state != HoldingState.DOWN && state != HoldingState.FAILED;
@@ -166,25 +157,19 @@ final class Holding {
     }
 
     /**
-     * Takes over the newest configuration where it releases the datum in the same way. So fewer
-     * configurations have to be remembered.
+     * Takes over the newest configuration where it releases the datum in the same way. So fewer configurations have to
+     * be remembered.
      */
     void configured(ConfiguredDatum newest) {
         List<ConfiguredDatum> known = List.copyOf(variants);
         variants.clear();
-        known.forEach(
-                variant ->
-                        variants.add(
-                                variant.releasesLike(newest)
-                                        ? variant.rememberedBy(newest)
-                                        : variant));
+        known.forEach(variant -> variants.add(variant.releasesLike(newest) ? variant.rememberedBy(newest) : variant));
     }
 
     /** Notes the start of {@code alive}, under a lease until that moment. */
     void startAlive(ConfiguredDatum configuredDatum, long run, Moment leaseUntil) {
         if (isHeld() || running) {
-            throw new AssertionError(
-                    "I3: alive of " + configuredDatum.name() + " while it is " + state);
+            throw new AssertionError("I3: alive of " + configuredDatum.name() + " while it is " + state);
         }
         variants.clear();
         variants.add(configuredDatum);
@@ -219,8 +204,7 @@ final class Holding {
     /** Makes the release due, after a running {@code alive} has ended. */
     void release(Moment now) {
         if (!isAliveOrStarting()) {
-            throw new AssertionError(
-                    configuredDatum().name() + " is released while it is " + state);
+            throw new AssertionError(configuredDatum().name() + " is released while it is " + state);
         }
         state = HoldingState.RELEASING;
         dueAt = now;
@@ -248,9 +232,8 @@ final class Holding {
     }
 
     /**
-     * Returns whether the datum cannot be released, and was not acquired by the present
-     * incarnation. An example is an address on an interface that is gone. Nobody waits for its
-     * release.
+     * Returns whether the datum cannot be released, and was not acquired by the present incarnation. An example is an
+     * address on an interface that is gone. Nobody waits for its release.
      */
     boolean isStuck() {
         return !isAcquiredHere() && downFailures > 0;
@@ -265,8 +248,7 @@ final class Holding {
     /** Notes the start of {@code down}. */
     void startDown(long run) {
         if (isAliveOrStarting() || running) {
-            throw new AssertionError(
-                    "down of " + configuredDatum().name() + " while it is " + state);
+            throw new AssertionError("down of " + configuredDatum().name() + " while it is " + state);
         }
         state = HoldingState.RELEASING;
         started(run);
@@ -346,13 +328,11 @@ final class Holding {
     String consequence(RunResult result) {
         return switch (result) {
             case NOT_RELEASED ->
-                    "tried again "
-                            + (urgentSinceStart
-                                    ? "at once"
-                                    : "in "
-                                            + Backoff.OF_DOWN.after(downFailures).toMillis()
-                                            + " ms")
-                            + "; until it succeeds the datum counts as held here";
+                "tried again "
+                        + (urgentSinceStart
+                                ? "at once"
+                                : "in " + Backoff.OF_DOWN.after(downFailures).toMillis() + " ms")
+                        + "; until it succeeds the datum counts as held here";
             case UNLEASED -> "asked again with the next lease";
             case ACQUIRED, NOT_ACQUIRED, DOWN_DUE, RELEASED -> "";
         };

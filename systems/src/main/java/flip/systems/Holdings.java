@@ -31,19 +31,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Data that this server holds, or may hold. Each has a {@link Holding} for each of its steps. The
- * job of a group is a step of one of its data.
+ * Data that this server holds, or may hold. Each has a {@link Holding} for each of its steps. The job of a group is a
+ * step of one of its data.
  */
 final class Holdings {
     /**
-     * Most older configurations with data that are still held. A persistent state has room for one
-     * more, and for the plan.
+     * Most older configurations with data that are still held. A persistent state has room for one more, and for the
+     * plan.
      */
     static final int MAX_FORMER_CONFIGS = PossibleHoldings.MAX_PARTS / 2;
 
-    /**
-     * The steps of each datum, by position. Steps that have never begun may be missing at the end.
-     */
+    /** The steps of each datum, by position. Steps that have never begun may be missing at the end. */
     private final Map<DatumName, List<Holding>> holdings = new TreeMap<>();
 
     /** Held jobs of groups. */
@@ -99,8 +97,7 @@ final class Holdings {
         for (int position = 0; position < configuredDatum.spec().steps().size(); position++) {
             Holding known = findOrAdd(configuredDatum, position);
             // If the file has changed since, the datum may have been acquired in either way.
-            List<ConfiguredDatum> variants =
-                    new ArrayList<>(known.isHeld() ? known.variants() : List.of());
+            List<ConfiguredDatum> variants = new ArrayList<>(known.isHeld() ? known.variants() : List.of());
             if (variants.stream().noneMatch(variant -> variant.releasesLike(configuredDatum))) {
                 variants.add(configuredDatum);
                 Holding holding = Holding.leftBehind(variants, position);
@@ -112,8 +109,7 @@ final class Holdings {
     }
 
     private Holding findOrAdd(ConfiguredDatum configuredDatum, int position) {
-        List<Holding> steps =
-                holdings.computeIfAbsent(configuredDatum.name(), name -> new ArrayList<>(1));
+        List<Holding> steps = holdings.computeIfAbsent(configuredDatum.name(), name -> new ArrayList<>(1));
         while (steps.size() <= position) {
             steps.add(Holding.down(configuredDatum, steps.size()));
         }
@@ -123,12 +119,7 @@ final class Holdings {
     // Every change of a holding goes through these methods, which keep the indexes right.
 
     /** Notes the start of {@code alive}, under a lease until that moment. */
-    void startAlive(
-            DataGroupName group,
-            ConfiguredDatum configuredDatum,
-            int position,
-            long run,
-            Moment leaseUntil) {
+    void startAlive(DataGroupName group, ConfiguredDatum configuredDatum, int position, long run, Moment leaseUntil) {
         Holding holding = findOrAdd(configuredDatum, position);
         uncount(holding);
         holding.setGroup(group);
@@ -166,9 +157,9 @@ final class Holdings {
     }
 
     /**
-     * Takes over the plan's configuration where it releases a held datum in the same way. So older
-     * configurations can be forgotten. Each removal that cannot be released leaves one behind. When
-     * there are too many, they keep all their data, so that no further one is needed.
+     * Takes over the plan's configuration where it releases a held datum in the same way. So older configurations can
+     * be forgotten. Each removal that cannot be released leaves one behind. When there are too many, they keep all
+     * their data, so that no further one is needed.
      */
     void planned(Plan plan) {
         followRenamedGroups(plan);
@@ -176,16 +167,13 @@ final class Holdings {
         if (!isRoomFor("")) {
             all().stream()
                     .flatMap(holding -> holding.variants().stream())
-                    .filter(
-                            held ->
-                                    plan.configured(held.name())
-                                            .filter(held::releasesLike)
-                                            .isEmpty())
+                    .filter(held -> plan.configured(held.name())
+                            .filter(held::releasesLike)
+                            .isEmpty())
                     .forEach(held -> kept.add(held.configurationText()));
         }
         for (Holding holding : all()) {
-            if (holding.variants().stream()
-                    .noneMatch(it -> kept.contains(it.configurationText()))) {
+            if (holding.variants().stream().noneMatch(it -> kept.contains(it.configurationText()))) {
                 uncount(holding);
                 plan.configured(holding.name()).ifPresent(holding::configured);
                 count(holding);
@@ -197,8 +185,7 @@ final class Holdings {
     }
 
     /**
-     * I18: a group without an id changes its name with its first datum. Its job must still count as
-     * that of the group.
+     * I18: a group without an id changes its name with its first datum. Its job must still count as that of the group.
      */
     private void followRenamedGroups(Plan plan) {
         if (plan.groups().keySet().containsAll(groupJobs.keySet())) {
@@ -206,11 +193,8 @@ final class Holdings {
         }
         Map<DataGroupName, DataGroupName> newNames = new TreeMap<>();
         for (Holding holding : all()) {
-            if (holding.isHeld()
-                    && holding.isAcquiredHere()
-                    && !plan.groups().containsKey(holding.group())) {
-                plan.find(holding.name())
-                        .ifPresent(placed -> newNames.putIfAbsent(holding.group(), placed.name()));
+            if (holding.isHeld() && holding.isAcquiredHere() && !plan.groups().containsKey(holding.group())) {
+                plan.find(holding.name()).ifPresent(placed -> newNames.putIfAbsent(holding.group(), placed.name()));
             }
         }
         for (Holding job : List.copyOf(groupJobs.values())) {
@@ -237,9 +221,9 @@ final class Holdings {
 
     private void count(Holding holding) {
         if (holding.isHeld()) {
+            holding.variants().forEach(variant -> configurationTexts.add(variant.configurationText()));
             holding.variants()
-                    .forEach(variant -> configurationTexts.add(variant.configurationText()));
-            holding.variants().forEach(variant -> resourceAgents.addAll(variant.spec().steps()));
+                    .forEach(variant -> resourceAgents.addAll(variant.spec().steps()));
             if (holding.isGroupJob()) {
                 groupJobs.putIfAbsent(holding.group(), holding);
             }
@@ -252,10 +236,8 @@ final class Holdings {
 
     private void uncount(Holding holding) {
         if (holding.isHeld()) {
-            holding.variants()
-                    .forEach(variant -> configurationTexts.remove(variant.configurationText()));
-            holding.variants()
-                    .forEach(variant -> variant.spec().steps().forEach(resourceAgents::remove));
+            holding.variants().forEach(variant -> configurationTexts.remove(variant.configurationText()));
+            holding.variants().forEach(variant -> variant.spec().steps().forEach(resourceAgents::remove));
             groupJobs.remove(holding.group(), holding);
             if (!holding.isAliveOrStarting()) {
                 toBeReleased.remove(holding);
@@ -281,10 +263,7 @@ final class Holdings {
         return find(name, position).filter(it -> it.state() == HoldingState.ALIVE);
     }
 
-    /**
-     * Finds a step that is acquired, by its kind. A kind that the system lacks stands for its first
-     * step.
-     */
+    /** Finds a step that is acquired, by its kind. A kind that the system lacks stands for its first step. */
     Optional<Holding> findAlive(DatumName name, Step step) {
         return settings(name)
                 .map(it -> Iterables.indexOf(it.spec().steps(), tool -> tool.step() == step))
@@ -342,8 +321,7 @@ final class Holdings {
         SystemSpec spec = first.configuredDatum().spec();
         Map<Step, HoldingState> states = new EnumMap<>(Step.class);
         for (int position = 0; position < spec.steps().size(); position++) {
-            HoldingState state =
-                    position < steps.size() ? steps.get(position).state() : HoldingState.DOWN;
+            HoldingState state = position < steps.size() ? steps.get(position).state() : HoldingState.DOWN;
             if (spec.isGroupJob(position) && first.isHeld()) {
                 state = groupJob(first.group()).map(Holding::state).orElse(state);
             }
@@ -354,9 +332,7 @@ final class Holdings {
 
     /** Copies each datum for the status. */
     ImmutableList<ReconcilerSnapshot.Entry> copy(Rollbacks rollbacks) {
-        return holdings.values().stream()
-                .map(steps -> copy(steps, rollbacks))
-                .collect(ImmutableList.toImmutableList());
+        return holdings.values().stream().map(steps -> copy(steps, rollbacks)).collect(ImmutableList.toImmutableList());
     }
 
     private ReconcilerSnapshot.Entry copy(List<Holding> steps, Rollbacks rollbacks) {
@@ -388,20 +364,18 @@ final class Holdings {
     }
 
     /**
-     * Returns whether all that is held should be released, and each {@code down} has failed. Data
-     * with a fence never count so: a new incarnation would call that off.
+     * Returns whether all that is held should be released, and each {@code down} has failed. Data with a fence never
+     * count so: a new incarnation would call that off.
      */
     boolean isEachReleaseFailing() {
         return all().stream()
                 .filter(Holding::isHeld)
-                .allMatch(
-                        holding ->
-                                holding.downFailures() > 0
-                                        && !holding.configuredDatum()
-                                                .spec()
-                                                .supervision()
-                                                .fence()
-                                                .isPresent());
+                .allMatch(holding -> holding.downFailures() > 0
+                        && !holding.configuredDatum()
+                                .spec()
+                                .supervision()
+                                .fence()
+                                .isPresent());
     }
 
     /** Returns whether anything is held, or may be. */
@@ -409,9 +383,7 @@ final class Holdings {
         return !configurationTexts.isEmpty();
     }
 
-    /**
-     * Holdings that must be released, in order. The list is a copy, so any may change meanwhile.
-     */
+    /** Holdings that must be released, in order. The list is a copy, so any may change meanwhile. */
     ImmutableList<Holding> toBeReleased() {
         return ImmutableList.copyOf(toBeReleased);
     }
@@ -437,19 +409,19 @@ final class Holdings {
     }
 
     /**
-     * Returns whether data may be acquired under that configuration. They may not while too many
-     * others must be remembered, because their data could not be released yet.
+     * Returns whether data may be acquired under that configuration. They may not while too many others must be
+     * remembered, because their data could not be released yet.
      */
     boolean isRoomFor(String configurationText) {
-        int former =
-                configurationTexts.elementSet().size()
-                        - (configurationTexts.contains(configurationText) ? 1 : 0);
+        int former = configurationTexts.elementSet().size() - (configurationTexts.contains(configurationText) ? 1 : 0);
         return former < MAX_FORMER_CONFIGS;
     }
 
     /** Returns whether these configurations can be remembered beside those of the held data. */
     boolean isRoomForAll(Stream<String> texts) {
-        return Stream.concat(configurationTexts.elementSet().stream(), texts).distinct().count()
+        return Stream.concat(configurationTexts.elementSet().stream(), texts)
+                        .distinct()
+                        .count()
                 < MAX_FORMER_CONFIGS;
     }
 

@@ -20,10 +20,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Adds to each persistent state what this server may hold: present holdings, and what the known
- * view assigns to it. A plan takes effect only after such a state is durable. So a start sweep
- * finds every datum that may still be up (I3). Released data stay listed until the next write,
- * which follows when this server has settled.
+ * Adds to each persistent state what this server may hold: present holdings, and what the known view assigns to it. A
+ * plan takes effect only after such a state is durable. So a start sweep finds every datum that may still be up (I3).
+ * Released data stay listed until the next write, which follows when this server has settled.
  */
 final class HoldingsRecorder {
     private final ServerId self;
@@ -38,8 +37,7 @@ final class HoldingsRecorder {
     private Optional<PersistentState> last = Optional.empty();
     private Optional<Plan> durable = Optional.empty();
 
-    HoldingsRecorder(
-            ServerId self, ClusterSpecCache catalogCache, Holdings holdings, Rollbacks rollbacks) {
+    HoldingsRecorder(ServerId self, ClusterSpecCache catalogCache, Holdings holdings, Rollbacks rollbacks) {
         this.self = self;
         this.catalogCache = catalogCache;
         this.holdings = holdings;
@@ -47,26 +45,21 @@ final class HoldingsRecorder {
     }
 
     /**
-     * Adds the possible holdings to a state that is about to be written. The state may already have
-     * the number of the next incarnation, so the present one is passed in.
+     * Adds the possible holdings to a state that is about to be written. The state may already have the number of the
+     * next incarnation, so the present one is passed in.
      */
     PersistentState written(Effect.Persist persist, Incarnation incarnation) {
         PersistentState persistentState = persist.persistentState();
         latest = plan(persistentState);
         written.put(persist.number(), latest);
-        last =
-                Optional.of(
-                        persistentState.withPossibleHoldings(
-                                possibleHoldings(persistentState, incarnation)));
+        last = Optional.of(persistentState.withPossibleHoldings(possibleHoldings(persistentState, incarnation)));
         return last.get();
     }
 
     /** Returns whether the last written state lists data that are not held any more. */
     boolean isOutdated(Incarnation incarnation) {
-        return last.filter(
-                        persistentState ->
-                                !possibleHoldings(persistentState, incarnation)
-                                        .equals(persistentState.possibleHoldings()))
+        return last.filter(persistentState ->
+                        !possibleHoldings(persistentState, incarnation).equals(persistentState.possibleHoldings()))
                 .isPresent();
     }
 
@@ -79,10 +72,7 @@ final class HoldingsRecorder {
         }
     }
 
-    /**
-     * Plan of a view. It is empty until a durable state lists all that the plan gives to this
-     * server.
-     */
+    /** Plan of a view. It is empty until a durable state lists all that the plan gives to this server. */
     Optional<Plan> plan(View view) {
         return durable.filter(plan -> plan.view().equals(view));
     }
@@ -94,19 +84,14 @@ final class HoldingsRecorder {
         }
         return catalogCache
                 .inForce(view)
-                .or(
-                        () ->
-                                Optional.of(persistentState.configurationText())
-                                        .filter(text -> !text.isEmpty())
-                                        .map(catalogCache::read)
-                                        .filter(
-                                                clusterSpec ->
-                                                        ClusterSpecCache.isOf(view, clusterSpec)))
+                .or(() -> Optional.of(persistentState.configurationText())
+                        .filter(text -> !text.isEmpty())
+                        .map(catalogCache::read)
+                        .filter(clusterSpec -> ClusterSpecCache.isOf(view, clusterSpec)))
                 .map(clusterSpec -> new Plan(clusterSpec, view, self));
     }
 
-    private PossibleHoldings possibleHoldings(
-            PersistentState persistentState, Incarnation incarnation) {
+    private PossibleHoldings possibleHoldings(PersistentState persistentState, Incarnation incarnation) {
         Map<String, Map<String, Set<String>>> byText = new LinkedHashMap<>();
         for (Holding holding : holdings.all()) {
             if (holding.isHeld()) {
@@ -116,29 +101,23 @@ final class HoldingsRecorder {
         rollbacks.formerSettings().forEach(former -> add(former, byText));
         // An incarnation that is not up acquires nothing (R7).
         if (persistentState.knownView().isUp(self, incarnation)) {
-            latest.ifPresent(
-                    plan ->
-                            plan.ours().stream()
-                                    .flatMap(placed -> placed.configuredData().stream())
-                                    .forEach(configuredDatum -> add(configuredDatum, byText)));
+            latest.ifPresent(plan -> plan.ours().stream()
+                    .flatMap(placed -> placed.configuredData().stream())
+                    .forEach(configuredDatum -> add(configuredDatum, byText)));
         }
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
-        byText.forEach(
-                (text, systems) -> parts.add(new PossibleHoldings.Part(text, sorted(systems))));
+        byText.forEach((text, systems) -> parts.add(new PossibleHoldings.Part(text, sorted(systems))));
         return new PossibleHoldings(holdings.isForeignPossible(), parts.build());
     }
 
-    private static void add(
-            ConfiguredDatum configuredDatum, Map<String, Map<String, Set<String>>> byText) {
+    private static void add(ConfiguredDatum configuredDatum, Map<String, Map<String, Set<String>>> byText) {
         byText.computeIfAbsent(configuredDatum.configurationText(), text -> new TreeMap<>())
                 .computeIfAbsent(configuredDatum.spec().name(), system -> new TreeSet<>())
                 .add(configuredDatum.datum().id());
     }
 
-    private static ImmutableSortedMap<String, ImmutableSortedSet<String>> sorted(
-            Map<String, Set<String>> systems) {
-        ImmutableSortedMap.Builder<String, ImmutableSortedSet<String>> sorted =
-                ImmutableSortedMap.naturalOrder();
+    private static ImmutableSortedMap<String, ImmutableSortedSet<String>> sorted(Map<String, Set<String>> systems) {
+        ImmutableSortedMap.Builder<String, ImmutableSortedSet<String>> sorted = ImmutableSortedMap.naturalOrder();
         systems.forEach((system, data) -> sorted.put(system, ImmutableSortedSet.copyOf(data)));
         return sorted.buildOrThrow();
     }

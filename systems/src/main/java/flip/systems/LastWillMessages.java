@@ -5,8 +5,8 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 
 /**
- * Last will of a server: messages that a driver sends when its agent is gone. The driver sends them
- * only after it has released all data.
+ * Last will of a server: messages that a driver sends when its agent is gone. The driver sends them only after it has
+ * released all data.
  *
  * @param driver name of the driver, as configured
  * @param messages message for each receiver

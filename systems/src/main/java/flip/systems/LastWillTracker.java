@@ -14,9 +14,8 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * Decides which driver has the last will of this server, and what is due next. A last will says
- * that nothing is held. So a driver has it only while that driver holds everything (R18). It is
- * renewed periodically, and for each view.
+ * Decides which driver has the last will of this server, and what is due next. A last will says that nothing is held.
+ * So a driver has it only while that driver holds everything (R18). It is renewed periodically, and for each view.
  */
 final class LastWillTracker {
     /** Next step. */
@@ -46,10 +45,7 @@ final class LastWillTracker {
     private Moment renewAt = Moment.NEVER;
     private long epoch = -1;
 
-    /**
-     * Lowest sequence number in the last will. The replay windows of the others must still accept
-     * it.
-     */
+    /** Lowest sequence number in the last will. The replay windows of the others must still accept it. */
     private long sequenceNumber = Long.MAX_VALUE;
 
     LastWillTracker(Rules rules) {
@@ -86,10 +82,7 @@ final class LastWillTracker {
         }
     }
 
-    /**
-     * Notes that the driver returned the last will, and never sent it. Returns whether that was
-     * expected.
-     */
+    /** Notes that the driver returned the last will, and never sent it. Returns whether that was expected. */
     boolean takenBack(String driver) {
         boolean news = takingBack && isWith(driver);
         if (news) {
@@ -112,28 +105,24 @@ final class LastWillTracker {
     // Decisions.
 
     /**
-     * R18: returns whether this tool may acquire data now. While a driver has the last will, only
-     * that driver may. A driver that was asked to give it back must answer first: it may be
-     * exiting.
+     * R18: returns whether this tool may acquire data now. While a driver has the last will, only that driver may. A
+     * driver that was asked to give it back must answer first: it may be exiting.
      */
     boolean allows(ResourceAgent resourceAgent) {
         return holder.isEmpty()
-                || (!takingBack
-                        && resourceAgent instanceof ResourceAgent.Driver driver
-                        && isWith(driver.named()));
+                || (!takingBack && resourceAgent instanceof ResourceAgent.Driver driver && isWith(driver.named()));
     }
 
     /**
      * Next step at this moment.
      *
      * @param held tools of everything that is held, or planned for this server
-     * @param whole whether data are held, and none of them is being released. The next process of a
-     *     driver does not know what an earlier one left.
+     * @param whole whether data are held, and none of them is being released. The next process of a driver does not
+     *     know what an earlier one left.
      * @param present epoch of the installed view
      * @param isOld whether a message with that number would soon be refused as a replay
      */
-    Step due(
-            Moment now, Set<ResourceAgent> held, boolean whole, long present, LongPredicate isOld) {
+    Step due(Moment now, Set<ResourceAgent> held, boolean whole, long present, LongPredicate isOld) {
         Optional<String> one = commonDriver(held);
         if (holder.isPresent()) {
             if (takingBack) {
@@ -164,8 +153,8 @@ final class LastWillTracker {
     }
 
     /**
-     * Takes the messages of a new last will, and returns it for the driver that holds everything.
-     * There are no messages if this incarnation cannot make one now. Then the present one stays.
+     * Takes the messages of a new last will, and returns it for the driver that holds everything. There are no messages
+     * if this incarnation cannot make one now. Then the present one stays.
      */
     Optional<LastWillMessages> made(
             Moment now,
@@ -183,13 +172,11 @@ final class LastWillTracker {
             renewAt = now.plus(lease.multipliedBy(calm ? PERIOD_LEASES : 1));
             epoch = present;
         }
-        sequenceNumber =
-                messages.values().stream()
-                        .mapToLong(message -> message.header().sequenceNumber())
-                        .min()
-                        .orElse(Long.MAX_VALUE);
-        return holder.filter(driver -> !messages.isEmpty())
-                .map(driver -> new LastWillMessages(driver, messages));
+        sequenceNumber = messages.values().stream()
+                .mapToLong(message -> message.header().sequenceNumber())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return holder.filter(driver -> !messages.isEmpty()).map(driver -> new LastWillMessages(driver, messages));
     }
 
     /** Notes that the last will is asked back, and returns the driver that has it. */

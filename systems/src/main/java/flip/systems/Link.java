@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 /**
  * Decides whether the switch port behind one interface of this server forwards.
  *
- * <p>Silence between two servers may be the fault of either port, of the switch, or of a firewall.
- * Only a witness tells them apart: a server that hears a third one, but not this one.
+ * <p>Silence between two servers may be the fault of either port, of the switch, or of a firewall. Only a witness tells
+ * them apart: a server that hears a third one, but not this one.
  *
  * <p>Time is counted in rounds of probes. So a pause of this process does not look like silence.
  */
@@ -75,8 +75,7 @@ final class Link {
 
         // A server that hears this one, and is heard by it, sends no reports.
         boolean heard =
-                anyReport(Message.LinkReport::hearsYou)
-                        || !reports.keySet().containsAll(heardInRound.keySet());
+                anyReport(Message.LinkReport::hearsYou) || !reports.keySet().containsAll(heardInRound.keySet());
         boolean witnessed = probe.sent() && !heard && anyReport(Message.LinkReport::hearsOthers);
         witnessedRounds = witnessed ? witnessedRounds + 1 : 0;
         aloneRounds = member && !heard && reports.isEmpty() ? aloneRounds + 1 : 0;
@@ -88,10 +87,7 @@ final class Link {
         } else if (heard || !heardInRound.isEmpty() || aloneRounds >= ALONE_ROUNDS) {
             state = State.USABLE;
         } else if (!reports.isEmpty()) {
-            state =
-                    everHeard || anyReport(Message.LinkReport::everHeard)
-                            ? State.SILENT
-                            : State.USABLE;
+            state = everHeard || anyReport(Message.LinkReport::everHeard) ? State.SILENT : State.USABLE;
         }
     }
 

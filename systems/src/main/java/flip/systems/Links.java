@@ -17,16 +17,15 @@ final class Links {
         String reason() {
             return switch (state) {
                 case USABLE -> "";
-                case UNKNOWN ->
-                        "no server has heard this host on interface " + interfaceName + " yet";
+                case UNKNOWN -> "no server has heard this host on interface " + interfaceName + " yet";
                 case SILENT ->
-                        "no server hears this host on interface "
-                                + interfaceName
-                                + ": check the switch ports and firewalls";
+                    "no server hears this host on interface "
+                            + interfaceName
+                            + ": check the switch ports and firewalls";
                 case DEAD ->
-                        "the other servers hear each other, but not this host on interface "
-                                + interfaceName
-                                + ": check its switch port and firewall";
+                    "the other servers hear each other, but not this host on interface "
+                            + interfaceName
+                            + ": check its switch port and firewall";
             };
         }
     }
@@ -40,7 +39,9 @@ final class Links {
 
     /** Ends a round, as {@link Link#probed} does. Returns whether a verdict has changed. */
     boolean probed(List<LinkProbe> results, boolean member) {
-        byInterface.keySet().retainAll(results.stream().map(LinkProbe::interfaceName).toList());
+        byInterface
+                .keySet()
+                .retainAll(results.stream().map(LinkProbe::interfaceName).toList());
         Map<String, Verdict> before = bySystem;
         bySystem = new TreeMap<>();
         for (LinkProbe probe : results) {
@@ -57,13 +58,14 @@ final class Links {
 
     /** Returns this round's reports for a server. */
     List<Message.LinkReport> takeReports(ServerId to) {
-        return byInterface.values().stream().flatMap(link -> link.takeReport(to).stream()).toList();
+        return byInterface.values().stream()
+                .flatMap(link -> link.takeReport(to).stream())
+                .toList();
     }
 
     ImmutableMap<String, Boolean> working() {
         return ImmutableMap.copyOf(
-                Maps.transformValues(
-                        byInterface, it -> it.state().compareTo(Link.State.SILENT) < 0));
+                Maps.transformValues(byInterface, it -> it.state().compareTo(Link.State.SILENT) < 0));
     }
 
     Verdict verdict(String system) {

@@ -19,9 +19,9 @@ import java.util.Set;
 /**
  * Fitness of this server for one system, and whether it stands by for that reason.
  *
- * <p>A plan has no memory. {@link HealthCondition#standby} is that memory. A server that is not fit
- * stands by while it has no data. An owner does not stand by while no better server is there. So
- * data stay where they are when all servers fail.
+ * <p>A plan has no memory. {@link HealthCondition#standby} is that memory. A server that is not fit stands by while it
+ * has no data. An owner does not stand by while no better server is there. So data stay where they are when all servers
+ * fail.
  */
 final class LocalFitness {
     private final ServerId self;
@@ -36,8 +36,8 @@ final class LocalFitness {
     private boolean waiting;
 
     /**
-     * Whether this server has had no data since it was a standby by its role, or was not up. It
-     * then leaves them to another primary: its own database may be a stale one that came back.
+     * Whether this server has had no data since it was a standby by its role, or was not up. It then leaves them to
+     * another primary: its own database may be a stale one that came back.
      */
     private boolean yielding;
 
@@ -83,8 +83,7 @@ final class LocalFitness {
      *
      * @param locks followed paths whose leader is on this server
      */
-    Optional<HealthCondition> update(
-            Moment now, Plan plan, Standing standing, Links.Verdict link, Set<String> locks) {
+    Optional<HealthCondition> update(Moment now, Plan plan, Standing standing, Links.Verdict link, Set<String> locks) {
         SystemSpec spec = plan.systems().get(system);
         health.linkChecked(spec == null ? HealthCondition.FIT : condition(link, spec));
         if (spec != null && spec.isFollower()) {
@@ -95,28 +94,23 @@ final class LocalFitness {
         ServiceRole role = health.role();
         if (spec == null || role == ServiceRole.UNKNOWN) {
             yielding = false;
-            return Optional.of(weigh(now, plan, standing, link))
-                    .filter(it -> it.fitness() != Fitness.FIT);
+            return Optional.of(weigh(now, plan, standing, link)).filter(it -> it.fitness() != Fitness.FIT);
         }
         if (role == ServiceRole.STANDBY || standing != Standing.UP) {
             yielding = true;
-        } else if (spec.kind() == SystemSpec.Kind.REPLICATE || plan.owners(system).contains(self)) {
+        } else if (spec.kind() == SystemSpec.Kind.REPLICATE
+                || plan.owners(system).contains(self)) {
             yielding = false;
         }
         HealthCondition own = weigh(now, plan, standing, link);
         String reason = own.fitness() == Fitness.FIT ? health.standbyReason() : own.reason();
-        return Optional.of(
-                new HealthCondition(
-                        own.fitness(), reason, own.standby() || yielding, own.penalty(), role));
+        return Optional.of(new HealthCondition(own.fitness(), reason, own.standby() || yielding, own.penalty(), role));
     }
 
     /** Makes the report that {@link Leadership} reads. */
-    private Optional<HealthCondition> follow(
-            Moment now, Plan plan, SystemSpec spec, boolean up, Set<String> locks) {
+    private Optional<HealthCondition> follow(Moment now, Plan plan, SystemSpec spec, boolean up, Set<String> locks) {
         String path = spec.supervision().follow().orElseThrow();
-        LockFollower lock =
-                follower.filter(it -> it.path().equals(path))
-                        .orElseGet(() -> new LockFollower(now, path));
+        LockFollower lock = follower.filter(it -> it.path().equals(path)).orElseGet(() -> new LockFollower(now, path));
         follower = Optional.of(lock);
         lock.update(now, up && locks.contains(path), up && plan.owners(system).contains(self));
         standby = lock.role() == LockFollower.Role.STANDBY;
@@ -129,16 +123,14 @@ final class LocalFitness {
         // The service that is checked may run only on the leader.
         health.ignoreChecks(standby);
         HealthCondition worst = health.worst();
-        boolean reports =
-                switch (lock.role()) {
-                    case LEADER -> true;
-                    case STANDBY -> spec.servers().contains(self);
-                    case UNKNOWN -> worst.fitness() != Fitness.FIT;
-                };
+        boolean reports = switch (lock.role()) {
+            case LEADER -> true;
+            case STANDBY -> spec.servers().contains(self);
+            case UNKNOWN -> worst.fitness() != Fitness.FIT;
+        };
         return reports
                 ? Optional.of(
-                        new HealthCondition(worst.fitness(), worst.reason(), standby)
-                                .withPenalty(worst.penalty()))
+                        new HealthCondition(worst.fitness(), worst.reason(), standby).withPenalty(worst.penalty()))
                 : Optional.empty();
     }
 
@@ -155,16 +147,13 @@ final class LocalFitness {
         }
         updateWaiting(now, plan, spec.supervision().failback(), standing, checked);
         boolean silent =
-                link.state() == Link.State.SILENT
-                        || (link.state() == Link.State.UNKNOWN && standing != Standing.NEW);
+                link.state() == Link.State.SILENT || (link.state() == Link.State.UNKNOWN && standing != Standing.NEW);
         forced &= silent;
         // An owner keeps its data: the dead port may be that of the other server.
-        boolean unheard =
-                silent
-                        && !forced
-                        && !(standing == Standing.UP && plan.owners(system).contains(self));
-        Fitness fitness =
-                checked == Fitness.FIT && (waiting || unheard) ? Fitness.WAITING : checked;
+        boolean unheard = silent
+                && !forced
+                && !(standing == Standing.UP && plan.owners(system).contains(self));
+        Fitness fitness = checked == Fitness.FIT && (waiting || unheard) ? Fitness.WAITING : checked;
         if (fitness == Fitness.FIT) {
             standby = false;
             return HealthCondition.FIT;
@@ -188,19 +177,15 @@ final class LocalFitness {
             return HealthCondition.FIT;
         }
         // Only the probes may be lost. That must not leave the data on no server.
-        Fitness fitness =
-                spec.supervision().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT;
+        Fitness fitness = spec.supervision().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT;
         return new HealthCondition(fitness, link.reason(), false);
     }
 
-    private void updateWaiting(
-            Moment now, Plan plan, Duration failback, Standing standing, Fitness checked) {
+    private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing, Fitness checked) {
         boolean up = standing == Standing.UP;
         if (failback.isZero() || yielding || (up && plan.owners(system).contains(self))) {
             failback();
-        } else if (up
-                ? checked != Fitness.FIT && checked != Fitness.FALLING
-                : standing == Standing.RETURNING) {
+        } else if (up ? checked != Fitness.FIT && checked != Fitness.FALLING : standing == Standing.RETURNING) {
             waiting = true;
             failbackAt = Moment.FOREVER;
         } else if (!failbackAt.isAfter(now)) {
@@ -210,8 +195,7 @@ final class LocalFitness {
         }
     }
 
-    private void decide(
-            Moment now, Plan plan, SystemSpec spec, HealthCondition own, Moment tieEndedAt) {
+    private void decide(Moment now, Plan plan, SystemSpec spec, HealthCondition own, Moment tieEndedAt) {
         View view = plan.view();
         Set<ServerId> owners = plan.owners(system);
         boolean owner = owners.contains(self);
@@ -235,8 +219,7 @@ final class LocalFitness {
         return !other.equals(self)
                 && view.isAvailable(other)
                 && view.health(other, system).isBetterThan(own)
-                && spec.groups().stream()
-                        .anyMatch(group -> Placement.isAble(spec, view, other, group));
+                && spec.groups().stream().anyMatch(group -> Placement.isAble(spec, view, other, group));
     }
 
     private String failbackWords(SystemSpec spec) {

@@ -28,9 +28,7 @@ record MembershipSnapshot(
         boolean proposedDown,
         Supplier<ImmutableSortedMap<ServerId, MemberStatus>> members) {
 
-    /**
-     * I4: this incarnation is up in the newest known view, has a lease, and was not proposed down.
-     */
+    /** I4: this incarnation is up in the newest known view, has a lease, and was not proposed down. */
     boolean mayHold(Moment now, ServerId self) {
         return isUp(self) && knownEpoch == view.epoch() && isLeased(now) && !proposedDown;
     }
@@ -47,9 +45,7 @@ record MembershipSnapshot(
         return new Rights(isLeased(now), proposedDown, incarnation, knownEpoch);
     }
 
-    /**
-     * Compares after each event. The generated equals of a record would cost several times as much.
-     */
+    /** Compares after each event. The generated equals of a record would cost several times as much. */
     boolean has(Moment now, Rights rights) {
         return rights.leased() == isLeased(now)
                 && rights.proposedDown() == proposedDown
@@ -62,12 +58,7 @@ record MembershipSnapshot(
 
     ImmutableList<Release> releases() {
         return members.get().values().stream()
-                .map(
-                        member ->
-                                new Release(
-                                        member.incarnation(),
-                                        member.settled(),
-                                        member.releaseProgress()))
+                .map(member -> new Release(member.incarnation(), member.settled(), member.releaseProgress()))
                 .collect(ImmutableList.toImmutableList());
     }
 

@@ -34,9 +34,8 @@ import java.util.random.RandomGenerator;
 /**
  * Core of one server: takes events, and calls the {@link World}.
  *
- * <p>A step first carries out what the membership asks for, in order, and then what the reconciler
- * asks for. Messages wait here until the state that they depend on is durable. So the simulator
- * tests that rule too.
+ * <p>A step first carries out what the membership asks for, in order, and then what the reconciler asks for. Messages
+ * wait here until the state that they depend on is durable. So the simulator tests that rule too.
  */
 public final class Node {
     /** Most effects of one event. More would mean that two parts answer each other without end. */
@@ -66,13 +65,11 @@ public final class Node {
      * @param self id of this server, which the configuration names
      * @param file configuration file of this server
      * @param reader reader for other configurations
-     * @param persistentState state from the disk; empty for a new server, or one whose disk was
-     *     lost
+     * @param persistentState state from the disk; empty for a new server, or one whose disk was lost
      * @param random only source of random numbers
      * @param now moment of the start
      * @param rules {@link Rules#ALL} in production
-     * @throws IllegalArgumentException when the configuration in the persistent state cannot be
-     *     read
+     * @throws IllegalArgumentException when the configuration in the persistent state cannot be read
      */
     public Node(
             ServerId self,
@@ -85,28 +82,24 @@ public final class Node {
         this.self = self;
         lastStep = now;
         catalogCache = new ClusterSpecCache(reader, file);
-        reconciler =
-                new Reconciler(
-                        self,
-                        rules,
-                        file,
-                        StartSweep.of(catalogCache, persistentState),
-                        persistentState
-                                .map(remembered -> remembered.possibleHoldings().foreign())
-                                .orElse(true),
-                        now);
-        holdingsRecorder =
-                new HoldingsRecorder(
-                        self, catalogCache, reconciler.holdings(), reconciler.rollbacks());
-        membership =
-                new Membership(
-                        self,
-                        file.configuration(),
-                        text -> catalogCache.read(text).configuration(),
-                        persistentState,
-                        random,
-                        now,
-                        rules);
+        reconciler = new Reconciler(
+                self,
+                rules,
+                file,
+                StartSweep.of(catalogCache, persistentState),
+                persistentState
+                        .map(remembered -> remembered.possibleHoldings().foreign())
+                        .orElse(true),
+                now);
+        holdingsRecorder = new HoldingsRecorder(self, catalogCache, reconciler.holdings(), reconciler.rollbacks());
+        membership = new Membership(
+                self,
+                file.configuration(),
+                text -> catalogCache.read(text).configuration(),
+                persistentState,
+                random,
+                now,
+                rules);
         report = new NodeStatusBuilder(self, file.configuration(), membership, reconciler, now);
     }
 
@@ -152,8 +145,7 @@ public final class Node {
             reconciler.contested(now, contested, snapshot(now));
         } else if (event instanceof Event.DriverReady ready) {
             reconciler.lastWill().ready(ready.driver());
-        } else if (event instanceof Event.DriverEnded gone
-                && reconciler.driverEnded(gone.driver())) {
+        } else if (event instanceof Event.DriverEnded gone && reconciler.driverEnded(gone.driver())) {
             effects.addAll(membership.lastWillMayBeSent(now));
         } else if (event instanceof Event.WillTakenBack back) {
             reconciler.lastWillTakenBack(back.driver());
@@ -162,8 +154,7 @@ public final class Node {
         } else if (event instanceof Event.ConfigRead file) {
             read(file.text(), world).ifPresent(membership::fileRead);
         } else if (event instanceof Event.Propose order) {
-            read(order.text(), world)
-                    .ifPresent(next -> effects.addAll(membership.propose(now, next, order.base())));
+            read(order.text(), world).ifPresent(next -> effects.addAll(membership.propose(now, next, order.base())));
         } else if (event instanceof Event.Recover recover) {
             effects.addAll(membership.recover(now, recover.lost(), recover.above()));
         } else if (event instanceof Event.Leave) {
@@ -196,11 +187,9 @@ public final class Node {
         try {
             return Optional.of(catalogCache.read(text).configuration());
         } catch (IllegalArgumentException refused) {
-            world.publish(
-                    new Notice.Told(
-                            Notice.Code.CONFIG_REFUSED,
-                            "a configuration is refused, nothing changes: "
-                                    + refused.getMessage()));
+            world.publish(new Notice.Told(
+                    Notice.Code.CONFIG_REFUSED,
+                    "a configuration is refused, nothing changes: " + refused.getMessage()));
             return Optional.empty();
         }
     }
@@ -238,10 +227,7 @@ public final class Node {
         }
     }
 
-    /**
-     * Sends a message, or keeps it until the state that it depends on is durable (I1: no vote is
-     * ever taken back).
-     */
+    /** Sends a message, or keeps it until the state that it depends on is durable (I1: no vote is ever taken back). */
     private void send(Moment now, Effect.Send say, World world) {
         if (!outbox.canSend(say)) {
             outbox.hold(say, world);
@@ -254,8 +240,7 @@ public final class Node {
 
     private void persist(Effect.Persist persist, World world) {
         outbox.promised(persist.number());
-        PersistentState persistentState =
-                holdingsRecorder.written(persist, membership.incarnation());
+        PersistentState persistentState = holdingsRecorder.written(persist, membership.incarnation());
         world.persist(persistentState, persist.number());
     }
 
@@ -267,15 +252,12 @@ public final class Node {
 
     private void plan(Moment now) {
         if (reconciler.desiredState().isPlanMissing()) {
-            holdingsRecorder
-                    .plan(reconciler.desiredState().view())
-                    .ifPresent(
-                            plan -> {
-                                reconciler.planned(now, plan);
-                                if (plan.needs(self)) {
-                                    effects.addAll(membership.skipMaturity(now));
-                                }
-                            });
+            holdingsRecorder.plan(reconciler.desiredState().view()).ifPresent(plan -> {
+                reconciler.planned(now, plan);
+                if (plan.needs(self)) {
+                    effects.addAll(membership.skipMaturity(now));
+                }
+            });
         }
     }
 
@@ -313,9 +295,7 @@ public final class Node {
             } else if (action instanceof Action.ReportReleased && nodeExit.isEmpty()) {
                 effects.addAll(membership.released(now));
             } else if (action instanceof Action.Exclude exclude) {
-                effects.addAll(
-                        membership.requestExclusions(
-                                now, exclude.exclusions(), exclude.conditions()));
+                effects.addAll(membership.requestExclusions(now, exclude.exclusions(), exclude.conditions()));
             } else if (action instanceof Action.Await await) {
                 effects.addAll(membership.awaits(now, await.servers()));
             } else if (action instanceof Action.Defend defend) {
@@ -337,21 +317,20 @@ public final class Node {
             case NOTHING -> {}
             case TAKE_BACK -> world.takeBack(lastWill.takeBack());
             case HAND_OVER ->
-                    lastWill.made(
-                                    now,
-                                    reconciler.resourceAgents(),
-                                    view().epoch(),
-                                    reconciler.desiredState().plan().timing().pingTimeout(),
-                                    membership.lastWill(now))
-                            .ifPresent(world::handOver);
+                lastWill.made(
+                                now,
+                                reconciler.resourceAgents(),
+                                view().epoch(),
+                                reconciler.desiredState().plan().timing().pingTimeout(),
+                                membership.lastWill(now))
+                        .ifPresent(world::handOver);
         }
     }
 
     private void start(Moment now, Run run, MembershipSnapshot snapshot, World world) {
         DesiredState desiredState = reconciler.desiredState();
-        boolean given =
-                desiredState.plan().view().equals(snapshot.view())
-                        && desiredState.isGivenHere(new DatumName(run.system(), run.datum()));
+        boolean given = desiredState.plan().view().equals(snapshot.view())
+                && desiredState.isGivenHere(new DatumName(run.system(), run.datum()));
         if (run.verb() == Verb.ALIVE && !(given && snapshot.mayHold(now, self))) {
             throw new AssertionError("I4: " + run + " is started on " + snapshot);
         }
@@ -423,12 +402,13 @@ public final class Node {
 
     /** Returns whether a datum belongs to another server, and flip does not hold it here. */
     public boolean isStranded(DatumName name) {
-        return reconciler.desiredState().isOfAnother(name) && !reconciler.holdings().isHeld(name);
+        return reconciler.desiredState().isOfAnother(name)
+                && !reconciler.holdings().isHeld(name);
     }
 
     /**
-     * Returns those of the data that are held: each owner says that it has all that the plan of
-     * this very view gives it.
+     * Returns those of the data that are held: each owner says that it has all that the plan of this very view gives
+     * it.
      */
     public ImmutableSet<DatumName> held(Set<DatumName> names) {
         return reconciler.settlement().held(names, membership.members(lastStep));
@@ -440,8 +420,8 @@ public final class Node {
     }
 
     /**
-     * Fences that this server must run now. {@link Event.FenceEnded} takes a fence off this list
-     * until its next try. A try whose fence leaves the list must be killed.
+     * Fences that this server must run now. {@link Event.FenceEnded} takes a fence off this list until its next try. A
+     * try whose fence leaves the list must be killed.
      */
     public List<Fence> dueFences() {
         return reconciler.fences().due();
@@ -503,8 +483,8 @@ public final class Node {
     }
 
     /**
-     * Captures the status. The supplier does the slow part, and any thread may call it later. The
-     * capture takes no longer with more data, unless they have changed.
+     * Captures the status. The supplier does the slow part, and any thread may call it later. The capture takes no
+     * longer with more data, unless they have changed.
      */
     public Supplier<NodeStatus> captureStatus(Moment now) {
         return report.capture(now, snapshot(now), phase(), outbox.behind());

@@ -57,21 +57,17 @@ public record NodeStatus(
         ImmutableSortedMap<DatumName, String> rivals) {
 
     /**
-     * Servers that are up, and have not said that they act on the view of that epoch, with a lease.
-     * Such a server may still have the former configuration. Two servers without a vote seldom
-     * talk, so they know that of each other only just after a round trip.
+     * Servers that are up, and have not said that they act on the view of that epoch, with a lease. Such a server may
+     * still have the former configuration. Two servers without a vote seldom talk, so they know that of each other only
+     * just after a round trip.
      */
     public ImmutableList<ServerId> behind(long epoch) {
         boolean votes = view.voters().contains(self);
         return servers.entrySet().stream()
                 .filter(it -> it.getValue().state().equals("up"))
-                .filter(
-                        it ->
-                                it.getValue().settled() < epoch
-                                        || !it.getValue().leased()
-                                        || it.getValue()
-                                                .problems()
-                                                .contains(Header.Problem.OUTDATED_SETTINGS))
+                .filter(it -> it.getValue().settled() < epoch
+                        || !it.getValue().leased()
+                        || it.getValue().problems().contains(Header.Problem.OUTDATED_SETTINGS))
                 .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());
@@ -79,14 +75,10 @@ public record NodeStatus(
 
     /** Servers that are up, and hold data with other settings than those in force. */
     public ImmutableSet<ServerId> outdatedServers() {
-        return ImmutableSet.copyOf(
-                Maps.filterValues(
-                                servers,
-                                it ->
-                                        it.state().equals("up")
-                                                && it.problems()
-                                                        .contains(Header.Problem.OUTDATED_SETTINGS))
-                        .keySet());
+        return ImmutableSet.copyOf(Maps.filterValues(
+                        servers,
+                        it -> it.state().equals("up") && it.problems().contains(Header.Problem.OUTDATED_SETTINGS))
+                .keySet());
     }
 
     /** Systems with a datum that is held here with another tool or config than the one in force. */
@@ -123,8 +115,8 @@ public record NodeStatus(
      * @param leased whether the server says that it holds a lease
      * @param problems problems that the server tells all others
      * @param settled highest epoch for which the server has settled; -1 when it announced none
-     * @param behind time since this node installed the first view for which the server has not
-     *     settled, at most {@code since}; zero if there is none
+     * @param behind time since this node installed the first view for which the server has not settled, at most
+     *     {@code since}; zero if there is none
      * @param suspected whether this node suspects it, because there was no round trip for L
      * @param inOtherCluster whether the server is reached, and has a lease of another cluster
      */

@@ -30,8 +30,7 @@ import java.util.function.Supplier;
 
 /** Builds the {@link NodeStatus} from the parts of a node. */
 final class NodeStatusBuilder {
-    private static final MemberStatus UNHEARD =
-            member(new Incarnation(0, 0), -1, false, ImmutableSet.of(), false);
+    private static final MemberStatus UNHEARD = member(new Incarnation(0, 0), -1, false, ImmutableSet.of(), false);
 
     /** Far more views than a cluster agrees on in the seconds that a server may lag. */
     private static final int MAX_VIEWS = 256;
@@ -56,12 +55,7 @@ final class NodeStatusBuilder {
     /** Moments at which this node installed its latest views, by epoch. */
     private final TreeMap<Long, Moment> installedAt = new TreeMap<>();
 
-    NodeStatusBuilder(
-            ServerId self,
-            ClusterConfig file,
-            Membership membership,
-            Reconciler reconciler,
-            Moment start) {
+    NodeStatusBuilder(ServerId self, ClusterConfig file, Membership membership, Reconciler reconciler, Moment start) {
         this.self = self;
         this.file = file;
         this.membership = membership;
@@ -105,8 +99,7 @@ final class NodeStatusBuilder {
 
     /** Returns whether this incarnation is up in a view, and so has learned of it at once. */
     private boolean isPresent(View view) {
-        return view.isUp(self)
-                && incarnation(view, self).equals(Optional.of(membership.incarnation()));
+        return view.isUp(self) && incarnation(view, self).equals(Optional.of(membership.incarnation()));
     }
 
     private static Optional<Incarnation> incarnation(View view, ServerId server) {
@@ -124,49 +117,38 @@ final class NodeStatusBuilder {
         boolean leased = snapshot.isLeased(now) && snapshot.isUp(self);
         long settled = reconciler.settlement().epoch();
         Map<ServerId, MemberStatus> members = new TreeMap<>(membership.members(now));
-        members.put(
-                self,
-                member(membership.incarnation(), settled, leased, membership.problems(), true));
+        members.put(self, member(membership.incarnation(), settled, leased, membership.problems(), true));
         int quorum = view.isFormed() ? view.quorum() : configuration.quorum();
-        int reachedVoters = (int) voters.stream().filter(id -> seen(members, id).reached()).count();
-        ImmutableSortedMap<ServerId, ServerStatus> servers =
-                servers(now, view, configuration, members);
+        int reachedVoters =
+                (int) voters.stream().filter(id -> seen(members, id).reached()).count();
+        ImmutableSortedMap<ServerId, ServerStatus> servers = servers(now, view, configuration, members);
         data = data.updated(reconciler);
         ReconcilerSnapshot copy = data;
         List<PlacedGroup> overdue = reconciler.overdue(now).toList();
         Incarnation incarnation = membership.incarnation();
         Optional<String> waitingFor = membership.waitingFor();
         long contested = reconciler.conflictResolver().count();
-        ImmutableSortedMap<DatumName, String> rivals = reconciler.conflictResolver().rivals(now);
-        return () ->
-                new NodeStatus(
-                        self,
-                        incarnation,
-                        phase,
-                        view,
-                        planned.isFormed()
-                                ? planned.configVersion().version()
-                                : configuration.version(),
-                        quorum,
-                        voters.size(),
-                        reachedVoters,
-                        leased,
-                        leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
-                        settled,
-                        servers,
-                        SystemStatusBuilder.of(
-                                copy,
-                                new OutageDetector(
-                                        self,
-                                        copy,
-                                        overdue,
-                                        reachedVoters >= quorum,
-                                        members,
-                                        servers)),
-                        waitingFor,
-                        persistedBehind,
-                        contested,
-                        rivals);
+        ImmutableSortedMap<DatumName, String> rivals =
+                reconciler.conflictResolver().rivals(now);
+        return () -> new NodeStatus(
+                self,
+                incarnation,
+                phase,
+                view,
+                planned.isFormed() ? planned.configVersion().version() : configuration.version(),
+                quorum,
+                voters.size(),
+                reachedVoters,
+                leased,
+                leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
+                settled,
+                servers,
+                SystemStatusBuilder.of(
+                        copy, new OutageDetector(self, copy, overdue, reachedVoters >= quorum, members, servers)),
+                waitingFor,
+                persistedBehind,
+                contested,
+                rivals);
     }
 
     private static MemberStatus member(
@@ -196,15 +178,11 @@ final class NodeStatusBuilder {
     }
 
     private ImmutableSortedMap<ServerId, ServerStatus> servers(
-            Moment now,
-            View view,
-            ClusterConfig configuration,
-            Map<ServerId, MemberStatus> members) {
+            Moment now, View view, ClusterConfig configuration, Map<ServerId, MemberStatus> members) {
         TreeSet<ServerId> all = new TreeSet<>(configuration.roster().ids());
         // The view keeps the servers of former configurations. They matter only while they are up.
         all.addAll(Sets.filter(view.serverStates().keySet(), view::isUp));
-        ImmutableSortedMap.Builder<ServerId, ServerStatus> servers =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, ServerStatus> servers = ImmutableSortedMap.naturalOrder();
         for (ServerId server : all) {
             Optional<ServerState> agreed = view.stateOf(server);
             MemberStatus member = seen(members, server);
@@ -225,10 +203,7 @@ final class NodeStatusBuilder {
                             member.leased(),
                             member.problems(),
                             member.settled(),
-                            now.since(
-                                    missed == null
-                                            ? now
-                                            : Moment.later(changed, missed.getValue())),
+                            now.since(missed == null ? now : Moment.later(changed, missed.getValue())),
                             member.suspected(),
                             member.inOtherCluster()));
         }

@@ -28,10 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Tells who holds each group at one moment, and which are on no server, as far as this server can
- * know.
- */
+/** Tells who holds each group at one moment, and which are on no server, as far as this server can know. */
 final class OutageDetector {
     /** Time for which an owner may lack a group, before that is an outage and not a handover. */
     static final Duration GRACE = Duration.ofSeconds(2);
@@ -65,8 +62,7 @@ final class OutageDetector {
         this.self = self;
         this.snapshot = snapshot;
         this.plan = snapshot.plan();
-        this.overdueHere =
-                overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
+        this.overdueHere = overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
         this.hasQuorum = hasQuorum;
         this.members = members;
         this.servers = servers;
@@ -75,13 +71,12 @@ final class OutageDetector {
             indexes.put(placed.name(), indexes.size());
             placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));
         }
-        members.forEach(
-                (id, member) -> {
-                    if (plan.view().isUp(id)
-                            && member.settled() < member.releaseProgress().epoch()) {
-                        releases.put(id, member.releaseProgress());
-                    }
-                });
+        members.forEach((id, member) -> {
+            if (plan.view().isUp(id)
+                    && member.settled() < member.releaseProgress().epoch()) {
+                releases.put(id, member.releaseProgress());
+            }
+        });
     }
 
     Outage of(PlacedGroup placed) {
@@ -91,11 +86,10 @@ final class OutageDetector {
         if (!hasQuorum || !plan.view().isFormed()) {
             return Outage.POSSIBLE; // Other servers may act on a later view.
         }
-        Outage outage =
-                placed.owners().stream()
-                        .map(owner -> atOwner(owner, placed))
-                        .min(Comparator.naturalOrder())
-                        .orElse(Outage.CERTAIN);
+        Outage outage = placed.owners().stream()
+                .map(owner -> atOwner(owner, placed))
+                .min(Comparator.naturalOrder())
+                .orElse(Outage.CERTAIN);
         if (outage == Outage.NONE || releasing(placed).isEmpty()) {
             return outage;
         }
@@ -115,14 +109,10 @@ final class OutageDetector {
         if (isOverdue(member, placed)) {
             return Outage.CERTAIN;
         }
-        boolean isFailoverLate =
-                server.suspected()
-                        && server.silent().compareTo(plan.timing().longestBinding().plus(GRACE))
-                                > 0;
+        boolean isFailoverLate = server.suspected()
+                && server.silent().compareTo(plan.timing().longestBinding().plus(GRACE)) > 0;
         // A server that cannot act on a view does not know what it lacks (R20).
-        boolean isUnaware =
-                server.behind().minus(server.silent()).compareTo(GRACE) > 0
-                        && !knowsOf(member, placed);
+        boolean isUnaware = server.behind().minus(server.silent()).compareTo(GRACE) > 0 && !knowsOf(member, placed);
         return isFailoverLate || isUnaware ? Outage.POSSIBLE : Outage.NONE;
     }
 
@@ -132,12 +122,11 @@ final class OutageDetector {
         if (!placed.owners().contains(self) && isHere(placed, HoldingState.RELEASING)) {
             former.add(self);
         }
-        releases.forEach(
-                (id, progress) -> {
-                    if (progress.pending().contains(indexOf(placed))) {
-                        former.add(id);
-                    }
-                });
+        releases.forEach((id, progress) -> {
+            if (progress.pending().contains(indexOf(placed))) {
+                former.add(id);
+            }
+        });
         return former.build();
     }
 
@@ -179,8 +168,7 @@ final class OutageDetector {
     }
 
     private boolean isOverdue(MemberStatus member, PlacedGroup placed) {
-        return member.overdueGroups()
-                .contains(plan.view().configVersion().version(), indexOf(placed));
+        return member.overdueGroups().contains(plan.view().configVersion().version(), indexOf(placed));
     }
 
     /** Returns whether an owner acts on a view that gives it the group. */

@@ -11,8 +11,7 @@ import java.util.List;
 /** Messages that wait for the disk: none is sent before the state that it depends on is durable. */
 final class Outbox {
     /**
-     * Most waiting messages. When a disk stalls for minutes, old messages are useless anyway, so
-     * the oldest is dropped.
+     * Most waiting messages. When a disk stalls for minutes, old messages are useless anyway, so the oldest is dropped.
      */
     static final int MAX_MESSAGES = 4096;
 
@@ -47,10 +46,7 @@ final class Outbox {
         return first;
     }
 
-    /**
-     * Notes that all states up to that number are durable. Returns the messages that may be sent
-     * now, in order.
-     */
+    /** Notes that all states up to that number are durable. Returns the messages that may be sent now, in order. */
     List<Effect.Send> persisted(long number) {
         durable = Math.max(durable, number);
         dropping = false;
@@ -73,12 +69,11 @@ final class Outbox {
     /** Keeps a message, and warns when messages begin to get lost. */
     void hold(Effect.Send say, World world) {
         if (hold(say)) {
-            world.publish(
-                    new Notice.Told(
-                            Notice.Code.DISK_SLOW,
-                            "the disk is slower than the cluster: "
-                                    + behind()
-                                    + " writes wait for it, and messages that wait for them get lost"));
+            world.publish(new Notice.Told(
+                    Notice.Code.DISK_SLOW,
+                    "the disk is slower than the cluster: "
+                            + behind()
+                            + " writes wait for it, and messages that wait for them get lost"));
         }
     }
 }

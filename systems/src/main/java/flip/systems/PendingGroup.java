@@ -7,9 +7,8 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 
 /**
- * Data group that this server does not hold completely: which servers must release it first, how
- * often {@code alive} failed, and when to try again. After too many failures the server asks to be
- * excluded from the group.
+ * Data group that this server does not hold completely: which servers must release it first, how often {@code alive}
+ * failed, and when to try again. After too many failures the server asks to be excluded from the group.
  */
 final class PendingGroup {
     private PlacedGroup placed;
@@ -42,9 +41,8 @@ final class PendingGroup {
     }
 
     /**
-     * Notes which servers have not released the group. One wait continues across all views that
-     * give the group to this server. It counts only with a lease, because a server that was cut off
-     * may have missed a release.
+     * Notes which servers have not released the group. One wait continues across all views that give the group to this
+     * server. It counts only with a lease, because a server that was cut off may have missed a release.
      */
     void waitFor(Moment now, ImmutableSortedSet<ServerId> servers, boolean leased) {
         awaited = servers;
@@ -64,8 +62,7 @@ final class PendingGroup {
 
     /** End of the wait under {@code freeze}; {@link Moment#FOREVER} under {@code stop}. */
     Moment overdueAt() {
-        return blockedSince.equals(Moment.NEVER)
-                        || placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP
+        return blockedSince.equals(Moment.NEVER) || placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP
                 ? Moment.FOREVER
                 : blockedSince.plus(placed.spec().handoverTimeout());
     }
@@ -88,8 +85,8 @@ final class PendingGroup {
     }
 
     /**
-     * Notes that a plan gives the group to this server. That ends an exclusion whose time is over,
-     * for good. Otherwise each late request would undo the one before it, without end.
+     * Notes that a plan gives the group to this server. That ends an exclusion whose time is over, for good. Otherwise
+     * each late request would undo the one before it, without end.
      */
     void givenHere(Moment now) {
         if (!excludedUntil.isAfter(now)) {
@@ -110,8 +107,8 @@ final class PendingGroup {
     }
 
     /**
-     * Notes that a lease until that moment was too short for {@code alive}. That is no failure, and
-     * the next lease allows another try. With the same lease, it could go on in circles.
+     * Notes that a lease until that moment was too short for {@code alive}. That is no failure, and the next lease
+     * allows another try. With the same lease, it could go on in circles.
      */
     void unleased(Moment leaseUntil) {
         unleasedUntil = Moment.later(unleasedUntil, leaseUntil);
@@ -144,11 +141,10 @@ final class PendingGroup {
     }
 
     /**
-     * Returns whether this server asks not to be given the group. After a failure, nothing is taken
-     * from a server that has the group, because {@code alive} may fail here again.
+     * Returns whether this server asks not to be given the group. After a failure, nothing is taken from a server that
+     * has the group, because {@code alive} may fail here again.
      */
     boolean isExcluded(Moment now) {
-        return excludedUntil.isAfter(now)
-                || (servedElsewhere && !excludedUntil.equals(Moment.NEVER));
+        return excludedUntil.isAfter(now) || (servedElsewhere && !excludedUntil.equals(Moment.NEVER));
     }
 }

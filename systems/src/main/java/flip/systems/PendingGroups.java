@@ -41,8 +41,8 @@ final class PendingGroups {
     }
 
     /**
-     * Notes that {@code alive} failed for a group. If it was taken from a server that can have it
-     * again, there is no second try.
+     * Notes that {@code alive} failed for a group. If it was taken from a server that can have it again, there is no
+     * second try.
      */
     void failed(Moment now, PlacedGroup placed, List<ServerId> previousOwners) {
         int retries = canAnotherHave(placed, previousOwners) ? 0 : placed.spec().retries();
@@ -50,23 +50,17 @@ final class PendingGroups {
     }
 
     /**
-     * Returns whether one of these servers is up, not unfit, and not excluded from the group. A
-     * replicated group is on all servers, so a new try here takes it from nobody.
+     * Returns whether one of these servers is up, not unfit, and not excluded from the group. A replicated group is on
+     * all servers, so a new try here takes it from nobody.
      */
     private boolean canAnotherHave(PlacedGroup placed, List<ServerId> servers) {
         return placed.spec().kind() != SystemSpec.Kind.REPLICATE
                 && servers.stream()
                         .filter(server -> !server.equals(self) && view.isAvailable(server))
-                        .filter(
-                                server ->
-                                        view.fitness(server, placed.spec().name()) != Fitness.UNFIT)
+                        .filter(server -> view.fitness(server, placed.spec().name()) != Fitness.UNFIT)
                         .filter(server -> !view.isStandby(server, placed.spec().name()))
-                        .anyMatch(
-                                server ->
-                                        !view.isExcluded(
-                                                server,
-                                                placed.spec().name(),
-                                                placed.group().name()));
+                        .anyMatch(server -> !view.isExcluded(
+                                server, placed.spec().name(), placed.group().name()));
     }
 
     /** Forgets a group that is held now. */
@@ -87,15 +81,14 @@ final class PendingGroups {
     }
 
     /**
-     * Takes a new plan. Groups that it lacks, or has changed, are forgotten. The wait for groups of
-     * other servers ends.
+     * Takes a new plan. Groups that it lacks, or has changed, are forgotten. The wait for groups of other servers ends.
      */
     void planned(Moment now, Plan plan) {
         view = plan.view();
         pendingGroups.values().removeIf(pendingGroup -> !isUnchanged(pendingGroup.placed(), plan));
         for (PendingGroup pendingGroup : pendingGroups.values()) {
-            PlacedGroup placed =
-                    Objects.requireNonNull(plan.groups().get(pendingGroup.placed().name()));
+            PlacedGroup placed = Objects.requireNonNull(
+                    plan.groups().get(pendingGroup.placed().name()));
             pendingGroup.planned(placed, canAnotherHave(placed, placed.owners()));
             if (placed.owners().contains(self)) {
                 pendingGroup.givenHere(now);
@@ -121,8 +114,8 @@ final class PendingGroups {
     }
 
     /**
-     * Earliest end of a lease that was too short for {@code alive}, from that moment on; {@link
-     * Moment#FOREVER} if no group waits for a longer one.
+     * Earliest end of a lease that was too short for {@code alive}, from that moment on; {@link Moment#FOREVER} if no
+     * group waits for a longer one.
      */
     Moment shortLease(Moment from) {
         return pendingGroups.values().stream()
@@ -145,9 +138,7 @@ final class PendingGroups {
 
     /** Restarts all waits, because the lease has just begun. */
     void restartWaiting(Moment now) {
-        pendingGroups
-                .values()
-                .forEach(pendingGroup -> pendingGroup.waitFor(now, pendingGroup.awaited(), false));
+        pendingGroups.values().forEach(pendingGroup -> pendingGroup.waitFor(now, pendingGroup.awaited(), false));
     }
 
     /** Exclusions that this server asks for now. */
@@ -159,7 +150,9 @@ final class PendingGroups {
     }
 
     boolean isExcluded(Moment now, PlacedGroup placed) {
-        return find(placed.name()).filter(pendingGroup -> pendingGroup.isExcluded(now)).isPresent();
+        return find(placed.name())
+                .filter(pendingGroup -> pendingGroup.isExcluded(now))
+                .isPresent();
     }
 
     /** Next moment at which a group must be checked again. */

@@ -11,9 +11,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Decides whether a reconciliation is needed: after a change, and when a moment is due. A full
- * check of thousands of data takes longer than a ping may. So after the end of a run alone, only
- * the affected groups are checked, and after most events nothing.
+ * Decides whether a reconciliation is needed: after a change, and when a moment is due. A full check of thousands of
+ * data takes longer than a ping may. So after the end of a run alone, only the affected groups are checked, and after
+ * most events nothing.
  */
 final class ReconcileTrigger {
     /** Data whose runs ended, or that were lost, since the last reconciliation. */
@@ -52,10 +52,7 @@ final class ReconcileTrigger {
 
     /** Returns whether all data must be checked, and not only those of ended runs. */
     boolean isFullRunNeeded(Moment now, MembershipSnapshot snapshot) {
-        return changed
-                || !wakeAt.isAfter(now)
-                || !snapshot.has(now, rights)
-                || (!done && isNews(snapshot));
+        return changed || !wakeAt.isAfter(now) || !snapshot.has(now, rights) || (!done && isNews(snapshot));
     }
 
     /** Returns whether something has changed that a group may wait for. */
@@ -83,12 +80,7 @@ final class ReconcileTrigger {
      * @param due next moment at which something is due
      * @param unleasedUntil end of a lease that was too short; {@link Moment#FOREVER} if none was
      */
-    void done(
-            Moment now,
-            MembershipSnapshot snapshot,
-            boolean isDone,
-            Moment due,
-            Moment unleasedUntil) {
+    void done(Moment now, MembershipSnapshot snapshot, boolean isDone, Moment due, Moment unleasedUntil) {
         done = isDone;
         wakeAt = due;
         shortLease = unleasedUntil;

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 /**
  * Compares what this server holds with the plan, and starts the runs that bring both together.
  *
- * <p>The first methods note events. {@link #reconcile} then returns what must be done. It is called
- * after every event, because any may end a lease or report a release.
+ * <p>The first methods note events. {@link #reconcile} then returns what must be done. It is called after every event,
+ * because any may end a lease or report a release.
  */
 final class Reconciler {
     private final DesiredState desiredState;
@@ -83,31 +83,22 @@ final class Reconciler {
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         fences = new Fences(self, actions);
-        acquirer =
-                new Acquirer(
-                        self,
-                        desiredState,
-                        new ReleaseGate(self, rules, desiredState.history()),
-                        holdings,
-                        rollbacks,
-                        pendingGroups,
-                        runs,
-                        lastWill,
-                        fences,
-                        wantedExclusions,
-                        actions);
+        acquirer = new Acquirer(
+                self,
+                desiredState,
+                new ReleaseGate(self, rules, desiredState.history()),
+                holdings,
+                rollbacks,
+                pendingGroups,
+                runs,
+                lastWill,
+                fences,
+                wantedExclusions,
+                actions);
         conflictResolver = new ConflictResolver(rules, actions);
         trigger = new ReconcileTrigger(now);
         results =
-                new RunResults(
-                        desiredState,
-                        holdings,
-                        rollbacks,
-                        pendingGroups,
-                        acquirer,
-                        releaser,
-                        trigger,
-                        actions);
+                new RunResults(desiredState, holdings, rollbacks, pendingGroups, acquirer, releaser, trigger, actions);
         holdings.sweep(leftBehind, foreign);
         wantedExclusions.configureChecks(true);
     }
@@ -121,20 +112,18 @@ final class Reconciler {
     }
 
     /**
-     * Puts the plan of the installed view in force. The plan may give a datum to another server for
-     * the first time. Somebody may have put it on this host already: then it is released here. What
-     * this server gets stays where it is, and {@code alive} takes it over.
+     * Puts the plan of the installed view in force. The plan may give a datum to another server for the first time.
+     * Somebody may have put it on this host already: then it is released here. What this server gets stays where it is,
+     * and {@code alive} takes it over.
      */
     void planned(Moment now, Plan plan) {
         boolean foreign = holdings.isForeignPossible();
         if (foreign || desiredState.plan().view().isFormed()) {
-            plan.newOfOthers(desiredState.plan(), desiredState.self(), foreign)
-                    .forEach(holdings::sweepForeign);
+            plan.newOfOthers(desiredState.plan(), desiredState.self(), foreign).forEach(holdings::sweepForeign);
         }
         Plan before = desiredState.plan();
         for (String system : plan.systemNames()) {
-            if (before.view().isFormed()
-                    && plan.revision().hasFailbackSince(before.revision(), system)) {
+            if (before.view().isFormed() && plan.revision().hasFailbackSince(before.revision(), system)) {
                 wantedExclusions.fitness(system).forceFailback();
                 wantedExclusions.fitness(system).health().endPause();
                 pendingGroups.forgetFailures(system);
@@ -169,8 +158,7 @@ final class Reconciler {
     void runEnded(Moment now, long id, RunOutcome runOutcome) {
         ActiveRuns.Active ended = runs.ended(id);
         Run run = ended.run();
-        if (!(runOutcome instanceof RunOutcome.Succeeded
-                || runOutcome instanceof RunOutcome.Unleased)) {
+        if (!(runOutcome instanceof RunOutcome.Succeeded || runOutcome instanceof RunOutcome.Unleased)) {
             lastWill.failed(run.resourceAgent());
         }
         results.runEnded(now, run, ended.position(), runOutcome);
@@ -179,16 +167,11 @@ final class Reconciler {
     /** Takes what this host, or its operator, reports. Other events change nothing. */
     void reported(Moment now, Event event) {
         if (event instanceof Event.Lost lost) {
-            results.lost(
-                    now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
+            results.lost(now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
         } else if (event instanceof Event.Removed removed) {
             results.removed(new DatumName(removed.system(), removed.datum()));
         } else if (event instanceof Event.Failed failed) {
-            results.failed(
-                    now,
-                    new DatumName(failed.system(), failed.datum()),
-                    failed.step(),
-                    failed.reason());
+            results.failed(now, new DatumName(failed.system(), failed.datum()), failed.step(), failed.reason());
         } else if (event instanceof Event.Validated validated && rollbacks.validated(validated)) {
             trigger.change();
         } else if (event instanceof Event.Found found) {
@@ -211,12 +194,10 @@ final class Reconciler {
     /** Releases a datum that somebody else put on this host, if it belongs to another server. */
     void found(DatumName name) {
         if (desiredState.isOfAnother(name) && !holdings.isHeld(name)) {
-            publish(
-                    new Notice.Told(
-                                    Notice.Code.DATUM_MISPLACED,
-                                    name + " belongs to another server: it is released here")
-                            .with("system", name.system())
-                            .with("datum", name.datum()));
+            publish(new Notice.Told(
+                            Notice.Code.DATUM_MISPLACED, name + " belongs to another server: it is released here")
+                    .with("system", name.system())
+                    .with("datum", name.datum()));
             desiredState.plan().configured(name).ifPresent(holdings::sweepForeign);
             trigger.change();
         }
@@ -272,29 +253,23 @@ final class Reconciler {
             reconciliations++;
             reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
             reportReleased();
-            resourceAgents =
-                    ImmutableSet.<ResourceAgent>builder()
-                            .addAll(holdings.resourceAgents())
-                            .addAll(desiredState.plan().resourceAgents())
-                            .addAll(rollbacks.resourceAgents())
-                            .build();
+            resourceAgents = ImmutableSet.<ResourceAgent>builder()
+                    .addAll(holdings.resourceAgents())
+                    .addAll(desiredState.plan().resourceAgents())
+                    .addAll(rollbacks.resourceAgents())
+                    .build();
             if (swept && settlement.update(snapshot)) {
                 actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
             }
-            settlement
-                    .progress(now, snapshot)
-                    .map(Action.ReportProgress::new)
-                    .ifPresent(actions::add);
+            settlement.progress(now, snapshot).map(Action.ReportProgress::new).ifPresent(actions::add);
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
-            Moment wakeAt =
-                    leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up, links);
+            Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up, links);
             if (wantedExclusions.update(now, swept, fences.reported())) {
                 // Before the next incarnation begins, which must know its exclusions.
                 int released = actions.indexOf(new Action.ReportReleased());
                 actions.add(
                         released < 0 ? actions.size() : released,
-                        new Action.Exclude(
-                                wantedExclusions.latest(), wantedExclusions.conditions()));
+                        new Action.Exclude(wantedExclusions.latest(), wantedExclusions.conditions()));
             }
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
@@ -311,11 +286,10 @@ final class Reconciler {
     /**
      * Starts the runs that are due.
      *
-     * @param all whether all data are checked, and not only those of ended runs. With thousands of
-     *     data, that takes too long after each run
+     * @param all whether all data are checked, and not only those of ended runs. With thousands of data, that takes too
+     *     long after each run
      */
-    private void reconcile(
-            Moment now, MembershipSnapshot snapshot, boolean all, Set<DatumName> ended) {
+    private void reconcile(Moment now, MembershipSnapshot snapshot, boolean all, Set<DatumName> ended) {
         if (all) {
             releaser.release(now, snapshot, releasingAll);
         }
@@ -359,9 +333,8 @@ final class Reconciler {
     }
 
     /**
-     * R7: an incarnation ends when nothing is held. If each {@code down} that is left fails, it
-     * ends when a view has this server down: then nobody waits for these data, and it may serve
-     * others.
+     * R7: an incarnation ends when nothing is held. If each {@code down} that is left fails, it ends when a view has
+     * this server down: then nobody waits for these data, and it may serve others.
      */
     private void reportReleased() {
         boolean over = !leaving && desiredState.isNotUp() && holdings.isEachReleaseFailing();
@@ -400,11 +373,10 @@ final class Reconciler {
             return OverdueGroups.NONE;
         }
         Plan plan = desiredState.plan();
-        ImmutableList<Integer> indexes =
-                overdue(now)
-                        .limit(OverdueGroups.MAX_GROUPS)
-                        .map(plan::indexOf)
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<Integer> indexes = overdue(now)
+                .limit(OverdueGroups.MAX_GROUPS)
+                .map(plan::indexOf)
+                .collect(ImmutableList.toImmutableList());
         return indexes.isEmpty()
                 ? OverdueGroups.NONE
                 : new OverdueGroups(plan.view().configVersion().version(), indexes);
@@ -426,11 +398,10 @@ final class Reconciler {
         if (lastWill.isIdle()) {
             return LastWillTracker.Step.NOTHING;
         }
-        boolean whole =
-                holdings.isAnythingHeld()
-                        && !holdings.isAnythingToBeReleased()
-                        && !releasingAll
-                        && !desiredState.isPlanMissing();
+        boolean whole = holdings.isAnythingHeld()
+                && !holdings.isAnythingToBeReleased()
+                && !releasingAll
+                && !desiredState.isPlanMissing();
         // Without data, a last will could only end a driver, and an incarnation.
         Set<ResourceAgent> held = holdings.isAnythingHeld() ? resourceAgents() : ImmutableSet.of();
         return lastWill.due(now, held, whole, desiredState.view().epoch(), isOld);

@@ -19,8 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Immutable copy of what the status needs from the {@link Reconciler}. It is valid until the next
- * reconciliation.
+ * Immutable copy of what the status needs from the {@link Reconciler}. It is valid until the next reconciliation.
  *
  * @param reconciliations how many there had been
  * @param ownedSince epoch in which each group got its owners, by its index in the plan
@@ -46,8 +45,7 @@ record ReconcilerSnapshot(
             Optional<String> lastFailure,
             ImmutableSortedMap<Step, NodeStatus.HoldingState> steps) {
         DatumStatus status(Plan plan) {
-            return new DatumStatus(
-                    state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum), steps);
+            return new DatumStatus(state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum), steps);
         }
     }
 
@@ -70,9 +68,8 @@ record ReconcilerSnapshot(
 
     /** Returns this copy if it is up to date, or else a new one. */
     ReconcilerSnapshot updated(Reconciler reconciler) {
-        boolean isCurrent =
-                reconciliations == reconciler.reconciliations()
-                        && plan.equals(reconciler.desiredState().plan());
+        boolean isCurrent = reconciliations == reconciler.reconciliations()
+                && plan.equals(reconciler.desiredState().plan());
         return isCurrent ? this : of(reconciler);
     }
 

@@ -14,9 +14,9 @@ import flip.systems.placement.PlanHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which servers must release a group before this server acquires it (R11). So no two
- * servers that can talk to each other hold the same datum (I3). For a server that cannot be
- * reached, the lease ensures that: it has ended before the view shows the server down (I10).
+ * Decides which servers must release a group before this server acquires it (R11). So no two servers that can talk to
+ * each other hold the same datum (I3). For a server that cannot be reached, the lease ensures that: it has ended before
+ * the view shows the server down (I10).
  */
 final class ReleaseGate {
     private final ServerId self;
@@ -42,34 +42,25 @@ final class ReleaseGate {
             return ImmutableSortedSet.of();
         }
         ImmutableSortedSet.Builder<ServerId> awaited = ImmutableSortedSet.naturalOrder();
-        plan.view()
-                .serverStates()
-                .forEach(
-                        (other, serverState) -> {
-                            if (isAsked(other, serverState)
-                                    && !hasReleased(
-                                            other, serverState, members.get(other), placed, plan)) {
-                                awaited.add(other);
-                            }
-                        });
+        plan.view().serverStates().forEach((other, serverState) -> {
+            if (isAsked(other, serverState) && !hasReleased(other, serverState, members.get(other), placed, plan)) {
+                awaited.add(other);
+            }
+        });
         return awaited.build();
     }
 
     /**
-     * Returns whether the release of another server counts. That is every server that is up, even
-     * outside the system. A new configuration may just have removed it from the system. And an
-     * owner before the previous one may still hold the group.
+     * Returns whether the release of another server counts. That is every server that is up, even outside the system. A
+     * new configuration may just have removed it from the system. And an owner before the previous one may still hold
+     * the group.
      */
     private boolean isAsked(ServerId other, ServerState serverState) {
         return !other.equals(self) && serverState.state() == ServerState.State.UP;
     }
 
     private boolean hasReleased(
-            ServerId other,
-            ServerState serverState,
-            @Nullable MemberStatus member,
-            PlacedGroup placed,
-            Plan plan) {
+            ServerId other, ServerState serverState, @Nullable MemberStatus member, PlacedGroup placed, Plan plan) {
         if (member == null || member.settled() < 0) {
             return false;
         }
@@ -86,7 +77,6 @@ final class ReleaseGate {
             return true;
         }
         // R11: or it held nothing outside an earlier plan, and no plan since gave it the group.
-        return member.settled() < plan.epoch()
-                && history.neverGave(other, placed, member.settled());
+        return member.settled() < plan.epoch() && history.neverGave(other, placed, member.settled());
     }
 }

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 /**
  * Releases data that this server holds and must not hold. {@code down} runs until it succeeds.
  *
- * <p>The steps of a group end in reverse order while this server has a lease, because the next
- * owner waits then (R11). Otherwise all end side by side (I3).
+ * <p>The steps of a group end in reverse order while this server has a lease, because the next owner waits then (R11).
+ * Otherwise all end side by side (I3).
  */
 final class Releaser {
     private final ServerId self;
@@ -56,10 +56,7 @@ final class Releaser {
                 release(now, holding);
                 if (!leased) {
                     // A group that was incomplete when the lease ended is not kept by half.
-                    desiredState
-                            .plan()
-                            .find(holding.name())
-                            .ifPresent(placed -> release(now, placed));
+                    desiredState.plan().find(holding.name()).ifPresent(placed -> release(now, placed));
                 }
             }
         }
@@ -72,8 +69,7 @@ final class Releaser {
         // I3, I10: the lease has ended, and g later a voter may vote this server down.
         if (!leased
                 && (holding.state() == HoldingState.ACQUIRING
-                        || desiredState.policy(holding.configuredDatum())
-                                == SystemSpec.NoQuorumPolicy.STOP)) {
+                        || desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP)) {
             return true;
         }
         if (desiredState.isPlanMissing() || desiredState.isPaused()) {
@@ -122,9 +118,9 @@ final class Releaser {
     }
 
     /**
-     * I3, I10: hurries the releases that began under the lease which has just ended. They do not
-     * wait for their next retry, and get no more time than releases that begin now. Data that an
-     * earlier incarnation left are not urgent, because they had no lease here.
+     * I3, I10: hurries the releases that began under the lease which has just ended. They do not wait for their next
+     * retry, and get no more time than releases that begin now. Data that an earlier incarnation left are not urgent,
+     * because they had no lease here.
      */
     void hurry(Moment now) {
         for (Holding holding : holdings.toBeReleased()) {
@@ -145,8 +141,7 @@ final class Releaser {
         }
 
         List<Holding> due = holdings.toBeReleased();
-        Map<DataGroupName, Step> lastSteps =
-                entitled && (leaving || !all) ? lastSteps(due) : ImmutableMap.of();
+        Map<DataGroupName, Step> lastSteps = entitled && (leaving || !all) ? lastSteps(due) : ImmutableMap.of();
         for (Holding holding : due) {
             if (!holding.isDownDue(now)
                     || holding.step().isBefore(lastSteps.getOrDefault(holding.group(), Step.DRIVER))
@@ -163,9 +158,8 @@ final class Releaser {
     }
 
     /**
-     * The last step that each group must release. Leftovers delay nothing: another server may have
-     * them by now. Positions would not do: after a rollback, the data of a group may have different
-     * steps.
+     * The last step that each group must release. Leftovers delay nothing: another server may have them by now.
+     * Positions would not do: after a rollback, the data of a group may have different steps.
      */
     private Map<DataGroupName, Step> lastSteps(List<Holding> due) {
         if (due.stream().allMatch(it -> it.step() == due.get(0).step())) {
@@ -183,13 +177,10 @@ final class Releaser {
         return ImmutableMap.copyOf(last);
     }
 
-    /**
-     * A sweep has a step at two positions if a configuration has added or removed an earlier one.
-     */
+    /** A sweep has a step at two positions if a configuration has added or removed an earlier one. */
     private boolean isSameStepRunning(Holding holding) {
         Step step = holding.step();
-        return Iterables.any(
-                holdings.steps(holding.name()), other -> other.isRunning() && other.step() == step);
+        return Iterables.any(holdings.steps(holding.name()), other -> other.isRunning() && other.step() == step);
     }
 
     private ReleaseReason reason(Holding holding, boolean entitled, boolean leaving) {
@@ -220,10 +211,7 @@ final class Releaser {
         };
     }
 
-    /**
-     * I3: returns whether the datum must be released within g. Then it does not wait for a free
-     * run.
-     */
+    /** I3: returns whether the datum must be released within g. Then it does not wait for a free run. */
     private boolean isUrgent(Holding holding, boolean leased) {
         return !leased
                 && holding.state() != HoldingState.UNKNOWN

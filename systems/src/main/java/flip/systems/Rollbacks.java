@@ -20,13 +20,12 @@ import java.util.stream.Stream;
 /**
  * Keeps a working datum on its former settings when new ones cannot work.
  *
- * <p>A datum is released for new settings only after the host has checked them. If their {@code
- * alive} fails all the same, the former settings are acquired again. The new ones get another try
- * only when they change, or after a failback, because each try is an outage. None of this delays a
- * release that the plan or the lease demands.
+ * <p>A datum is released for new settings only after the host has checked them. If their {@code alive} fails all the
+ * same, the former settings are acquired again. The new ones get another try only when they change, or after a
+ * failback, because each try is an outage. None of this delays a release that the plan or the lease demands.
  *
- * <p>A datum that is added to a working group is such a change, too. If it fails, the group goes on
- * without it until the next revision.
+ * <p>A datum that is added to a working group is such a change, too. If it fails, the group goes on without it until
+ * the next revision.
  */
 final class Rollbacks {
     /**
@@ -86,23 +85,18 @@ final class Rollbacks {
                 updates.putIfAbsent(held.name(), new Update(held, held, ""));
             }
         }
-        updates.replaceAll(
-                (name, update) -> {
-                    ConfiguredDatum wanted = plan.configured(name).orElseThrow();
-                    return new Update(
-                            update.former(),
-                            wanted,
-                            wanted.worksLike(update.wanted()) ? update.failure() : "");
-                });
+        updates.replaceAll((name, update) -> {
+            ConfiguredDatum wanted = plan.configured(name).orElseThrow();
+            return new Update(update.former(), wanted, wanted.worksLike(update.wanted()) ? update.failure() : "");
+        });
         updates.values().removeIf(update -> update.wanted().worksLike(update.former()));
         if (!holdings.isRoomForAll(formerSettings().map(ConfiguredDatum::configurationText))) {
             updates.clear();
         }
-        resourceAgents =
-                formerSettings()
-                        .filter(it -> desiredState.isGivenHere(it.name()))
-                        .flatMap(it -> it.spec().steps().stream())
-                        .collect(ImmutableSet.toImmutableSet());
+        resourceAgents = formerSettings()
+                .filter(it -> desiredState.isGivenHere(it.name()))
+                .flatMap(it -> it.spec().steps().stream())
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     private void findAdded(Plan before, PlacedGroup placed) {
@@ -113,10 +107,7 @@ final class Rollbacks {
         }
     }
 
-    /**
-     * Notes that {@code alive} has failed for a datum. Returns whether its group goes on without
-     * it.
-     */
+    /** Notes that {@code alive} has failed for a datum. Returns whether its group goes on without it. */
     boolean trySkip(DatumName name) {
         return added.contains(name) && skipped.add(name);
     }
@@ -127,7 +118,8 @@ final class Rollbacks {
 
     /** Returns whether a datum may be released, to be acquired with the settings in force. */
     boolean mayUpdate(DatumName name) {
-        return validation.revision() == desiredState.plan().view().configVersion().version()
+        return validation.revision()
+                        == desiredState.plan().view().configVersion().version()
                 && !validation.unusable().contains(name.system())
                 && failure(name).isEmpty();
     }
@@ -139,8 +131,7 @@ final class Rollbacks {
     }
 
     /**
-     * Notes that {@code alive} has failed with these settings. Returns whether the group goes back
-     * to its former ones.
+     * Notes that {@code alive} has failed with these settings. Returns whether the group goes back to its former ones.
      */
     boolean failed(PlacedGroup placed, ConfiguredDatum tried, String reason) {
         Update update = updates.get(tried.name());
@@ -150,8 +141,7 @@ final class Rollbacks {
         }
         for (ConfiguredDatum datum : placed.configuredData()) {
             updates.computeIfPresent(
-                    datum.name(),
-                    (name, it) -> rollsBack ? new Update(it.former(), it.wanted(), reason) : null);
+                    datum.name(), (name, it) -> rollsBack ? new Update(it.former(), it.wanted(), reason) : null);
         }
         return rollsBack;
     }
@@ -172,11 +162,7 @@ final class Rollbacks {
 
     /** Gives the new settings of a system another try. */
     void retry(String system) {
-        updates.replaceAll(
-                (name, it) ->
-                        name.system().equals(system)
-                                ? new Update(it.former(), it.wanted(), "")
-                                : it);
+        updates.replaceAll((name, it) -> name.system().equals(system) ? new Update(it.former(), it.wanted(), "") : it);
     }
 
     /** Forgets all former settings, because this incarnation ends. */
@@ -188,9 +174,7 @@ final class Rollbacks {
 
     /** Why the settings in force have failed for a datum; empty if they have not. */
     Optional<String> failure(DatumName name) {
-        return Optional.ofNullable(updates.get(name))
-                .map(Update::failure)
-                .filter(it -> !it.isEmpty());
+        return Optional.ofNullable(updates.get(name)).map(Update::failure).filter(it -> !it.isEmpty());
     }
 
     /** Returns whether any datum is not held with the settings in force yet. */

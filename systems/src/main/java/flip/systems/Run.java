@@ -19,8 +19,8 @@ import java.util.TreeMap;
  * @param configJson second argument
  * @param environment all variables that start with FLIP_
  * @param limit time after which the run is ended
- * @param answerLimit time that a driver has for its answer, before it is replaced and the next
- *     process is asked; equal to {@code limit} unless the run is urgent
+ * @param answerLimit time that a driver has for its answer, before it is replaced and the next process is asked; equal
+ *     to {@code limit} unless the run is urgent
  * @param supervision of the configuration that the run belongs to; it has the command of a job
  */
 public record Run(

@@ -26,16 +26,14 @@ public sealed interface RunOutcome {
     record Failed(Duration took, String reason) implements RunOutcome {}
 
     /**
-     * {@code alive} did not start, because the lease that it needs had ended. That is no failure of
-     * the script.
+     * {@code alive} did not start, because the lease that it needs had ended. That is no failure of the script.
      *
      * @param reason one line that says who noticed the end of the lease
      */
     record Unleased(Duration took, String reason) implements RunOutcome {}
 
     /**
-     * Nothing was started: a script is missing, or a driver is not there. So {@code alive} has
-     * acquired nothing.
+     * Nothing was started: a script is missing, or a driver is not there. So {@code alive} has acquired nothing.
      *
      * @param reason one line that says what is missing
      */

@@ -16,10 +16,7 @@ public final class ScriptEnvironment {
     /** Variable that says why the program runs, such as {@code alive} or {@code check}. */
     public static final String EVENT = "FLIP_EVENT";
 
-    /**
-     * Variable with the milliseconds left of the lease. Only {@code alive} under {@code stop} gets
-     * it.
-     */
+    /** Variable with the milliseconds left of the lease. Only {@code alive} under {@code stop} gets it. */
     public static final String LEASE_MILLIS = "FLIP_LEASE_MS";
 
     /** Variable with the {@link ReleaseReason}. Only {@code down} gets it. */
@@ -30,8 +27,7 @@ public final class ScriptEnvironment {
     /**
      * Returns the variables of one run, with those of the datum's config.
      *
-     * @param owners servers that should hold the datum; empty if there are none, or they are
-     *     unknown
+     * @param owners servers that should hold the datum; empty if there are none, or they are unknown
      * @param previousOwners servers that held it before; empty likewise
      */
     public static ImmutableSortedMap<String, String> of(

@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Latest epoch for which this server has settled: it holds nothing outside the plan of that epoch.
- * The next owners wait for that (R11, I3).
+ * Latest epoch for which this server has settled: it holds nothing outside the plan of that epoch. The next owners wait
+ * for that (R11, I3).
  *
  * <p>If it takes long, the server reports which groups are still pending. So only those wait.
  */
@@ -31,9 +31,7 @@ final class Settlement {
     /** Time before a report. Most releases are over by then, and need none. */
     private static final Duration REPORT_DELAY = Duration.ofMillis(20);
 
-    /**
-     * Added for each group of the plan, because each report makes its receivers check all groups.
-     */
+    /** Added for each group of the plan, because each report makes its receivers check all groups. */
     private static final Duration REPORT_DELAY_PER_GROUP = Duration.ofNanos(100_000);
 
     private final DesiredState desiredState;
@@ -43,10 +41,7 @@ final class Settlement {
     private ReleaseProgress reported = ReleaseProgress.NONE;
     private Moment reportAt = Moment.FOREVER;
 
-    /**
-     * Data that were added to the configuration while this server held one that was removed from
-     * it.
-     */
+    /** Data that were added to the configuration while this server held one that was removed from it. */
     private final Set<DatumName> replacements = new TreeSet<>();
 
     Settlement(DesiredState desiredState, Holdings holdings) {
@@ -73,10 +68,7 @@ final class Settlement {
         return true;
     }
 
-    /**
-     * Takes a plan that is about to come into force. A new datum may be a removed one, spelled in
-     * another way.
-     */
+    /** Takes a plan that is about to come into force. A new datum may be a removed one, spelled in another way. */
     void planned(Plan next) {
         Plan before = desiredState.plan();
         if (before.view().configVersion().equals(next.view().configVersion())) {
@@ -97,15 +89,13 @@ final class Settlement {
     /** Returns a report if one is due, and has news. It is called after {@link #update}. */
     Optional<ReleaseProgress> progress(Moment now, MembershipSnapshot snapshot) {
         Plan plan = desiredState.plan();
-        if (!snapshot.isUp(desiredState.self())
-                || desiredState.isPlanMissing()
-                || epoch == plan.epoch()) {
+        if (!snapshot.isUp(desiredState.self()) || desiredState.isPlanMissing() || epoch == plan.epoch()) {
             reportAt = Moment.FOREVER;
             return Optional.empty();
         }
         if (reportAt.isAfter(now)) {
-            Duration delay =
-                    REPORT_DELAY.plus(REPORT_DELAY_PER_GROUP.multipliedBy(plan.groups().size()));
+            Duration delay = REPORT_DELAY.plus(
+                    REPORT_DELAY_PER_GROUP.multipliedBy(plan.groups().size()));
             reportAt = Moment.earlier(reportAt, now.plus(delay));
             return Optional.empty();
         }
@@ -131,8 +121,7 @@ final class Settlement {
                 mark.accept(placed.get());
             } else {
                 holdsRemoved = true;
-                plan.groupsWith(holding.name().datum())
-                        .forEach(mark); // It may have moved to another system.
+                plan.groupsWith(holding.name().datum()).forEach(mark); // It may have moved to another system.
             }
         }
         if (holdsRemoved) {
@@ -162,12 +151,12 @@ final class Settlement {
     }
 
     /** Returns those of the data whose owners all have everything that this plan gives them. */
-    ImmutableSet<DatumName> held(
-            Set<DatumName> names, ImmutableSortedMap<ServerId, MemberStatus> members) {
+    ImmutableSet<DatumName> held(Set<DatumName> names, ImmutableSortedMap<ServerId, MemberStatus> members) {
         if (desiredState.isPlanMissing()) {
             return ImmutableSet.of();
         }
-        Set<ServerId> complete = Maps.filterValues(members, member -> isComplete(member)).keySet();
+        Set<ServerId> complete =
+                Maps.filterValues(members, member -> isComplete(member)).keySet();
         return names.stream()
                 .filter(name -> isHeld(name, desiredState.plan().owners(name), complete))
                 .collect(ImmutableSet.toImmutableSet());
@@ -182,10 +171,8 @@ final class Settlement {
     private boolean isHeld(DatumName name, List<ServerId> owners, Set<ServerId> complete) {
         return !owners.isEmpty()
                 && owners.stream()
-                        .allMatch(
-                                owner ->
-                                        owner.equals(desiredState.self())
-                                                ? holdings.state(name) == HoldingState.ALIVE
-                                                : complete.contains(owner));
+                        .allMatch(owner -> owner.equals(desiredState.self())
+                                ? holdings.state(name) == HoldingState.ALIVE
+                                : complete.contains(owner));
     }
 }

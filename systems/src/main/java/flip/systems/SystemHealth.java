@@ -13,8 +13,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Health of this server for one system: the worst of its checks, its host and flap damping. Role
- * checks count only for its role.
+ * Health of this server for one system: the worst of its checks, its host and flap damping. Role checks count only for
+ * its role.
  */
 final class SystemHealth {
     /** State of each configured check, by {@link HealthCheck#id}. */
@@ -36,17 +36,15 @@ final class SystemHealth {
     /**
      * Takes the checks in force. Unchanged ones keep their state.
      *
-     * @param isStarting whether this server has not acted on a view yet. Otherwise a new check
-     *     takes no data from a fit server before its first result
+     * @param isStarting whether this server has not acted on a view yet. Otherwise a new check takes no data from a fit
+     *     server before its first result
      */
     void configure(List<HealthCheck> configured, boolean isStarting) {
         // No server may release data for one whose service is not known to run.
-        boolean unproven =
-                isStarting || ignoresChecks || worst().fitness().compareTo(Fitness.RISING) >= 0;
+        boolean unproven = isStarting || ignoresChecks || worst().fitness().compareTo(Fitness.RISING) >= 0;
         checks.keySet().retainAll(configured.stream().map(HealthCheck::id).toList());
         for (HealthCheck check : configured) {
-            Fitness initial =
-                    unproven && check.failure() == Fitness.UNFIT ? Fitness.RISING : Fitness.FALLING;
+            Fitness initial = unproven && check.failure() == Fitness.UNFIT ? Fitness.RISING : Fitness.FALLING;
             checks.computeIfAbsent(check.id(), id -> new CheckState(check, initial));
         }
         if (isStarting) {
@@ -125,18 +123,13 @@ final class SystemHealth {
             Duration length = damping.recovered(now);
             if (!length.isZero() && !isOwner.getAsBoolean()) {
                 // With a lower penalty, the data would return from another avoided server at once.
-                String reason =
-                        "it failed again, and is held back for " + length.toSeconds() + " s";
-                pause =
-                        new HealthCondition(Fitness.AVOIDED, reason, false)
-                                .withPenalty(failure.penalty());
+                String reason = "it failed again, and is held back for " + length.toSeconds() + " s";
+                pause = new HealthCondition(Fitness.AVOIDED, reason, false).withPenalty(failure.penalty());
                 pauseEndsAt = now.plus(length);
             }
             failure = HealthCondition.FIT;
         }
-        if (role == ServiceRole.STANDBY
-                || found.weight() >= pause.weight()
-                || !pauseEndsAt.isAfter(now)) {
+        if (role == ServiceRole.STANDBY || found.weight() >= pause.weight() || !pauseEndsAt.isAfter(now)) {
             endPause();
         }
         return worst();
@@ -154,12 +147,12 @@ final class SystemHealth {
 
     /** All reasons why this server is not fit. */
     Stream<HealthCondition> problems() {
-        return Stream.concat(findings(), Stream.of(pause))
-                .filter(it -> it.fitness() != Fitness.FIT);
+        return Stream.concat(findings(), Stream.of(pause)).filter(it -> it.fitness() != Fitness.FIT);
     }
 
     HealthCondition worst() {
-        HealthCondition found = sum(findings().filter(it -> it.fitness() != Fitness.FIT).toList());
+        HealthCondition found =
+                sum(findings().filter(it -> it.fitness() != Fitness.FIT).toList());
         return HealthCondition.BEST_FIRST.compare(found, pause) < 0 ? pause : found;
     }
 
@@ -169,7 +162,8 @@ final class SystemHealth {
                 findings.stream().max(HealthCondition.BEST_FIRST).orElse(HealthCondition.FIT);
         return worst.penalty() == 0
                 ? worst
-                : worst.withPenalty(findings.stream().mapToInt(HealthCondition::penalty).sum());
+                : worst.withPenalty(
+                        findings.stream().mapToInt(HealthCondition::penalty).sum());
     }
 
     private Stream<HealthCondition> findings() {

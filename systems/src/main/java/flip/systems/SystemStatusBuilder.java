@@ -23,17 +23,15 @@ final class SystemStatusBuilder {
     private SystemStatusBuilder() {}
 
     /**
-     * Builds the status of all systems in the plan. A held datum that the plan does not have any
-     * more is a group of its own, until it is released.
+     * Builds the status of all systems in the plan. A held datum that the plan does not have any more is a group of its
+     * own, until it is released.
      */
-    static ImmutableSortedMap<String, SystemStatus> of(
-            ReconcilerSnapshot snapshot, OutageDetector outages) {
+    static ImmutableSortedMap<String, SystemStatus> of(ReconcilerSnapshot snapshot, OutageDetector outages) {
         Plan plan = snapshot.plan();
         Map<String, SystemSpec> specs = new TreeMap<>(plan.systems());
         Table<String, String, GroupStatus> groups = TreeBasedTable.create();
         for (PlacedGroup placed : plan.groups().values()) {
-            groups.put(
-                    placed.spec().name(), placed.group().name(), status(placed, snapshot, outages));
+            groups.put(placed.spec().name(), placed.group().name(), status(placed, snapshot, outages));
         }
         for (ConfiguredDatum removed : snapshot.removed()) {
             DatumName name = removed.name();
@@ -54,21 +52,17 @@ final class SystemStatusBuilder {
                             Outage.NONE));
         }
         return specs.values().stream()
-                .collect(
-                        ImmutableSortedMap.toImmutableSortedMap(
-                                String::compareTo,
-                                SystemSpec::name,
-                                spec ->
-                                        new SystemStatus(
-                                                spec.kind(),
-                                                spec.policy(),
-                                                snapshot.awaitingFence().contains(spec.name()),
-                                                ImmutableSortedMap.copyOf(
-                                                        groups.row(spec.name())))));
+                .collect(ImmutableSortedMap.toImmutableSortedMap(
+                        String::compareTo,
+                        SystemSpec::name,
+                        spec -> new SystemStatus(
+                                spec.kind(),
+                                spec.policy(),
+                                snapshot.awaitingFence().contains(spec.name()),
+                                ImmutableSortedMap.copyOf(groups.row(spec.name())))));
     }
 
-    private static GroupStatus status(
-            PlacedGroup placed, ReconcilerSnapshot snapshot, OutageDetector outages) {
+    private static GroupStatus status(PlacedGroup placed, ReconcilerSnapshot snapshot, OutageDetector outages) {
         ImmutableSortedMap.Builder<String, DatumStatus> data = ImmutableSortedMap.naturalOrder();
         for (ConfiguredDatum datum : placed.configuredData()) {
             data.put(datum.datum().id(), outages.statusHere(datum.name()));

@@ -22,14 +22,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Groups that this server asks not to be given: those whose {@code alive} fails here, and those
- * with a datum that cannot be released. The conditions of this server go with them.
+ * Groups that this server asks not to be given: those whose {@code alive} fails here, and those with a datum that
+ * cannot be released. The conditions of this server go with them.
  */
 final class WantedExclusions {
     /**
-     * Most groups of one system that are excluded one by one. If more fail, the whole system is
-     * excluded: a view has no room for the thousands of addresses that one missing interface takes
-     * along.
+     * Most groups of one system that are excluded one by one. If more fail, the whole system is excluded: a view has no
+     * room for the thousands of addresses that one missing interface takes along.
      */
     private static final int MAX_PER_SYSTEM = 16;
 
@@ -63,24 +62,16 @@ final class WantedExclusions {
         Plan plan = desiredState.plan();
         plan.systemNames().forEach(this::fitness);
         fitness.forEach(
-                (system, each) ->
-                        each.health()
-                                .configure(
-                                        plan.healthChecks(system, desiredState.self()),
-                                        isStarting));
+                (system, each) -> each.health().configure(plan.healthChecks(system, desiredState.self()), isStarting));
     }
 
     ImmutableListMultimap<String, HealthCondition> healthProblems() {
         return fitness.entrySet().stream()
-                .collect(
-                        ImmutableListMultimap.flatteningToImmutableListMultimap(
-                                Map.Entry::getKey, it -> it.getValue().health().problems()));
+                .collect(ImmutableListMultimap.flatteningToImmutableListMultimap(
+                        Map.Entry::getKey, it -> it.getValue().health().problems()));
     }
 
-    /**
-     * Decides what the fitness of this server means under the present plan. Returns when that is
-     * due again.
-     */
+    /** Decides what the fitness of this server means under the present plan. Returns when that is due again. */
     Moment weighFitness(Moment now, boolean up, Links links) {
         // A voter with a new disk remembers nothing, but it has begun a generation.
         boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
@@ -90,12 +81,7 @@ final class WantedExclusions {
         Moment wake = Moment.FOREVER;
         for (Map.Entry<String, LocalFitness> each : fitness.entrySet()) {
             each.getValue()
-                    .update(
-                            now,
-                            desiredState.plan(),
-                            up ? Standing.UP : absent,
-                            links.verdict(each.getKey()),
-                            locks)
+                    .update(now, desiredState.plan(), up ? Standing.UP : absent, links.verdict(each.getKey()), locks)
                     .ifPresent(condition -> health.put(each.getKey(), condition));
             wake = Moment.earlier(wake, each.getValue().wakeAt());
         }
@@ -118,21 +104,15 @@ final class WantedExclusions {
     boolean update(Moment now, boolean swept, List<Fence> fenced) {
         Stream<Exclusion> stuck = swept ? ofStuckData() : Stream.of();
         ImmutableSet<Exclusion> groups =
-                Stream.concat(pendingGroups.exclusions(now).stream(), stuck)
-                        .collect(ImmutableSet.toImmutableSet());
+                Stream.concat(pendingGroups.exclusions(now).stream(), stuck).collect(ImmutableSet.toImmutableSet());
         ImmutableSortedSet<String> failed = failedSystems(groups);
         ImmutableList<Exclusion> wanted =
-                groups.stream()
-                        .filter(it -> !failed.contains(it.system()))
-                        .collect(ImmutableList.toImmutableList());
-        int reasonBytes =
-                share(ServerConditions.MAX_TOTAL_REASON_BYTES) / Math.max(1, health.size());
-        ServerConditions next =
-                new ServerConditions(
-                        ImmutableSortedMap.copyOf(
-                                Maps.transformValues(health, it -> it.truncated(reasonBytes))),
-                        failed,
-                        ImmutableSortedSet.copyOf(fenced));
+                groups.stream().filter(it -> !failed.contains(it.system())).collect(ImmutableList.toImmutableList());
+        int reasonBytes = share(ServerConditions.MAX_TOTAL_REASON_BYTES) / Math.max(1, health.size());
+        ServerConditions next = new ServerConditions(
+                ImmutableSortedMap.copyOf(Maps.transformValues(health, it -> it.truncated(reasonBytes))),
+                failed,
+                ImmutableSortedSet.copyOf(fenced));
         boolean changed = !wanted.equals(latest) || !next.equals(conditions);
         latest = wanted;
         conditions = next;
@@ -142,10 +122,7 @@ final class WantedExclusions {
     /** Systems that fail as a whole, so that the other groups fit into the view. */
     private ImmutableSortedSet<String> failedSystems(Set<Exclusion> groups) {
         ImmutableMultiset<String> systems =
-                groups.stream()
-                        .map(Exclusion::system)
-                        .sorted()
-                        .collect(ImmutableMultiset.toImmutableMultiset());
+                groups.stream().map(Exclusion::system).sorted().collect(ImmutableMultiset.toImmutableMultiset());
         ImmutableSortedSet.Builder<String> failed = ImmutableSortedSet.naturalOrder();
         int room = share(View.MAX_EXCLUSIONS);
         for (String system : systems.elementSet()) {

@@ -7,8 +7,8 @@ import flip.membership.protocol.ServerId;
 import java.time.Duration;
 
 /**
- * Operations of the world that a node can call. The agent and the simulator carry them out. The
- * agent's warm-up cluster only pretends to, and its dumps only record them.
+ * Operations of the world that a node can call. The agent and the simulator carry them out. The agent's warm-up cluster
+ * only pretends to, and its dumps only record them.
  */
 public interface World {
     /** Sends a message to another server. The message may be lost. */
@@ -28,8 +28,8 @@ public interface World {
     void cancel(long run, Duration grace);
 
     /**
-     * Shortens the time that a driver has to answer a {@code down} request. If it does not answer
-     * within {@code limit} from now, it is replaced, and the next process is asked.
+     * Shortens the time that a driver has to answer a {@code down} request. If it does not answer within {@code limit}
+     * from now, it is replaced, and the next process is asked.
      */
     void hurry(long run, Duration limit);
 
@@ -39,10 +39,7 @@ public interface World {
     /** Hands a last will to a driver, in place of the one before. No event follows. */
     void handOver(LastWillMessages lastWill);
 
-    /**
-     * Asks a driver to return its last will. {@link Event.WillTakenBack} follows, or {@link
-     * Event.DriverEnded}.
-     */
+    /** Asks a driver to return its last will. {@link Event.WillTakenBack} follows, or {@link Event.DriverEnded}. */
     void takeBack(String driver);
 
     /** Reports a notice to operators and to the checks of the simulator. */

@@ -17,14 +17,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Files that an operator applies. Each word of a file is one setting. */
 class ConfigFilePolicyTest {
     private final ConfigFilePolicy policy =
-            new ConfigFilePolicy(
-                    text -> Maps.toMap(Splitter.on(' ').split(text), path -> ""), Optional.empty());
+            new ConfigFilePolicy(text -> Maps.toMap(Splitter.on(' ').split(text), path -> ""), Optional.empty());
 
     /** Version 5, in which a command has added the setting "manual". */
-    private final ClusterSpec inForce =
-            draft(DocumentDraft.first(file(4, "base")))
-                    .configureManually(file(5, "base manual"), List.of("manual"))
-                    .build("a colleague", "data add");
+    private final ClusterSpec inForce = draft(DocumentDraft.first(file(4, "base")))
+            .configureManually(file(5, "base manual"), List.of("manual"))
+            .build("a colleague", "data add");
 
     @Test
     void onlyTheChangesByCommandThatAFileUndoesNeedForce() {
@@ -35,13 +33,8 @@ class ConfigFilePolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, base manual more, false",
-        "false, base manual more, true",
-        "false, base manual, false"
-    })
-    void anotherFileThanTheServersOwnIsAChangeByCommand(
-            boolean isOwnFile, String text, boolean isManualChange) {
+    @CsvSource({"true, base manual more, false", "false, base manual more, true", "false, base manual, false"})
+    void anotherFileThanTheServersOwnIsAChangeByCommand(boolean isOwnFile, String text, boolean isManualChange) {
         assertThat(policy.decideApply(file(0, text), inForce, isOwnFile).isManualChange())
                 .isEqualTo(isManualChange);
     }
@@ -62,8 +55,7 @@ class ConfigFilePolicyTest {
 
         ClusterSpec next = decision.applyTo(draft(inForce), file(6, text)).build("root", name);
 
-        assertThat(String.join(" ", next.revision().manualChanges().paths()))
-                .isEqualTo(protectedPaths);
+        assertThat(String.join(" ", next.revision().manualChanges().paths())).isEqualTo(protectedPaths);
     }
 
     private static DocumentDraft draft(ClusterSpec inForce) {
@@ -74,13 +66,7 @@ class ConfigFilePolicyTest {
         ClusterSpec base = Given.documented();
         ClusterConfig config = base.configuration();
         return new ClusterSpec(
-                new ClusterConfig(
-                        version,
-                        text.hashCode(),
-                        config.quorum(),
-                        config.roster(),
-                        config.timing(),
-                        text),
+                new ClusterConfig(version, text.hashCode(), config.quorum(), config.roster(), config.timing(), text),
                 base.systems());
     }
 }

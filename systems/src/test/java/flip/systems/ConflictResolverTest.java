@@ -48,8 +48,7 @@ class ConflictResolverTest {
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
         assertThat(stage.notices)
                 .extracting(Notice::sentence)
-                .containsExactly(
-                        "ip/1 is claimed by another host, 02:00:00:00:00:07: it is announced again");
+                .containsExactly("ip/1 is claimed by another host, 02:00:00:00:00:07: it is announced again");
     }
 
     @Test
@@ -59,9 +58,8 @@ class ConflictResolverTest {
         assertThat(stage.hears(RIVAL, "1")).containsExactly("down 1");
         assertThat(stage.notices)
                 .extracting(Notice::sentence)
-                .containsExactly(
-                        "ip/1 is claimed by another host, 02:00:00:00:00:07: there is no lease"
-                                + " here, so it is released");
+                .containsExactly("ip/1 is claimed by another host, 02:00:00:00:00:07: there is no lease"
+                        + " here, so it is released");
         assertThat(stage.releases("1")).isEmpty();
         assertThat(stage.state("1")).isEqualTo(HoldingState.DOWN);
 
@@ -96,9 +94,7 @@ class ConflictResolverTest {
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
         assertThat(stage.notices)
                 .extracting(Notice::sentence)
-                .containsExactly(
-                        "ip/1 is claimed by another host, 02:00:00:00:00:07: nothing is done"
-                                + " about it");
+                .containsExactly("ip/1 is claimed by another host, 02:00:00:00:00:07: nothing is done" + " about it");
     }
 
     @Test
@@ -117,9 +113,7 @@ class ConflictResolverTest {
     @Test
     void aGroupIsReleasedWhenARivalHasAPartOfIt() {
         ClusterSpec grouped =
-                clusterSpec(
-                        SERVERS,
-                        spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("g", "1", "2"))));
+                clusterSpec(SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("g", "1", "2"))));
         ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
@@ -135,12 +129,7 @@ class ConflictResolverTest {
     @Test
     void aReplicatedDatumHasNoRivals() {
         ClusterSpec everywhere =
-                clusterSpec(
-                        SERVERS,
-                        spec(
-                                SystemSpec.Kind.REPLICATE,
-                                List.of("a", "b"),
-                                List.of(Given.group("1"))));
+                clusterSpec(SERVERS, spec(SystemSpec.Kind.REPLICATE, List.of("a", "b"), List.of(Given.group("1"))));
         ReconcilerFixture stage = holding(everywhere);
         stage.leasedUntil(at(0));
 
@@ -178,9 +167,8 @@ class ConflictResolverTest {
 
         assertThat(stage.notices)
                 .extracting(Notice::sentence)
-                .containsExactly(
-                        "ip/1 is claimed by another host, 02:00:00:00:00:07: it is announced"
-                                + " again (and 5 more times since the last notice)");
+                .containsExactly("ip/1 is claimed by another host, 02:00:00:00:00:07: it is announced"
+                        + " again (and 5 more times since the last notice)");
         assertThat(stage.reconciler.conflictResolver().count()).isEqualTo(7);
     }
 
@@ -194,9 +182,7 @@ class ConflictResolverTest {
         }
 
         assertThat(actions).filteredOn(Action.Defend.class::isInstance).hasSize(30);
-        assertThat(actions)
-                .filteredOn(Action.Publish.class::isInstance)
-                .hasSize(ConflictResolver.MAX_NOTICES);
+        assertThat(actions).filteredOn(Action.Publish.class::isInstance).hasSize(ConflictResolver.MAX_NOTICES);
         assertThat(resolver.rivals(at(0))).hasSize(30);
     }
 }

@@ -53,15 +53,12 @@ class ConstraintTimersTest {
     }
 
     private Map<Constraint, Duration> left(Constraint order, long nowMillis, long upSeconds) {
-        return timers.left(List.of(order), nowMillis, Duration.ofSeconds(upSeconds).toNanos());
+        return timers.left(
+                List.of(order), nowMillis, Duration.ofSeconds(upSeconds).toNanos());
     }
 
     private static Constraint pause(long atMillis, long untilMillis) {
         return new Constraint(
-                Constraint.Kind.PAUSE,
-                "",
-                "",
-                "",
-                new Constraint.Metadata("root on a", atMillis, untilMillis, ""));
+                Constraint.Kind.PAUSE, "", "", "", new Constraint.Metadata("root on a", atMillis, untilMillis, ""));
     }
 }

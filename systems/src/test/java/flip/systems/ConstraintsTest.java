@@ -38,10 +38,9 @@ class ConstraintsTest {
 
     private void start(Duration failback) {
         Supervision supervision = Supervision.of(ImmutableList.of(), false, failback, Program.NONE);
-        file =
-                Given.clusterSpec(
-                        IDS.stream().map(Given::server).toList(),
-                        Given.stopping(Given.spec(IDS, "x", "y")).with(supervision));
+        file = Given.clusterSpec(
+                IDS.stream().map(Given::server).toList(),
+                Given.stopping(Given.spec(IDS, "x", "y")).with(supervision));
         inForce = DocumentDraft.first(file);
         all = new NodeCluster(inForce, this::read);
         all.allStart();
@@ -49,12 +48,12 @@ class ConstraintsTest {
     }
 
     private static Constraint constraint(Kind kind, String server, String system, String group) {
-        return new Constraint(
-                kind, server, system, group, new Constraint.Metadata("root@c", 1, 0, ""));
+        return new Constraint(kind, server, system, group, new Constraint.Metadata("root@c", 1, 0, ""));
     }
 
     private void change(UnaryOperator<DocumentDraft> change) {
-        DocumentDraft draft = new DocumentDraft(inForce, all.testNode("c").node().view());
+        DocumentDraft draft =
+                new DocumentDraft(inForce, all.testNode("c").node().view());
         inForce = change.apply(draft).build("root@c", "a change");
         all.testNode("c").proposes(inForce.configuration().text());
         all.passes(A_WHILE);
@@ -162,8 +161,7 @@ class ConstraintsTest {
                 .hasMessageStartingWith("no other server is ready to take ip/x from c");
         assertThatThrownBy(() -> give(Kind.MOVE, "a", "ip", "x"))
                 .hasMessage("a cannot take ip/x now, because it is drained");
-        assertThatThrownBy(() -> give(Kind.MOVE, "c", "ip", "z"))
-                .hasMessage("system ip has no datum z");
+        assertThatThrownBy(() -> give(Kind.MOVE, "c", "ip", "z")).hasMessage("system ip has no datum z");
         assertThatThrownBy(() -> give(Kind.DRAIN, "d", "", ""))
                 .hasMessage("there is no server d; the servers are [a, b, c]");
     }
@@ -174,8 +172,7 @@ class ConstraintsTest {
         give(Kind.PAUSE, "", "", "");
         List<String> fewer = List.of("b", "c");
         ClusterSpec withoutA =
-                Given.clusterSpec(
-                        1, fewer.stream().map(Given::server).toList(), Given.spec(fewer, "x", "y"));
+                Given.clusterSpec(1, fewer.stream().map(Given::server).toList(), Given.spec(fewer, "x", "y"));
 
         assertThatThrownBy(() -> give(Kind.DRAIN, "a", "", "")).hasMessageContaining("is paused");
         assertThatThrownBy(() -> change(draft -> draft.configure(withoutA)))
@@ -186,12 +183,10 @@ class ConstraintsTest {
     void anOrderFollowsItsGroupToAnotherName() {
         start(Duration.ZERO);
         give(Kind.BAN, "a", "ip", "x");
-        file =
-                Given.clusterSpec(
-                        1,
-                        IDS.stream().map(Given::server).toList(),
-                        Given.spec(
-                                SystemSpec.Kind.SHARD, IDS, List.of(Given.group("w", "w", "x"))));
+        file = Given.clusterSpec(
+                1,
+                IDS.stream().map(Given::server).toList(),
+                Given.spec(SystemSpec.Kind.SHARD, IDS, List.of(Given.group("w", "w", "x"))));
 
         change(draft -> draft.configure(file));
 
@@ -202,7 +197,8 @@ class ConstraintsTest {
     private List<Outage> outages(String group, String... servers) {
         return Stream.of(servers)
                 .map(id -> all.testNode(id).status().systems().values().asList().get(0))
-                .map(system -> Objects.requireNonNull(system.groups().get(group)).outage())
+                .map(system ->
+                        Objects.requireNonNull(system.groups().get(group)).outage())
                 .toList();
     }
 
@@ -218,11 +214,10 @@ class ConstraintsTest {
     }
 
     private void untilWithoutOutage(Supplier<Boolean> condition) {
-        all.until(
-                () -> {
-                    assertThat(outages("x", "b", "c")).containsOnly(Outage.NONE);
-                    return condition.get();
-                });
+        all.until(() -> {
+            assertThat(outages("x", "b", "c")).containsOnly(Outage.NONE);
+            return condition.get();
+        });
     }
 
     @Test
@@ -287,8 +282,14 @@ class ConstraintsTest {
     }
 
     private NodeStatus.GroupStatus seenByC(String group) {
-        return Objects.requireNonNull(
-                all.testNode("c").status().systems().values().asList().get(0).groups().get(group));
+        return Objects.requireNonNull(all.testNode("c")
+                .status()
+                .systems()
+                .values()
+                .asList()
+                .get(0)
+                .groups()
+                .get(group));
     }
 
     @Test
@@ -302,7 +303,6 @@ class ConstraintsTest {
         assertThat(all.testNode("a").status().servers().values())
                 .extracting(NodeStatus.ServerStatus::sinceExact)
                 .containsExactly(true, false, false);
-        assertThat(all.testNode("c").status().servers().values())
-                .allMatch(NodeStatus.ServerStatus::sinceExact);
+        assertThat(all.testNode("c").status().servers().values()).allMatch(NodeStatus.ServerStatus::sinceExact);
     }
 }

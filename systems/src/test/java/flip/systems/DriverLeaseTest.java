@@ -22,11 +22,9 @@ class DriverLeaseTest {
 
     @Test
     void underStopTheDriverHasTheLeaseOfTheQuorum() {
-        assertThat(leftOf(STOP, 1500))
-                .isEqualTo(new DriverLease(at(11_500), false, Moment.FOREVER));
+        assertThat(leftOf(STOP, 1500)).isEqualTo(new DriverLease(at(11_500), false, Moment.FOREVER));
         assertThat(leftOf(STOP, -1)).isEqualTo(new DriverLease(at(9_999), false, Moment.FOREVER));
-        assertThat(DriverLease.of(STOP, TIMING, Moment.NEVER, at(0)).until())
-                .isEqualTo(Moment.NEVER);
+        assertThat(DriverLease.of(STOP, TIMING, Moment.NEVER, at(0)).until()).isEqualTo(Moment.NEVER);
     }
 
     /** Clock drift takes 30 ms of the guard. */
@@ -47,25 +45,16 @@ class DriverLeaseTest {
                 .isEqualTo(at(11_500));
     }
 
-    /**
-     * The holder's clock is 1 % slower than those of the voters. The guard starts at the least that
-     * is allowed.
-     */
+    /** The holder's clock is 1 % slower than those of the voters. The guard starts at the least that is allowed. */
     @Test
     void theDriversLeaseEndsBeforeAnotherServerTakesOver() {
         for (long guard : List.of(30L, 31L, 75L, 375L, 1500L, 60_000L)) {
-            Timing timing =
-                    new Timing(
-                            Duration.ofMillis(1000),
-                            Duration.ofMillis(1500),
-                            Duration.ofMillis(guard),
-                            Duration.ZERO,
-                            3);
+            Timing timing = new Timing(
+                    Duration.ofMillis(1000), Duration.ofMillis(1500), Duration.ofMillis(guard), Duration.ZERO, 3);
             long lasts = DriverLease.of(FREEZE, timing, at(1500), at(0)).until().nanos();
 
-            assertThat(lasts * 1.01)
-                    .as("guard " + guard)
-                    .isLessThanOrEqualTo((double) timing.longestBinding().toNanos());
+            assertThat(lasts * 1.01).as("guard " + guard).isLessThanOrEqualTo((double)
+                    timing.longestBinding().toNanos());
             assertThat(lasts).isGreaterThanOrEqualTo(timing.pingTimeout().toNanos());
         }
     }

@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Failing {@code alive} scripts on server a. */
 class FailureTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
-    private static final ClusterSpec CATALOG =
-            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec CATALOG = clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
 
     private static ReconcilerFixture acquiring(ClusterSpec clusterSpec) {
         ReconcilerFixture stage = ReconcilerFixture.of("a");
@@ -35,10 +34,7 @@ class FailureTest {
         return stage;
     }
 
-    /**
-     * Has {@code alive} fail and {@code down} succeed, and expects the next {@code alive} after the
-     * wait.
-     */
+    /** Has {@code alive} fail and {@code down} succeed, and expects the next {@code alive} after the wait. */
     private static void failsAndIsTriedAgain(ReconcilerFixture stage, Duration wait) {
         assertThat(stage.failsToAcquire("1")).containsExactly("down 1");
         assertThat(stage.notices).hasSize(1).allMatch(Notice::isWarning);
@@ -128,12 +124,7 @@ class FailureTest {
     @Test
     void aGroupWithoutALeaseForAPartIsNotHeldByHalf() {
         ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS,
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a"),
-                                List.of(group("both", "1", "2"))));
+                clusterSpec(SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("both", "1", "2"))));
         ReconcilerFixture stage = acquiring(clusterSpec);
         assertThat(stage.acquires("1")).containsExactly("alive 2");
 
@@ -172,8 +163,7 @@ class FailureTest {
 
         stage.says("c", 3);
         stage.installs(view(3, CATALOG, "a", "c"), CATALOG);
-        assertThat(stage.reconcile())
-                .containsExactly("alive 1", "alive 2", "settle 3", "exclude []");
+        assertThat(stage.reconcile()).containsExactly("alive 1", "alive 2", "settle 3", "exclude []");
     }
 
     @Test
@@ -190,13 +180,7 @@ class FailureTest {
     @Test
     void aReplicatedGroupIsTriedAgainAfterTheFailureTimeout() {
         ReconcilerFixture stage =
-                excluded(
-                        clusterSpec(
-                                SERVERS,
-                                spec(
-                                        SystemSpec.Kind.REPLICATE,
-                                        List.of("a", "b"),
-                                        List.of(group("1")))));
+                excluded(clusterSpec(SERVERS, spec(SystemSpec.Kind.REPLICATE, List.of("a", "b"), List.of(group("1")))));
 
         stage.passes(Duration.ofSeconds(60));
 
@@ -210,9 +194,7 @@ class FailureTest {
         stage.installs(excluding(view(3, same, "a", "b", "c"), OF_A), same);
         assertThat(stage.reconcile()).as("only 3 is new").doesNotContain("exclude []");
 
-        ClusterSpec mended =
-                clusterSpec(
-                        2, SERVERS, Given.driven(spec(List.of("a", "b"), "1", "2", "3"), "new"));
+        ClusterSpec mended = clusterSpec(2, SERVERS, Given.driven(spec(List.of("a", "b"), "1", "2", "3"), "new"));
         stage.installs(excluding(view(4, mended, "a", "b", "c"), OF_A), mended);
 
         assertThat(stage.reconcile()).contains("exclude []");
@@ -250,12 +232,7 @@ class FailureTest {
     @Test
     void aGroupIsAcquiredInOrderAndCompletelyOrNotAtAll() {
         ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS,
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a"),
-                                List.of(group("all", "1", "2", "3"))));
+                clusterSpec(SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("all", "1", "2", "3"))));
         ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
@@ -275,8 +252,7 @@ class FailureTest {
 
     @Test
     void noMoreAlivesRunAtATimeThanConfigured() {
-        ClusterSpec clusterSpec =
-                clusterSpec(SERVERS, Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
+        ClusterSpec clusterSpec = clusterSpec(SERVERS, Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
         ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
@@ -288,9 +264,7 @@ class FailureTest {
 
     @Test
     void aHangingAliveKeepsNoOtherDatumUp() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS, Given.parallel(spec(List.of("a", "b"), "1", "2", "3", "4"), 1));
+        ClusterSpec clusterSpec = clusterSpec(SERVERS, Given.parallel(spec(List.of("a", "b"), "1", "2", "3", "4"), 1));
         ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
@@ -298,8 +272,7 @@ class FailureTest {
         stage.reconcile();
         assertThat(stage.acquires("1")).containsExactly("alive 3");
 
-        ClusterSpec moved =
-                clusterSpec(1, SERVERS, Given.parallel(spec(List.of("b", "a"), "0", "1", "3"), 1));
+        ClusterSpec moved = clusterSpec(1, SERVERS, Given.parallel(spec(List.of("b", "a"), "0", "1", "3"), 1));
         stage.installs(view(2, moved, "a", "b", "c"), moved);
 
         // The new plan gives 0 and 3 to a: 3 still hangs, and 1 moves away.

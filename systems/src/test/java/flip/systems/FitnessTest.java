@@ -21,10 +21,9 @@ import org.junit.jupiter.api.Test;
 
 /** Where one datum is while three servers fail and recover. Its home is a. */
 class FitnessTest {
-    private static final ClusterSpecReader NONE =
-            text -> {
-                throw new IllegalArgumentException(text);
-            };
+    private static final ClusterSpecReader NONE = text -> {
+        throw new IllegalArgumentException(text);
+    };
     private static final Duration A_WHILE = Duration.ofSeconds(5);
 
     private static final Program FENCE = new Program(ImmutableList.of("power_off"));
@@ -38,11 +37,10 @@ class FitnessTest {
 
     private void start(Supervision supervision, DataGroup... groups) {
         List<String> ids = List.of("a", "b", "c");
-        clusterSpec =
-                Given.clusterSpec(
-                        ids.stream().map(Given::server).toList(),
-                        Given.stopping(Given.spec(SystemSpec.Kind.SHARD, ids, List.of(groups)))
-                                .with(supervision));
+        clusterSpec = Given.clusterSpec(
+                ids.stream().map(Given::server).toList(),
+                Given.stopping(Given.spec(SystemSpec.Kind.SHARD, ids, List.of(groups)))
+                        .with(supervision));
         all = new NodeCluster(clusterSpec, NONE);
         all.allStart();
         all.passes(A_WHILE.multipliedBy(2));
@@ -79,11 +77,12 @@ class FitnessTest {
         become(Fitness.UNFIT, "a");
 
         assertOn("c");
-        assertThat(all.testNode("c").runs).filteredOn(run -> run.verb() == Verb.ALIVE).hasSize(1);
+        assertThat(all.testNode("c").runs)
+                .filteredOn(run -> run.verb() == Verb.ALIVE)
+                .hasSize(1);
         assertThat(all.testNode("b").notices)
                 .extracting(Notice::sentence)
-                .contains(
-                        "c is unfit for ip: the reason; it keeps its data while no other server is known to be fit")
+                .contains("c is unfit for ip: the reason; it keeps its data while no other server is known to be fit")
                 .anyMatch(it -> it.endsWith("from a to c, because a is unfit"));
     }
 

@@ -83,8 +83,7 @@ class FollowTest {
         }
 
         assertThat(acquisitions("b")).isOne();
-        assertThat(all.until(() -> acquisitions("b") == 2))
-                .isBetween(Duration.ofMillis(600), Duration.ofMillis(700));
+        assertThat(all.until(() -> acquisitions("b") == 2)).isBetween(Duration.ofMillis(600), Duration.ofMillis(700));
     }
 
     @Test
@@ -114,20 +113,10 @@ class FollowTest {
 
     @Test
     void aHealthCheckCountsOnlyOnTheLeader() {
-        HealthCheck check =
-                new HealthCheck(
-                        HealthCheck.Kind.TCP,
-                        ImmutableList.of("localhost:1"),
-                        true,
-                        A_MOMENT,
-                        A_MOMENT,
-                        1,
-                        1,
-                        Fitness.UNFIT);
-        start(
-                PLAIN.with(
-                        Supervision.of(ImmutableList.of(check), true, Duration.ZERO, Program.NONE)
-                                .following("/db")));
+        HealthCheck check = new HealthCheck(
+                HealthCheck.Kind.TCP, ImmutableList.of("localhost:1"), true, A_MOMENT, A_MOMENT, 1, 1, Fitness.UNFIT);
+        start(PLAIN.with(Supervision.of(ImmutableList.of(check), true, Duration.ZERO, Program.NONE)
+                .following("/db")));
 
         tell("b", new Event.Probed("ip", check.id(), Optional.of("refused")));
         assertThat(node("b").healthProblems().values()).isEmpty();
@@ -231,11 +220,8 @@ class FollowTest {
     }
 
     private ClusterSpec document(SystemSpec... systems) {
-        ClusterSpec next =
-                Given.clusterSpec(
-                        documents.size(),
-                        Stream.of("a", "b", "c").map(Given::server).toList(),
-                        systems);
+        ClusterSpec next = Given.clusterSpec(
+                documents.size(), Stream.of("a", "b", "c").map(Given::server).toList(), systems);
         documents.put(next.configuration().text(), next);
         return next;
     }
@@ -258,11 +244,14 @@ class FollowTest {
     }
 
     private long acquisitions(String server) {
-        return all.testNode(server).runs.stream().filter(it -> it.verb() == Verb.ALIVE).count();
+        return all.testNode(server).runs.stream()
+                .filter(it -> it.verb() == Verb.ALIVE)
+                .count();
     }
 
     private String whyUnowned() {
         SystemSpec spec = Given.ip(file);
-        return Leadership.whyUnowned(spec, node("a").view(), spec.groups().get(0)).orElseThrow();
+        return Leadership.whyUnowned(spec, node("a").view(), spec.groups().get(0))
+                .orElseThrow();
     }
 }

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Data that flip did not acquire, such as an address that an administrator set. */
 class ForeignDataTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
-    private static final ClusterSpec CATALOG =
-            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec CATALOG = clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
 
     @Test
     void aNewServerReleasesOnlyWhatOthersGet() {

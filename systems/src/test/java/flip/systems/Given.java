@@ -34,12 +34,7 @@ import java.util.TreeMap;
 /** Configurations and views for tests. */
 public final class Given {
     static final Timing TIMING =
-            new Timing(
-                    Duration.ofMillis(1000),
-                    Duration.ofMillis(1500),
-                    Duration.ofMillis(375),
-                    Duration.ZERO,
-                    3);
+            new Timing(Duration.ofMillis(1000), Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
 
     private Given() {}
 
@@ -81,11 +76,13 @@ public final class Given {
 
     /** Makes a sharded system ip of single data, with the policy {@code freeze}. */
     public static SystemSpec spec(List<String> servers, String... data) {
-        return spec(SystemSpec.Kind.SHARD, servers, Arrays.stream(data).map(Given::group).toList());
+        return spec(
+                SystemSpec.Kind.SHARD,
+                servers,
+                Arrays.stream(data).map(Given::group).toList());
     }
 
-    public static SystemSpec spec(
-            SystemSpec.Kind kind, List<String> servers, List<DataGroup> groups) {
+    public static SystemSpec spec(SystemSpec.Kind kind, List<String> servers, List<DataGroup> groups) {
         return new SystemSpec(
                 "ip",
                 kind,
@@ -109,12 +106,7 @@ public final class Given {
 
     static SystemSpec driven(SystemSpec spec, String driver) {
         return with(
-                spec,
-                spec.name(),
-                spec.policy(),
-                spec.parallel(),
-                new ResourceAgent.Driver(driver),
-                spec.conflict());
+                spec, spec.name(), spec.policy(), spec.parallel(), new ResourceAgent.Driver(driver), spec.conflict());
     }
 
     public static SystemSpec named(SystemSpec spec, String name) {
@@ -125,8 +117,7 @@ public final class Given {
         return with(spec, spec.name(), spec.policy(), parallel);
     }
 
-    private static SystemSpec with(
-            SystemSpec spec, String name, SystemSpec.NoQuorumPolicy policy, int parallel) {
+    private static SystemSpec with(SystemSpec spec, String name, SystemSpec.NoQuorumPolicy policy, int parallel) {
         return with(spec, name, policy, parallel, spec.firstStep(), spec.conflict());
     }
 
@@ -162,25 +153,19 @@ public final class Given {
         return clusterSpec(0, servers, specs);
     }
 
-    public static ClusterSpec clusterSpec(
-            long version, Collection<Server> servers, SystemSpec... specs) {
-        ClusterConfig configuration =
-                new ClusterConfig(
-                        version,
-                        version * 31 + 7,
-                        servers.size() / 2 + 1,
-                        Roster.of(servers),
-                        TIMING,
-                        "configuration " + version);
-        ClusterSpec file =
-                new ClusterSpec(
-                        configuration,
-                        Arrays.stream(specs)
-                                .collect(
-                                        ImmutableSortedMap.toImmutableSortedMap(
-                                                String::compareTo,
-                                                SystemSpec::name,
-                                                spec -> inOrder(spec, configuration.roster()))));
+    public static ClusterSpec clusterSpec(long version, Collection<Server> servers, SystemSpec... specs) {
+        ClusterConfig configuration = new ClusterConfig(
+                version,
+                version * 31 + 7,
+                servers.size() / 2 + 1,
+                Roster.of(servers),
+                TIMING,
+                "configuration " + version);
+        ClusterSpec file = new ClusterSpec(
+                configuration,
+                Arrays.stream(specs)
+                        .collect(ImmutableSortedMap.toImmutableSortedMap(
+                                String::compareTo, SystemSpec::name, spec -> inOrder(spec, configuration.roster()))));
         // With homes, as every document in force has them.
         return new ClusterSpec(configuration, DocumentDraft.first(file).systems());
     }
@@ -218,22 +203,14 @@ public final class Given {
                 spec(List.of("flip1", "flip"), "192.168.0.2", "192.168.0.1"));
     }
 
-    /**
-     * Makes a view of the cluster spec's servers. Each one that is up has incarnation 1 and an
-     * identity of its own.
-     */
+    /** Makes a view of the cluster spec's servers. Each one that is up has incarnation 1 and an identity of its own. */
     public static View view(long epoch, ClusterSpec clusterSpec, String... up) {
         List<String> ups = Arrays.asList(up);
         TreeMap<ServerId, ServerState> serverStates = new TreeMap<>();
         for (Server server : clusterSpec.configuration().roster().servers()) {
-            ServerState.State state =
-                    ups.contains(server.id().value())
-                            ? ServerState.State.UP
-                            : ServerState.State.DOWN;
+            ServerState.State state = ups.contains(server.id().value()) ? ServerState.State.UP : ServerState.State.DOWN;
             serverStates.put(
-                    server.id(),
-                    new ServerState(
-                            new Incarnation(identity(server.id()), 1), state, server.voter()));
+                    server.id(), new ServerState(new Incarnation(identity(server.id()), 1), state, server.voter()));
         }
         return new View(
                 17,

@@ -12,10 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** What each server knows about the data that others hold. */
 class HeldDataTest {
-    private static final ClusterSpecReader NONE =
-            text -> {
-                throw new IllegalArgumentException(text);
-            };
+    private static final ClusterSpecReader NONE = text -> {
+        throw new IllegalArgumentException(text);
+    };
     private static final DatumName GOOD = new DatumName("ip", "192.168.0.2");
     private static final DatumName BAD = new DatumName("ip", "192.168.0.1");
 
@@ -29,12 +28,11 @@ class HeldDataTest {
         all.testNode("flip").runOutcomes.put("alive " + BAD.datum(), failed);
 
         all.allStart();
-        all.until(
-                () -> {
-                    assertThat(held("flip")).doesNotContain(BAD);
-                    assertThat(held("flip2")).doesNotContain(BAD);
-                    return tries("flip") > 1 && tries("flip1") > 1;
-                });
+        all.until(() -> {
+            assertThat(held("flip")).doesNotContain(BAD);
+            assertThat(held("flip2")).doesNotContain(BAD);
+            return tries("flip") > 1 && tries("flip1") > 1;
+        });
         all.testNode("flip").runOutcomes.clear();
         all.testNode("flip1").runOutcomes.clear();
 

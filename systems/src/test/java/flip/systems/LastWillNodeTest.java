@@ -23,24 +23,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LastWillNodeTest {
     private static final String DRIVER = "d";
     private static final List<String> ALL_UP = List.of("192.168.0.1 flip1", "192.168.0.2 flip");
-    private static final List<String> FLIP_HAS_BOTH =
-            List.of("192.168.0.1 flip", "192.168.0.2 flip");
+    private static final List<String> FLIP_HAS_BOTH = List.of("192.168.0.1 flip", "192.168.0.2 flip");
     private static final Duration LEASE = Given.TIMING.pingTimeout();
 
     /** Enough time for a few round trips and writes, which take 1 to 5 ms here. */
     private static final Duration AT_ONCE = Duration.ofMillis(100);
 
-    private static final ClusterSpec DRIVEN =
-            clusterSpec(
-                    documented().configuration().roster().servers(),
-                    driven(stopping(Given.ip(documented())), DRIVER));
+    private static final ClusterSpec DRIVEN = clusterSpec(
+            documented().configuration().roster().servers(), driven(stopping(Given.ip(documented())), DRIVER));
 
-    private final NodeCluster all =
-            new NodeCluster(
-                    DRIVEN,
-                    text -> {
-                        throw new IllegalArgumentException("there is no other");
-                    });
+    private final NodeCluster all = new NodeCluster(DRIVEN, text -> {
+        throw new IllegalArgumentException("there is no other");
+    });
     private final NodeCluster.TestNode owner = all.testNode("flip1");
 
     @BeforeEach
@@ -79,10 +73,8 @@ class LastWillNodeTest {
 
     private boolean isSuspectedBy(String testNode) {
         return all.testNode(testNode).notices.stream()
-                .anyMatch(
-                        notice ->
-                                notice instanceof Notice.Suspected suspected
-                                        && suspected.server().equals(owner.id));
+                .anyMatch(notice -> notice instanceof Notice.Suspected suspected
+                        && suspected.server().equals(owner.id));
     }
 
     private List<Long> lives() {
@@ -97,9 +89,9 @@ class LastWillNodeTest {
         isReady();
 
         assertThat(owner.lastWills.get(0).driver()).isEqualTo(DRIVER);
-        assertThat(owner.lastWills.get(0).messages())
-                .containsOnlyKeys(Given.id("flip"), Given.id("flip2"));
-        assertThat(onLastWill().incarnation()).isGreaterThan(owner.status().incarnation().number());
+        assertThat(owner.lastWills.get(0).messages()).containsOnlyKeys(Given.id("flip"), Given.id("flip2"));
+        assertThat(onLastWill().incarnation())
+                .isGreaterThan(owner.status().incarnation().number());
         assertThat(onLastWill().wants()).isEqualTo(Header.Wants.OUT);
         assertThat(onLastWill().leased()).isFalse();
         assertThat(all.testNode("flip2").lastWills).as("it holds nothing").isEmpty();
@@ -109,7 +101,8 @@ class LastWillNodeTest {
     @Test
     void theIncarnationIsDurableBeforeTheLastWillIsHandedOver() {
         isReady();
-        assertThat(owner.disk.orElseThrow().incarnation()).isEqualTo(onLastWill().incarnation());
+        assertThat(owner.disk.orElseThrow().incarnation())
+                .isEqualTo(onLastWill().incarnation());
 
         owner.diskStalled = true;
         owner.step(new Event.DriverEnded(DRIVER));
@@ -119,7 +112,8 @@ class LastWillNodeTest {
 
         owner.diskRecovers();
         all.until(() -> owner.lastWills.size() > 1);
-        assertThat(owner.disk.orElseThrow().incarnation()).isEqualTo(onLastWill().incarnation());
+        assertThat(owner.disk.orElseThrow().incarnation())
+                .isEqualTo(onLastWill().incarnation());
     }
 
     @Test
@@ -170,13 +164,11 @@ class LastWillNodeTest {
                 Rules.ALL);
         all.until(() -> all.table().equals(ALL_UP));
 
-        assertThat(owner.status().incarnation().number()).isGreaterThan(onLastWill().incarnation());
+        assertThat(owner.status().incarnation().number())
+                .isGreaterThan(onLastWill().incarnation());
     }
 
-    /**
-     * R16: the last will is of the same process, so that its sequence number is not refused as a
-     * replay.
-     */
+    /** R16: the last will is of the same process, so that its sequence number is not refused as a replay. */
     @Test
     void aLastWillOfAnEarlierIncarnationChangesNothing() {
         isReady();

@@ -52,29 +52,27 @@ class LastWillTrackerTest {
                 Set.of(DRIVER),
                 epoch,
                 PERIOD,
-                ImmutableSortedMap.of(
-                        id("b"), message(sequenceNumber), id("c"), message(sequenceNumber + 1)));
+                ImmutableSortedMap.of(id("b"), message(sequenceNumber), id("c"), message(sequenceNumber + 1)));
     }
 
     private static Message message(long sequenceNumber) {
-        Header header =
-                new Header(
-                        id("a"),
-                        1,
-                        1,
-                        sequenceNumber,
-                        1,
-                        1,
-                        1,
-                        1,
-                        1,
-                        new ConfigVersion(1, 1),
-                        Header.Wants.OUT,
-                        false,
-                        ImmutableSet.of(),
-                        Duration.ZERO,
-                        ReleaseProgress.NONE,
-                        OverdueGroups.NONE);
+        Header header = new Header(
+                id("a"),
+                1,
+                1,
+                sequenceNumber,
+                1,
+                1,
+                1,
+                1,
+                1,
+                new ConfigVersion(1, 1),
+                Header.Wants.OUT,
+                false,
+                ImmutableSet.of(),
+                Duration.ZERO,
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
         return new Message(header, new Message.LastWill());
     }
 
@@ -127,7 +125,8 @@ class LastWillTrackerTest {
         handOver();
         Moment later = NOW.plus(PERIOD);
 
-        assertThat(will.made(later, Set.of(DRIVER), 3, PERIOD, ImmutableSortedMap.of())).isEmpty();
+        assertThat(will.made(later, Set.of(DRIVER), 3, PERIOD, ImmutableSortedMap.of()))
+                .isEmpty();
 
         assertThat(will.allows(SCRIPTS)).isFalse();
         assertThat(will.wakeAt()).isEqualTo(later.plus(PERIOD));
@@ -143,9 +142,7 @@ class LastWillTrackerTest {
         assertThat(will.allows(SCRIPTS)).isFalse();
         assertThat(due(NOW, 3, DRIVER, SCRIPTS)).isEqualTo(LastWillTracker.Step.TAKE_BACK);
         assertThat(will.takeBack()).isEqualTo("d");
-        assertThat(due(NOW, 4, DRIVER, SCRIPTS))
-                .as("asked")
-                .isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 4, DRIVER, SCRIPTS)).as("asked").isEqualTo(LastWillTracker.Step.NOTHING);
         assertThat(will.allows(SCRIPTS)).as("not answered").isFalse();
         assertThat(will.takenBack("e")).isFalse();
         assertThat(will.takenBack("d")).isTrue();
@@ -166,9 +163,7 @@ class LastWillTrackerTest {
         assertThat(will.takeBack()).isEqualTo("d");
         assertThat(due(NOW, 4, DRIVER)).as("asked").isEqualTo(LastWillTracker.Step.NOTHING);
         assertThat(will.takenBack("d")).isTrue();
-        assertThat(due(NOW, false, 4, DRIVER))
-                .as("until that is lowered")
-                .isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, false, 4, DRIVER)).as("until that is lowered").isEqualTo(LastWillTracker.Step.NOTHING);
         assertThat(due(NOW, 4, DRIVER)).isEqualTo(LastWillTracker.Step.HAND_OVER);
         assertThat(made(4, 100)).isPresent();
         assertThat(due(NOW, 4, DRIVER)).as("that is over").isEqualTo(LastWillTracker.Step.NOTHING);
@@ -190,9 +185,7 @@ class LastWillTrackerTest {
         assertThat(will.ended("d")).isTrue();
         assertThat(will.ended("d")).as("its next process had none").isFalse();
         assertThat(will.allows(SCRIPTS)).isTrue();
-        assertThat(due(NOW, 3, DRIVER))
-                .as("not ready again")
-                .isEqualTo(LastWillTracker.Step.NOTHING);
+        assertThat(due(NOW, 3, DRIVER)).as("not ready again").isEqualTo(LastWillTracker.Step.NOTHING);
     }
 
     @Test

@@ -11,24 +11,17 @@ import org.junit.jupiter.api.Test;
 class LinkTest {
     private static final long SEGMENT = 7;
     private static final ServerId B = new ServerId("b");
-    private static final Message.LinkReport WITNESS =
-            new Message.LinkReport(SEGMENT, false, true, true);
+    private static final Message.LinkReport WITNESS = new Message.LinkReport(SEGMENT, false, true, true);
 
     private final Link link = new Link();
 
     private void round(boolean sent, ServerId... heard) {
         link.probed(
-                new LinkProbe(
-                        "eth0",
-                        SEGMENT,
-                        ImmutableSortedSet.of("ip"),
-                        sent,
-                        ImmutableSortedSet.copyOf(heard)),
+                new LinkProbe("eth0", SEGMENT, ImmutableSortedSet.of("ip"), sent, ImmutableSortedSet.copyOf(heard)),
                 true);
     }
 
-    private Link.State after(
-            int rounds, Message.LinkReport report, boolean sent, ServerId... heard) {
+    private Link.State after(int rounds, Message.LinkReport report, boolean sent, ServerId... heard) {
         for (int i = 0; i < rounds; i++) {
             link.received(B, report);
             round(sent, heard);
@@ -79,8 +72,7 @@ class LinkTest {
     @Test
     void reportsEndWhenBothHearEachOther() {
         round(true);
-        assertThat(link.takeReport(B))
-                .contains(new Message.LinkReport(SEGMENT, false, false, false));
+        assertThat(link.takeReport(B)).contains(new Message.LinkReport(SEGMENT, false, false, false));
 
         round(true, B);
         assertThat(link.takeReport(B)).contains(new Message.LinkReport(SEGMENT, true, false, true));

@@ -21,12 +21,7 @@ class LongLeaseTest {
     private static final long FEW = 512 + 20;
 
     private static final Timing TIMING =
-            new Timing(
-                    Duration.ofMillis(20),
-                    Duration.ofSeconds(20),
-                    Duration.ofSeconds(3),
-                    Duration.ZERO,
-                    3);
+            new Timing(Duration.ofMillis(20), Duration.ofSeconds(20), Duration.ofSeconds(3), Duration.ZERO, 3);
 
     private static ClusterSpec clusterSpec() {
         ClusterConfig file = documented().configuration();
@@ -38,12 +33,9 @@ class LongLeaseTest {
 
     @Test
     void noLastWillGetsTooOldForTheReplayWindow() {
-        NodeCluster all =
-                new NodeCluster(
-                        clusterSpec(),
-                        text -> {
-                            throw new IllegalArgumentException("there is no other");
-                        });
+        NodeCluster all = new NodeCluster(clusterSpec(), text -> {
+            throw new IllegalArgumentException("there is no other");
+        });
         NodeCluster.TestNode owner = all.testNode("flip1");
         all.allStart();
         all.until(() -> all.table().equals(List.of("192.168.0.1 flip1", "192.168.0.2 flip")));
@@ -54,11 +46,10 @@ class LongLeaseTest {
         all.passes(TIMING.pingTimeout().dividedBy(2));
 
         assertThat(owner.lastWills).hasSizeGreaterThan(before + 1);
-        List<Long> sequenceNumbers =
-                owner.lastWills.stream()
-                        .map(lastWill -> lastWill.messages().values().iterator().next().header())
-                        .map(Header::sequenceNumber)
-                        .toList();
+        List<Long> sequenceNumbers = owner.lastWills.stream()
+                .map(lastWill -> lastWill.messages().values().iterator().next().header())
+                .map(Header::sequenceNumber)
+                .toList();
         for (int at = 1; at < sequenceNumbers.size(); at++) {
             assertThat(sequenceNumbers.get(at) - sequenceNumbers.get(at - 1)).isLessThan(FEW);
         }

@@ -27,8 +27,7 @@ class LostDatumTest {
     private static final ClusterSpec CATALOG = clusterSpec(SERVERS, driven(SCRIPTS, "ip_driver"));
 
     private static List<String> loses(ReconcilerFixture stage, String datum) {
-        stage.reconciler.reported(
-                stage.now(), new Event.Lost("ip", datum, Step.DRIVER, "somebody took it"));
+        stage.reconciler.reported(stage.now(), new Event.Lost("ip", datum, Step.DRIVER, "somebody took it"));
         return stage.reconcile();
     }
 
@@ -62,8 +61,7 @@ class LostDatumTest {
         ReconcilerFixture stage = holding(CATALOG);
         removes(stage, "1");
 
-        stage.reconciler.runEnded(
-                stage.now(), stage.lastRun.id(), new RunOutcome.NotStarted("no driver"));
+        stage.reconciler.runEnded(stage.now(), stage.lastRun.id(), new RunOutcome.NotStarted("no driver"));
 
         assertThat(stage.reconcile()).contains("down 1");
     }
@@ -114,15 +112,8 @@ class LostDatumTest {
 
     @Test
     void onlyTheLostDatumOfAGroupIsAcquiredAgain() {
-        ClusterSpec grouped =
-                clusterSpec(
-                        SERVERS,
-                        driven(
-                                spec(
-                                        SystemSpec.Kind.SHARD,
-                                        List.of("a"),
-                                        List.of(group("g", "1", "2"))),
-                                "ip_driver"));
+        ClusterSpec grouped = clusterSpec(
+                SERVERS, driven(spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("g", "1", "2"))), "ip_driver"));
         ReconcilerFixture stage = ReconcilerFixture.of("a");
         stage.says("b", 1);
         stage.says("c", 1);
@@ -155,8 +146,10 @@ class LostDatumTest {
         ResourceAgent.Scripts scripts = new ResourceAgent.Scripts("up", "down");
         ResourceAgent.Driver driver = new ResourceAgent.Driver("down");
 
-        assertThat(scripts.releasesLike(new ResourceAgent.Scripts("other", "down"))).isTrue();
-        assertThat(scripts.releasesLike(new ResourceAgent.Scripts("up", "other"))).isFalse();
+        assertThat(scripts.releasesLike(new ResourceAgent.Scripts("other", "down")))
+                .isTrue();
+        assertThat(scripts.releasesLike(new ResourceAgent.Scripts("up", "other")))
+                .isFalse();
         assertThat(scripts.releasesLike(driver)).isFalse();
         assertThat(driver.releasesLike(scripts)).isFalse();
         assertThat(driver.releasesLike(new ResourceAgent.Driver("down"))).isTrue();

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The cost of one run does not depend on the number of data. A node that checks thousands of data
- * each time answers no ping meanwhile, and loses its lease.
+ * The cost of one run does not depend on the number of data. A node that checks thousands of data each time answers no
+ * ping meanwhile, and loses its lease.
  */
 class ManyDataTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
@@ -27,8 +27,7 @@ class ManyDataTest {
     private static final int MANY = 4 * FEW;
 
     /**
-     * Most growth of the cost: twice the growth of the data. A full check after each run would take
-     * four times as much.
+     * Most growth of the cost: twice the growth of the data. A full check after each run would take four times as much.
      */
     private static final int MAX_COUNT = 2 * MANY / FEW;
 
@@ -44,8 +43,7 @@ class ManyDataTest {
     }
 
     /** Number of comparisons until nothing is left to do. */
-    private static long comparisons(
-            int data, BiFunction<ReconcilerFixture, String, List<String>> aliveEnds) {
+    private static long comparisons(int data, BiFunction<ReconcilerFixture, String, List<String>> aliveEnds) {
         ReconcilerFixture stage = stage(data, 1);
         Queue<String> todo = new ArrayDeque<>(stage.reconcile());
         int ended = 0;
@@ -62,9 +60,7 @@ class ManyDataTest {
         return stage.comparisons;
     }
 
-    /**
-     * Number of comparisons for an event that brings no news, while all data wait for a release.
-     */
+    /** Number of comparisons for an event that brings no news, while all data wait for a release. */
     private static long comparisonsInVain(int data) {
         ReconcilerFixture stage = stage(data, 0);
         assertThat(stage.reconcile()).containsExactly("settle 1");
@@ -92,7 +88,6 @@ class ManyDataTest {
         long few = comparisons(FEW, ReconcilerFixture::failsToAcquire);
 
         assertThat(few).isGreaterThan(FEW);
-        assertThat(comparisons(MANY, ReconcilerFixture::failsToAcquire))
-                .isLessThan(few * MAX_COUNT);
+        assertThat(comparisons(MANY, ReconcilerFixture::failsToAcquire)).isLessThan(few * MAX_COUNT);
     }
 }

@@ -18,26 +18,18 @@ import org.junit.jupiter.api.Test;
 /** Hundreds of systems, all at home on a. */
 class ManySystemsTest {
     private static final int SYSTEMS = 300;
-    private static final ClusterSpecReader NONE =
-            text -> {
-                throw new IllegalArgumentException(text);
-            };
+    private static final ClusterSpecReader NONE = text -> {
+        throw new IllegalArgumentException(text);
+    };
 
-    private final ClusterSpec clusterSpec =
-            Given.clusterSpec(
-                    Stream.of("a", "b", "c").map(Given::server).toList(),
-                    IntStream.range(0, SYSTEMS)
-                            .mapToObj(it -> system("s" + it))
-                            .toArray(SystemSpec[]::new));
+    private final ClusterSpec clusterSpec = Given.clusterSpec(
+            Stream.of("a", "b", "c").map(Given::server).toList(),
+            IntStream.range(0, SYSTEMS).mapToObj(it -> system("s" + it)).toArray(SystemSpec[]::new));
     private final NodeCluster all = new NodeCluster(clusterSpec, NONE);
     private final NodeCluster.TestNode home = all.testNode("a");
 
     private static SystemSpec system(String name) {
-        SystemSpec it =
-                Given.spec(
-                        SystemSpec.Kind.SHARD,
-                        List.of("a", "b"),
-                        List.of(Given.preferring(name, "a")));
+        SystemSpec it = Given.spec(SystemSpec.Kind.SHARD, List.of("a", "b"), List.of(Given.preferring(name, "a")));
         return new SystemSpec(
                 name,
                 it.kind(),
@@ -56,14 +48,9 @@ class ManySystemsTest {
     }
 
     private void turnUnfit() {
-        home.step(
-                new Event.Reported(
-                        clusterSpec.systems().keySet().stream()
-                                .map(
-                                        it ->
-                                                new Event.Checked(
-                                                        it, Fitness.UNFIT, "long ".repeat(100)))
-                                .collect(ImmutableList.toImmutableList())));
+        home.step(new Event.Reported(clusterSpec.systems().keySet().stream()
+                .map(it -> new Event.Checked(it, Fitness.UNFIT, "long ".repeat(100)))
+                .collect(ImmutableList.toImmutableList())));
     }
 
     @Test
@@ -91,11 +78,9 @@ class ManySystemsTest {
         all.passes(Duration.ofSeconds(1));
 
         for (int failures = 0; failures < 2; failures++) {
-            home.step(
-                    new Event.Reported(
-                            clusterSpec.systems().keySet().stream()
-                                    .map(it -> new Event.Failed(it, it, Step.SCRIPTS, "not there"))
-                                    .collect(ImmutableList.toImmutableList())));
+            home.step(new Event.Reported(clusterSpec.systems().keySet().stream()
+                    .map(it -> new Event.Failed(it, it, Step.SCRIPTS, "not there"))
+                    .collect(ImmutableList.toImmutableList())));
             all.passes(Duration.ofSeconds(5));
         }
 

@@ -16,8 +16,7 @@ import org.junit.jupiter.api.Test;
 class MaturityTest {
     private static final Duration MATURE = Duration.ofSeconds(30);
     private static final List<String> ALL_UP = List.of("192.168.0.1 flip1", "192.168.0.2 flip");
-    private static final List<String> FLIP_HAS_BOTH =
-            List.of("192.168.0.1 flip", "192.168.0.2 flip");
+    private static final List<String> FLIP_HAS_BOTH = List.of("192.168.0.1 flip", "192.168.0.2 flip");
 
     private final ClusterSpec clusterSpec = maturing(documented());
     private final NodeCluster all = new NodeCluster(clusterSpec, MaturityTest::refuse);
@@ -89,8 +88,7 @@ class MaturityTest {
         start("flip");
         start("flip2");
 
-        assertThat(all.until(() -> all.table().equals(FLIP_HAS_BOTH)))
-                .isLessThan(Duration.ofSeconds(4));
+        assertThat(all.until(() -> all.table().equals(FLIP_HAS_BOTH))).isLessThan(Duration.ofSeconds(4));
     }
 
     @Test

@@ -27,9 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Several nodes on a perfect network with perfect disks. Faults of the world are the simulator's
- * part. A node has the name of its server. With an apostrophe, it is another machine with the same
- * id.
+ * Several nodes on a perfect network with perfect disks. Faults of the world are the simulator's part. A node has the
+ * name of its server. With an apostrophe, it is another machine with the same id.
  */
 final class NodeCluster {
     private static final Duration NETWORK = Duration.ofMillis(1);
@@ -78,16 +77,8 @@ final class NodeCluster {
         }
 
         void starts(ClusterSpec file, ClusterSpecReader reader, Rules rules) {
-            node =
-                    Optional.of(
-                            new Node(
-                                    id,
-                                    file,
-                                    reader,
-                                    disk,
-                                    new SplittableRandom(name.hashCode() + 31L * starts),
-                                    now,
-                                    rules));
+            node = Optional.of(
+                    new Node(id, file, reader, disk, new SplittableRandom(name.hashCode() + 31L * starts), now, rules));
             step(new Event.Ticked());
         }
 
@@ -102,11 +93,10 @@ final class NodeCluster {
         }
 
         void step(Event event) {
-            node.ifPresent(
-                    present -> {
-                        present.step(now, event, this);
-                        wake(present);
-                    });
+            node.ifPresent(present -> {
+                present.step(now, event, this);
+                wake(present);
+            });
         }
 
         /** Proposes a document, as an operator's change of the one in force. */
@@ -117,26 +107,22 @@ final class NodeCluster {
         private void wake(Node present) {
             Moment wakeAt = present.wakeAt();
             if (!wakeAt.equals(Moment.FOREVER)) {
-                mine(
-                        Moment.later(wakeAt, now).since(now),
-                        () -> {
-                            if (!present.wakeAt().isAfter(now)) {
-                                step(new Event.Ticked());
-                            }
-                        });
+                mine(Moment.later(wakeAt, now).since(now), () -> {
+                    if (!present.wakeAt().isAfter(now)) {
+                        step(new Event.Ticked());
+                    }
+                });
             }
         }
 
         /** Does something later, if the same process still runs. */
         private void mine(Duration delay, Runnable what) {
             int present = starts;
-            after(
-                    delay,
-                    () -> {
-                        if (starts == present) {
-                            what.run();
-                        }
-                    });
+            after(delay, () -> {
+                if (starts == present) {
+                    what.run();
+                }
+            });
         }
 
         @Override
@@ -145,21 +131,16 @@ final class NodeCluster {
                 testNodes.values().stream()
                         .filter(testNode -> testNode.id.equals(to) && !cut.contains(testNode.name))
                         .filter(testNode -> testNode.gets.test(message.body()))
-                        .forEach(
-                                testNode ->
-                                        after(
-                                                NETWORK,
-                                                () -> testNode.step(new Event.Received(message))));
+                        .forEach(testNode -> after(NETWORK, () -> testNode.step(new Event.Received(message))));
             }
         }
 
         @Override
         public void persist(PersistentState persistentState, long number) {
-            Runnable durable =
-                    () -> {
-                        disk = Optional.of(persistentState);
-                        step(new Event.Persisted(number));
-                    };
+            Runnable durable = () -> {
+                disk = Optional.of(persistentState);
+                step(new Event.Persisted(number));
+            };
             mine(DISK, diskStalled ? () -> stalled.add(durable) : durable);
         }
 
@@ -177,17 +158,13 @@ final class NodeCluster {
                 mostHolders.merge(run.datum(), holders(run.datum()), Math::max);
             }
             RunOutcome runOutcome =
-                    runOutcomes.getOrDefault(
-                            run.verb().word() + " " + run.datum(),
-                            new RunOutcome.Succeeded(SCRIPT));
-            mine(
-                    SCRIPT,
-                    () -> {
-                        if (run.verb() == Verb.DOWN && runOutcome instanceof RunOutcome.Succeeded) {
-                            held.remove(run.datum());
-                        }
-                        step(new Event.RunEnded(run.id(), runOutcome));
-                    });
+                    runOutcomes.getOrDefault(run.verb().word() + " " + run.datum(), new RunOutcome.Succeeded(SCRIPT));
+            mine(SCRIPT, () -> {
+                if (run.verb() == Verb.DOWN && runOutcome instanceof RunOutcome.Succeeded) {
+                    held.remove(run.datum());
+                }
+                step(new Event.RunEnded(run.id(), runOutcome));
+            });
         }
 
         @Override
@@ -277,21 +254,15 @@ final class NodeCluster {
     }
 
     private int holders(String datum) {
-        return (int)
-                testNodes.values().stream()
-                        .filter(testNode -> testNode.held.contains(datum))
-                        .count();
+        return (int) testNodes.values().stream()
+                .filter(testNode -> testNode.held.contains(datum))
+                .count();
     }
 
     /** Real holders of all data, as "datum server". */
     List<String> table() {
         List<String> table = new ArrayList<>();
-        testNodes
-                .values()
-                .forEach(
-                        testNode ->
-                                testNode.held.forEach(
-                                        datum -> table.add(datum + " " + testNode.name)));
+        testNodes.values().forEach(testNode -> testNode.held.forEach(datum -> table.add(datum + " " + testNode.name)));
         table.sort(String::compareTo);
         return table;
     }

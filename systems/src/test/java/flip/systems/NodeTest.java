@@ -28,13 +28,10 @@ import org.junit.jupiter.api.Test;
 /** Whole nodes with their real membership. */
 class NodeTest {
     private static final List<String> ALL_UP = List.of("192.168.0.1 flip1", "192.168.0.2 flip");
-    private static final List<String> FLIP_HAS_BOTH =
-            List.of("192.168.0.1 flip", "192.168.0.2 flip");
+    private static final List<String> FLIP_HAS_BOTH = List.of("192.168.0.1 flip", "192.168.0.2 flip");
 
     private static final ClusterSpec STOPPING =
-            clusterSpec(
-                    documented().configuration().roster().servers(),
-                    stopping(Given.ip(documented())));
+            clusterSpec(documented().configuration().roster().servers(), stopping(Given.ip(documented())));
 
     private static ClusterSpec read(String text) {
         if (!text.equals("configuration 1")) {
@@ -113,11 +110,9 @@ class NodeTest {
 
         assertThat(flip.status().servers())
                 .hasEntrySatisfying(
-                        Given.id("flip2"),
-                        it -> assertThat(it.behind()).isGreaterThan(Duration.ofSeconds(6)))
+                        Given.id("flip2"), it -> assertThat(it.behind()).isGreaterThan(Duration.ofSeconds(6)))
                 .hasEntrySatisfying(
-                        Given.id("flip1"),
-                        it -> assertThat(it.behind()).isLessThan(Duration.ofSeconds(1)));
+                        Given.id("flip1"), it -> assertThat(it.behind()).isLessThan(Duration.ofSeconds(1)));
     }
 
     /** Without a lease, a server does not acquire its data again with their new config. */
@@ -129,8 +124,7 @@ class NodeTest {
         long epoch = flip.node().view().epoch();
         assertThat(flip.status().behind(epoch)).isEmpty();
 
-        all.testNode("flip1").gets =
-                it -> !(it instanceof Message.Ack || it instanceof Message.Relay);
+        all.testNode("flip1").gets = it -> !(it instanceof Message.Ack || it instanceof Message.Relay);
         all.passes(Duration.ofSeconds(3));
 
         assertThat(flip.status().behind(epoch)).containsExactly(Given.id("flip1"));
@@ -145,9 +139,7 @@ class NodeTest {
         flip.proposes("configuration 1");
 
         for (int turn = 0; turn < 6; turn++) {
-            flip.step(
-                    new Event.Checked(
-                            "ip", turn % 2 == 0 ? Fitness.UNFIT : Fitness.FIT, "a reason"));
+            flip.step(new Event.Checked("ip", turn % 2 == 0 ? Fitness.UNFIT : Fitness.FIT, "a reason"));
             all.passes(Duration.ofSeconds(3));
         }
 
@@ -239,9 +231,7 @@ class NodeTest {
     @Test
     void aServerWithAFailingScriptIsExcludedUntilItIsNeeded() {
         NodeCluster all = new NodeCluster(documented(), NodeTest::read);
-        all.testNode("flip1")
-                .runOutcomes
-                .put("alive 192.168.0.1", new RunOutcome.Failed(Duration.ZERO, "exit code 3"));
+        all.testNode("flip1").runOutcomes.put("alive 192.168.0.1", new RunOutcome.Failed(Duration.ZERO, "exit code 3"));
         all.allStart();
 
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
@@ -268,25 +258,17 @@ class NodeTest {
     @Test
     void aServerThatCannotReadTheAgreedConfigurationHandsOverItsData() {
         NodeCluster all = new NodeCluster(documented(), NodeTest::read);
-        ClusterSpecReader older =
-                text -> {
-                    throw new IllegalArgumentException("a key of a later version");
-                };
+        ClusterSpecReader older = text -> {
+            throw new IllegalArgumentException("a key of a later version");
+        };
         all.testNode("flip").starts(documented(), NodeTest::read, Rules.ALL);
         all.testNode("flip1").starts(documented(), older, Rules.ALL);
         all.testNode("flip2").starts(documented(), NodeTest::read, Rules.ALL);
         all.until(() -> all.table().equals(ALL_UP));
 
         all.testNode("flip").proposes("configuration 1");
-        Duration took =
-                all.until(
-                        () ->
-                                all.table()
-                                        .equals(
-                                                List.of(
-                                                        "192.168.0.1 flip",
-                                                        "192.168.0.2 flip",
-                                                        "192.168.0.3 flip")));
+        Duration took = all.until(
+                () -> all.table().equals(List.of("192.168.0.1 flip", "192.168.0.2 flip", "192.168.0.3 flip")));
 
         assertThat(took).isLessThan(Duration.ofSeconds(5));
         assertThat(all.mostHolders.values()).containsOnly(1);
@@ -303,11 +285,9 @@ class NodeTest {
         all.testNode("flip").proposes("nonsense");
 
         assertThat(all.testNode("flip").notices)
-                .contains(
-                        new Notice.Told(
-                                Notice.Code.CONFIG_REFUSED,
-                                "a configuration is refused, nothing changes: line 1 is no"
-                                        + " configuration"));
+                .contains(new Notice.Told(
+                        Notice.Code.CONFIG_REFUSED,
+                        "a configuration is refused, nothing changes: line 1 is no" + " configuration"));
     }
 
     @Test
@@ -321,7 +301,9 @@ class NodeTest {
 
         assertThat(all.table()).as("two votes are needed").containsExactly("192.168.0.2 flip");
         assertThat(all.testNode("flip2").status().persistedBehind()).isPositive();
-        assertThat(all.testNode("flip").status().leased()).as("pings are answered").isTrue();
+        assertThat(all.testNode("flip").status().leased())
+                .as("pings are answered")
+                .isTrue();
         all.testNode("flip2").diskRecovers();
         all.until(() -> all.table().equals(FLIP_HAS_BOTH));
     }
@@ -359,30 +341,27 @@ class NodeTest {
 
     @Test
     void anUnreadableConfigurationInTheStateStopsTheStart() {
-        PersistentState persistentState =
-                new PersistentState(
-                        1,
-                        1,
-                        1,
-                        View.NONE,
-                        Ballot.ZERO,
-                        Ballot.ZERO,
-                        View.NONE,
-                        "hieroglyphs",
-                        "",
-                        PossibleHoldings.NOTHING,
-                        RecoveryOrder.NONE);
+        PersistentState persistentState = new PersistentState(
+                1,
+                1,
+                1,
+                View.NONE,
+                Ballot.ZERO,
+                Ballot.ZERO,
+                View.NONE,
+                "hieroglyphs",
+                "",
+                PossibleHoldings.NOTHING,
+                RecoveryOrder.NONE);
 
-        assertThatThrownBy(
-                        () ->
-                                new Node(
-                                        Given.id("flip"),
-                                        documented(),
-                                        NodeTest::read,
-                                        Optional.of(persistentState),
-                                        new SplittableRandom(1),
-                                        Given.at(0),
-                                        Rules.ALL))
+        assertThatThrownBy(() -> new Node(
+                        Given.id("flip"),
+                        documented(),
+                        NodeTest::read,
+                        Optional.of(persistentState),
+                        new SplittableRandom(1),
+                        Given.at(0),
+                        Rules.ALL))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 1 is no configuration");
     }

@@ -50,7 +50,9 @@ class OutboxTest {
         }
 
         assertThat(outbox.hold(say("s" + Outbox.MAX_MESSAGES, 1))).isTrue();
-        assertThat(outbox.hold(say("s" + (Outbox.MAX_MESSAGES + 1), 1))).as("told once").isFalse();
+        assertThat(outbox.hold(say("s" + (Outbox.MAX_MESSAGES + 1), 1)))
+                .as("told once")
+                .isFalse();
 
         assertThat(outbox.persisted(1))
                 .hasSize(Outbox.MAX_MESSAGES)

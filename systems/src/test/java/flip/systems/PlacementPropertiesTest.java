@@ -30,9 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Properties of every placement, for random configurations and views. No group is missing or held
- * twice, and none moves without need. While at most one server is down, no server has two groups
- * more than another.
+ * Properties of every placement, for random configurations and views. No group is missing or held twice, and none moves
+ * without need. While at most one server is down, no server has two groups more than another.
  */
 @Tag("slow")
 class PlacementPropertiesTest {
@@ -54,9 +53,7 @@ class PlacementPropertiesTest {
 
         View view(ClusterSpec clusterSpec, int upBits) {
             return Given.view(
-                    1,
-                    clusterSpec,
-                    up(upBits).stream().map(ServerId::value).toArray(String[]::new));
+                    1, clusterSpec, up(upBits).stream().map(ServerId::value).toArray(String[]::new));
         }
     }
 
@@ -74,8 +71,7 @@ class PlacementPropertiesTest {
                         View now = carriers.view(clusterSpec, up);
                         assertSharded(of(clusterSpec, now, "shard"), carriers.up(up), servers);
                         assertOnlyOrphansMoved(clusterSpec, allUp, now, carriers.up(up));
-                        assertThat(of(clusterSpec, now, "replicate").values())
-                                .allMatch(carriers.up(up)::equals);
+                        assertThat(of(clusterSpec, now, "replicate").values()).allMatch(carriers.up(up)::equals);
                         assertThat(of(clusterSpec, now, "singleton").values())
                                 .allMatch(carriers.up(up).stream().limit(1).toList()::equals);
                     }
@@ -85,8 +81,8 @@ class PlacementPropertiesTest {
     }
 
     /**
-     * Several systems of all kinds, each with its own servers, groups, preferences and priorities,
-     * with exclusions and an arbiter.
+     * Several systems of all kinds, each with its own servers, groups, preferences and priorities, with exclusions and
+     * an arbiter.
      */
     @Test
     void everyGroupIsPlacedOnceOnAnEligibleServerForAllConfigurations() {
@@ -95,27 +91,20 @@ class PlacementPropertiesTest {
             List<Server> servers = new ArrayList<>();
             int count = random.nextInt(1, MAX_SERVERS + 1);
             for (int each = 0; each < count; each++) {
-                servers.add(
-                        random.nextBoolean()
-                                ? server("s" + each)
-                                : server("s" + each, random.nextInt(4)));
+                servers.add(random.nextBoolean() ? server("s" + each) : server("s" + each, random.nextInt(4)));
             }
             servers.add(server("arbiter", 0));
-            SystemSpec[] specs =
-                    IntStream.rangeClosed(1, random.nextInt(1, 4))
-                            .mapToObj(number -> named(any(random, count), "system " + number))
-                            .toArray(SystemSpec[]::new);
+            SystemSpec[] specs = IntStream.rangeClosed(1, random.nextInt(1, 4))
+                    .mapToObj(number -> named(any(random, count), "system " + number))
+                    .toArray(SystemSpec[]::new);
             ClusterSpec clusterSpec = clusterSpec(servers, specs);
             int upBits = random.nextInt(1 << count);
             View view =
-                    excluding(
-                            new Carriers(servers).view(clusterSpec, upBits),
-                            exclusions(random, clusterSpec, count));
+                    excluding(new Carriers(servers).view(clusterSpec, upBits), exclusions(random, clusterSpec, count));
 
-            Exclusion[] ofTheUp =
-                    view.exclusions().stream()
-                            .filter(each -> view.isUp(each.server()))
-                            .toArray(Exclusion[]::new);
+            Exclusion[] ofTheUp = view.exclusions().stream()
+                    .filter(each -> view.isUp(each.server()))
+                    .toArray(Exclusion[]::new);
 
             for (SystemSpec spec : clusterSpec.systems().values()) {
                 Map<String, ImmutableList<ServerId>> now = Placement.of(spec, view);
@@ -139,11 +128,10 @@ class PlacementPropertiesTest {
 
     /** Makes a system of any kind on some of the servers. */
     private static SystemSpec any(SplittableRandom random, int servers) {
-        List<String> carriers =
-                IntStream.range(0, servers)
-                        .filter(each -> random.nextInt(4) > 0)
-                        .mapToObj(each -> "s" + each)
-                        .toList();
+        List<String> carriers = IntStream.range(0, servers)
+                .filter(each -> random.nextInt(4) > 0)
+                .mapToObj(each -> "s" + each)
+                .toList();
         Kind kind = KINDS.get(random.nextInt(KINDS.size()));
         List<DataGroup> groups = new ArrayList<>();
         for (int group = random.nextInt(9); group > 0; group--) {
@@ -151,22 +139,19 @@ class PlacementPropertiesTest {
                     switch (random.nextInt(3)) {
                         case 0 -> Given.group("datum " + group);
                         case 1 -> Given.group("group " + group, group + "a", group + "b");
-                        default ->
-                                Given.preferring("datum " + group, "s" + random.nextInt(servers));
+                        default -> Given.preferring("datum " + group, "s" + random.nextInt(servers));
                     });
         }
         return spec(kind, carriers, groups);
     }
 
-    private static Exclusion[] exclusions(
-            SplittableRandom random, ClusterSpec clusterSpec, int servers) {
+    private static Exclusion[] exclusions(SplittableRandom random, ClusterSpec clusterSpec, int servers) {
         List<Exclusion> exclusions = new ArrayList<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
             for (DataGroup group : spec.groups()) {
                 for (int each = 0; each < servers; each++) {
                     if (random.nextInt(5) == 0) {
-                        exclusions.add(
-                                new Exclusion(Given.id("s" + each), spec.name(), group.name()));
+                        exclusions.add(new Exclusion(Given.id("s" + each), spec.name(), group.name()));
                     }
                 }
             }
@@ -177,32 +162,27 @@ class PlacementPropertiesTest {
     /** Number of servers that should hold a group. */
     private static int holders(SystemSpec spec, DataGroup group, View view) {
         List<ServerId> up = spec.servers().stream().filter(view::isUp).toList();
-        int allowed =
-                (int) up.stream().filter(each -> !isExcluded(each, spec, group, view)).count();
-        return spec.kind() == Kind.REPLICATE
-                ? allowed == 0 ? up.size() : allowed
-                : Math.min(up.size(), 1);
+        int allowed = (int)
+                up.stream().filter(each -> !isExcluded(each, spec, group, view)).count();
+        return spec.kind() == Kind.REPLICATE ? allowed == 0 ? up.size() : allowed : Math.min(up.size(), 1);
     }
 
     /**
-     * Checks that no excluded server holds the group, unless all are excluded, and that the
-     * preferred one does if it may.
+     * Checks that no excluded server holds the group, unless all are excluded, and that the preferred one does if it
+     * may.
      */
     private static boolean mayHave(ServerId owner, SystemSpec spec, DataGroup group, View view) {
-        List<ServerId> allowed =
-                spec.servers().stream()
-                        .filter(view::isUp)
-                        .filter(each -> !isExcluded(each, spec, group, view))
-                        .toList();
-        Optional<ServerId> preferred =
-                spec.kind() == Kind.REPLICATE
-                        ? Optional.empty()
-                        : group.preferred().stream().filter(allowed::contains).findFirst();
+        List<ServerId> allowed = spec.servers().stream()
+                .filter(view::isUp)
+                .filter(each -> !isExcluded(each, spec, group, view))
+                .toList();
+        Optional<ServerId> preferred = spec.kind() == Kind.REPLICATE
+                ? Optional.empty()
+                : group.preferred().stream().filter(allowed::contains).findFirst();
         return preferred.map(owner::equals).orElse(allowed.isEmpty() || allowed.contains(owner));
     }
 
-    private static boolean isExcluded(
-            ServerId server, SystemSpec spec, DataGroup group, View view) {
+    private static boolean isExcluded(ServerId server, SystemSpec spec, DataGroup group, View view) {
         return view.exclusions().contains(new Exclusion(server, spec.name(), group.name()));
     }
 
@@ -218,9 +198,11 @@ class PlacementPropertiesTest {
 
     /** Makes a system of each kind, with the same servers and data. */
     private static ClusterSpec everyKind(Carriers carriers, int data) {
-        List<String> names = carriers.all().stream().map(each -> each.id().value()).toList();
-        List<DataGroup> groups =
-                IntStream.range(0, data).mapToObj(each -> Given.group("d" + each)).toList();
+        List<String> names =
+                carriers.all().stream().map(each -> each.id().value()).toList();
+        List<DataGroup> groups = IntStream.range(0, data)
+                .mapToObj(each -> Given.group("d" + each))
+                .toList();
         List<Server> roster = new ArrayList<>(carriers.all());
         roster.add(server("arbiter", 0));
         return clusterSpec(
@@ -230,21 +212,17 @@ class PlacementPropertiesTest {
                 named(spec(Kind.SINGLETON, names, groups.stream().limit(1).toList()), "singleton"));
     }
 
-    private static Map<String, ImmutableList<ServerId>> of(
-            ClusterSpec clusterSpec, View view, String system) {
+    private static Map<String, ImmutableList<ServerId>> of(ClusterSpec clusterSpec, View view, String system) {
         return Placement.of(Objects.requireNonNull(clusterSpec.systems().get(system)), view);
     }
 
-    private static void assertSharded(
-            Map<String, ImmutableList<ServerId>> owners, List<ServerId> up, int servers) {
+    private static void assertSharded(Map<String, ImmutableList<ServerId>> owners, List<ServerId> up, int servers) {
         Map<ServerId, Integer> counts = new TreeMap<>();
         up.forEach(each -> counts.put(each, 0));
-        owners.values()
-                .forEach(
-                        each -> {
-                            assertThat(each).hasSize(Math.min(up.size(), 1));
-                            each.forEach(owner -> counts.merge(owner, 1, Integer::sum));
-                        });
+        owners.values().forEach(each -> {
+            assertThat(each).hasSize(Math.min(up.size(), 1));
+            each.forEach(owner -> counts.merge(owner, 1, Integer::sum));
+        });
         assertThat(counts.keySet()).as("who has something").hasSameElementsAs(up);
         int most = counts.values().stream().mapToInt(Integer::intValue).max().orElse(0);
         int fewest = counts.values().stream().mapToInt(Integer::intValue).min().orElse(0);
@@ -253,17 +231,14 @@ class PlacementPropertiesTest {
         }
     }
 
-    private static void assertOnlyOrphansMoved(
-            ClusterSpec clusterSpec, View allUp, View now, List<ServerId> up) {
+    private static void assertOnlyOrphansMoved(ClusterSpec clusterSpec, View allUp, View now, List<ServerId> up) {
         for (String kind : List.of("shard", "singleton")) {
             Map<String, ImmutableList<ServerId>> owners = of(clusterSpec, now, kind);
-            of(clusterSpec, allUp, kind)
-                    .forEach(
-                            (group, home) -> {
-                                if (up.containsAll(home)) {
-                                    assertThat(owners.get(group)).isEqualTo(home);
-                                }
-                            });
+            of(clusterSpec, allUp, kind).forEach((group, home) -> {
+                if (up.containsAll(home)) {
+                    assertThat(owners.get(group)).isEqualTo(home);
+                }
+            });
         }
     }
 }

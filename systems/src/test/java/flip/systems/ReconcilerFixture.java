@@ -44,18 +44,17 @@ final class ReconcilerFixture {
     final List<Notice> notices = new ArrayList<>();
 
     /** Last run that was started. */
-    Run lastRun =
-            new Run(
-                    0,
-                    "",
-                    "",
-                    Verb.DOWN,
-                    new ResourceAgent.Scripts("", ""),
-                    "",
-                    ImmutableSortedMap.of(),
-                    Duration.ZERO,
-                    Duration.ZERO,
-                    Supervision.NONE);
+    Run lastRun = new Run(
+            0,
+            "",
+            "",
+            Verb.DOWN,
+            new ResourceAgent.Scripts("", ""),
+            "",
+            ImmutableSortedMap.of(),
+            Duration.ZERO,
+            Duration.ZERO,
+            Supervision.NONE);
 
     /** Grace period of the last cancelled run, or the limit of the last urgent one. */
     Duration lastLimit = Duration.ZERO;
@@ -94,11 +93,7 @@ final class ReconcilerFixture {
     }
 
     private ReconcilerFixture(
-            String self,
-            Rules rules,
-            ClusterSpec file,
-            List<ConfiguredDatum> leftBehind,
-            boolean foreign) {
+            String self, Rules rules, ClusterSpec file, List<ConfiguredDatum> leftBehind, boolean foreign) {
         this.self = id(self);
         reconciler = new Reconciler(this.self, rules, file, leftBehind, foreign, now);
     }
@@ -108,9 +103,7 @@ final class ReconcilerFixture {
         return new ReconcilerFixture(self, Rules.ALL, file, List.of(), true);
     }
 
-    /**
-     * Makes a server that has nothing to sweep, has an incarnation, and has a lease for an hour.
-     */
+    /** Makes a server that has nothing to sweep, has an incarnation, and has a lease for an hour. */
     static ReconcilerFixture of(String self, Rules rules) {
         ReconcilerFixture stage = new ReconcilerFixture(self, rules);
         stage.reconcile();
@@ -160,8 +153,7 @@ final class ReconcilerFixture {
 
     /** Reports a check of the host, which cannot serve these systems. */
     void validates(long revision, String... unusable) {
-        reconciler.reported(
-                now, new Event.Validated(revision, ImmutableSortedSet.copyOf(unusable)));
+        reconciler.reported(now, new Event.Validated(revision, ImmutableSortedSet.copyOf(unusable)));
     }
 
     void installs(View installed) {
@@ -180,10 +172,9 @@ final class ReconcilerFixture {
 
     /** Only active run for a datum and a verb. */
     private Run running(Verb verb, String datum) {
-        List<Run> runs =
-                on.values().stream()
-                        .filter(run -> run.verb() == verb && subject(run).equals(datum))
-                        .toList();
+        List<Run> runs = on.values().stream()
+                .filter(run -> run.verb() == verb && subject(run).equals(datum))
+                .toList();
         if (runs.size() != 1) {
             throw new AssertionError(verb + " of " + datum + " does not run once: " + on);
         }
@@ -263,7 +254,8 @@ final class ReconcilerFixture {
             return "settle " + settle.epoch();
         }
         if (action instanceof Action.Exclude exclude) {
-            return "exclude " + exclude.exclusions().stream().map(group -> group.group()).toList();
+            return "exclude "
+                    + exclude.exclusions().stream().map(group -> group.group()).toList();
         }
         if (action instanceof Action.Defend defend) {
             return "defend " + defend.name().datum();
@@ -288,12 +280,10 @@ final class ReconcilerFixture {
     }
 
     private ImmutableSortedMap<ServerId, MemberStatus> members() {
-        return ImmutableSortedMap.copyOf(
-                members,
-                (one, other) -> {
-                    comparisons++;
-                    return one.compareTo(other);
-                });
+        return ImmutableSortedMap.copyOf(members, (one, other) -> {
+            comparisons++;
+            return one.compareTo(other);
+        });
     }
 
     NodeStatus.HoldingState state(String datum) {

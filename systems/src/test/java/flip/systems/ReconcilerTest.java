@@ -31,11 +31,9 @@ class ReconcilerTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
 
     /** The plan gives 1 to a and 2 to b when all servers are up. */
-    private static final ClusterSpec CATALOG =
-            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec CATALOG = clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
 
-    private static final ClusterSpec STOPPING =
-            clusterSpec(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
+    private static final ClusterSpec STOPPING = clusterSpec(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
 
     /** Makes a stage in which server a holds 1, and all have settled. */
     static ReconcilerFixture holding(ClusterSpec clusterSpec) {
@@ -120,7 +118,9 @@ class ReconcilerTest {
         ClusterSpec grown = clusterSpec(1, SERVERS, spec(List.of("a", "b"), "1", "2", "3"));
         stage.installs(view(3, grown, "a", "c"), grown);
         assertThat(stage.reconcile()).containsExactly("settle 3");
-        assertThat(stage.settledNews).as("3 is new: its owner waits for everybody").isTrue();
+        assertThat(stage.settledNews)
+                .as("3 is new: its owner waits for everybody")
+                .isTrue();
     }
 
     @Test
@@ -137,8 +137,7 @@ class ReconcilerTest {
         ReconcilerFixture relinquishing = ready();
         relinquishing.reconciler.releaseAll(1);
 
-        for (ReconcilerFixture stage :
-                List.of(unleased, proposedDown, behind, anotherLife, relinquishing)) {
+        for (ReconcilerFixture stage : List.of(unleased, proposedDown, behind, anotherLife, relinquishing)) {
             stage.installs(all, CATALOG);
             assertThat(stage.reconcile()).doesNotContain("alive 1");
             assertThat(stage.reconcile()).doesNotContain("alive 1");
@@ -216,9 +215,7 @@ class ReconcilerTest {
     /** I3: all releases must fit the guard, so none waits for another. */
     @Test
     void underStopTheEndOfALeaseIgnoresTheLimitOfParallelRuns() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS, Given.parallel(stopping(spec(List.of("a"), "1", "2", "3")), 1));
+        ClusterSpec clusterSpec = clusterSpec(SERVERS, Given.parallel(stopping(spec(List.of("a"), "1", "2", "3")), 1));
         ReconcilerFixture stage = ready();
         stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).containsExactly("alive 1", "settle 1");
@@ -233,13 +230,8 @@ class ReconcilerTest {
 
     @Test
     void underFreezeTheEndOfALeaseEndsOnlyRunningAlives() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS,
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a"),
-                                List.of(group("1"), group("pair", "2", "3"))));
+        ClusterSpec clusterSpec = clusterSpec(
+                SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(group("1"), group("pair", "2", "3"))));
         ReconcilerFixture stage = ready();
         stage.installs(view(1, clusterSpec, "a", "b", "c"), clusterSpec);
         assertThat(stage.reconcile()).containsExactly("alive 1", "alive 2", "settle 1");
@@ -305,10 +297,7 @@ class ReconcilerTest {
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(
-                Given.with(
-                        view,
-                        "a",
-                        new ServerState(new Incarnation(identity, 2), ServerState.State.UP, true)),
+                Given.with(view, "a", new ServerState(new Incarnation(identity, 2), ServerState.State.UP, true)),
                 CATALOG);
         assertThat(stage.reconcile()).containsExactly("alive 1", "settle 2");
     }
@@ -350,10 +339,7 @@ class ReconcilerTest {
     void aRunThatIsNotActiveCannotEnd() {
         ReconcilerFixture stage = ReconcilerFixture.of("a");
 
-        assertThatThrownBy(
-                        () ->
-                                stage.reconciler.runEnded(
-                                        stage.now(), 4711, new RunOutcome.Succeeded(Duration.ZERO)))
+        assertThatThrownBy(() -> stage.reconciler.runEnded(stage.now(), 4711, new RunOutcome.Succeeded(Duration.ZERO)))
                 .isInstanceOf(AssertionError.class);
     }
 
@@ -391,18 +377,19 @@ class ReconcilerTest {
         stage.installs(view(2, CATALOG, "b", "c"), CATALOG);
         stage.reconcile();
         assertThat(stage.notices)
-                .containsExactly(
-                        new Notice.Assigned(
-                                "ip",
-                                ImmutableList.of("1"),
-                                ImmutableList.of("1"),
-                                ImmutableList.of(new ServerId("a")),
-                                ImmutableList.of(new ServerId("b")),
-                                "a is down"));
+                .containsExactly(new Notice.Assigned(
+                        "ip",
+                        ImmutableList.of("1"),
+                        ImmutableList.of("1"),
+                        ImmutableList.of(new ServerId("a")),
+                        ImmutableList.of(new ServerId("b")),
+                        "a is down"));
 
         ClusterSpec empty = clusterSpec(1, SERVERS);
         stage.installs(view(3, empty, "a", "b", "c"), empty);
         stage.reconcile();
-        assertThat(stage.notices).as("what an operator has removed is no problem").isEmpty();
+        assertThat(stage.notices)
+                .as("what an operator has removed is no problem")
+                .isEmpty();
     }
 }

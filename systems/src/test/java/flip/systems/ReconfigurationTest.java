@@ -27,10 +27,8 @@ import org.junit.jupiter.api.Test;
 /** Environment of scripts, and effects of a new configuration on the data of server a. */
 class ReconfigurationTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
-    private static final ClusterSpec CATALOG =
-            clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
-    private static final ClusterSpec STOPPING =
-            clusterSpec(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
+    private static final ClusterSpec CATALOG = clusterSpec(SERVERS, spec(List.of("a", "b"), "1", "2"));
+    private static final ClusterSpec STOPPING = clusterSpec(SERVERS, stopping(spec(List.of("a", "b"), "1", "2")));
 
     @Test
     void aViewWithoutItsConfigurationStartsAndSettlesNothing() {
@@ -49,23 +47,13 @@ class ReconfigurationTest {
     @Test
     void aDatumIsReleasedByItsOldToolBeforeTheNewOneAcquiresIt() {
         ReconcilerFixture stage = holding(CATALOG);
-        DataGroup changed =
-                new DataGroup(
-                        "1",
-                        ImmutableList.of(
-                                new Datum(
-                                        "1",
-                                        "{\"interface\":\"eth1\"}",
-                                        ImmutableSortedMap.of("FLIP_CONFIG_interface", "eth1"))),
-                        ImmutableList.of());
+        DataGroup changed = new DataGroup(
+                "1",
+                ImmutableList.of(new Datum(
+                        "1", "{\"interface\":\"eth1\"}", ImmutableSortedMap.of("FLIP_CONFIG_interface", "eth1"))),
+                ImmutableList.of());
         ClusterSpec next =
-                clusterSpec(
-                        1,
-                        SERVERS,
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a", "b"),
-                                List.of(changed, group("2"))));
+                clusterSpec(1, SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a", "b"), List.of(changed, group("2"))));
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(view(2, next, "a", "b", "c"), next);
@@ -82,22 +70,11 @@ class ReconfigurationTest {
         configure(stage, version, config, List.of("a", "b"));
     }
 
-    private static void configure(
-            ReconcilerFixture stage, long version, String config, List<String> carriers) {
-        DataGroup changed =
-                new DataGroup(
-                        "1",
-                        ImmutableList.of(new Datum("1", config, ImmutableSortedMap.of())),
-                        ImmutableList.of());
-        ClusterSpec next =
-                clusterSpec(
-                        version,
-                        SERVERS,
-                        stopping(
-                                spec(
-                                        SystemSpec.Kind.SHARD,
-                                        carriers,
-                                        List.of(changed, group("2")))));
+    private static void configure(ReconcilerFixture stage, long version, String config, List<String> carriers) {
+        DataGroup changed = new DataGroup(
+                "1", ImmutableList.of(new Datum("1", config, ImmutableSortedMap.of())), ImmutableList.of());
+        ClusterSpec next = clusterSpec(
+                version, SERVERS, stopping(spec(SystemSpec.Kind.SHARD, carriers, List.of(changed, group("2")))));
         stage.says("b", version + 1);
         stage.says("c", version + 1);
         stage.installs(view(version + 1, next, "a", "b", "c"), next);
@@ -159,13 +136,11 @@ class ReconfigurationTest {
     @Test
     void aNewDatumThatFailsDoesNotTakeItsGroupAlong() {
         ReconcilerFixture stage = holding(CATALOG);
-        DataGroup grown =
-                new DataGroup(
-                        "1",
-                        ImmutableList.of(group("0").data().get(0), group("1").data().get(0)),
-                        ImmutableList.of());
-        ClusterSpec next =
-                clusterSpec(1, SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(grown)));
+        DataGroup grown = new DataGroup(
+                "1",
+                ImmutableList.of(group("0").data().get(0), group("1").data().get(0)),
+                ImmutableList.of());
+        ClusterSpec next = clusterSpec(1, SERVERS, spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(grown)));
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(view(2, next, "a", "b", "c"), next);
@@ -208,8 +183,7 @@ class ReconfigurationTest {
     @Test
     void aDatumThatMovesToAnotherSystemIsReleasedFirst() {
         ReconcilerFixture stage = holding(CATALOG);
-        ClusterSpec renamed =
-                clusterSpec(1, SERVERS, Given.named(spec(List.of("a", "b"), "1", "2"), "address"));
+        ClusterSpec renamed = clusterSpec(1, SERVERS, Given.named(spec(List.of("a", "b"), "1", "2"), "address"));
         stage.says("b", 2);
         stage.says("c", 2);
         stage.installs(view(2, renamed, "a", "b", "c"), renamed);

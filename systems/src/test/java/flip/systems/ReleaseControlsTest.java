@@ -13,18 +13,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Controls of rule R11 that random simulation does not find. The same steps break I3 without the
- * rule, and not with it.
+ * Controls of rule R11 that random simulation does not find. The same steps break I3 without the rule, and not with it.
  */
 class ReleaseControlsTest {
     private static final String DATUM = "192.168.0.1";
     private static final List<String> ALL_UP = List.of("192.168.0.1 flip1", "192.168.0.2 flip");
-    private static final List<String> FLIP_HAS_BOTH =
-            List.of("192.168.0.1 flip", "192.168.0.2 flip");
+    private static final List<String> FLIP_HAS_BOTH = List.of("192.168.0.1 flip", "192.168.0.2 flip");
     private static final ClusterSpec STOPPING =
-            clusterSpec(
-                    documented().configuration().roster().servers(),
-                    stopping(Given.ip(documented())));
+            clusterSpec(documented().configuration().roster().servers(), stopping(Given.ip(documented())));
 
     private static ClusterSpec read(String text) {
         throw new IllegalArgumentException("nobody has any other configuration: " + text);
@@ -60,8 +56,8 @@ class ReleaseControlsTest {
     }
 
     /**
-     * The holder is cut off just after its lease was extended. Another machine with its id starts
-     * and hears the others. Then the owner comes back.
+     * The holder is cut off just after its lease was extended. Another machine with its id starts and hears the others.
+     * Then the owner comes back.
      */
     private static NodeCluster anotherMachineSpeaks(Rules rules) {
         NodeCluster all = takenOver(rules);

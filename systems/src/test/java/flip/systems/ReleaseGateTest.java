@@ -32,20 +32,17 @@ import org.junit.jupiter.api.Test;
 
 /** Rule R11 on server a, for the datum 1, which every plan here gives to a. */
 class ReleaseGateTest {
-    private static final List<Server> SERVERS =
-            List.of(server("a"), server("b"), server("c"), server("d"));
+    private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"), server("d"));
 
     /** Server d is an arbiter. */
-    private static final ClusterSpec CATALOG =
-            clusterSpec(SERVERS, spec(List.of("a", "b", "c"), "1", "2", "3"));
+    private static final ClusterSpec CATALOG = clusterSpec(SERVERS, spec(List.of("a", "b", "c"), "1", "2", "3"));
 
     private final PlanHistory history = new PlanHistory();
     private final Map<ServerId, MemberStatus> members = new TreeMap<>();
 
     private Set<ServerId> awaited(Rules rules, Plan plan) {
         PlacedGroup placed = plan.find(new DatumName("ip", "1")).orElseThrow();
-        return new ReleaseGate(id("a"), rules, history)
-                .awaited(placed, plan, ImmutableSortedMap.copyOf(members));
+        return new ReleaseGate(id("a"), rules, history).awaited(placed, plan, ImmutableSortedMap.copyOf(members));
     }
 
     private Set<ServerId> awaited(Plan plan) {
@@ -122,7 +119,9 @@ class ReleaseGateTest {
         assertThat(awaited(plan)).containsExactly(id("b"));
 
         says("b", 4);
-        assertThat(awaited(plan)).as("settled for the plan that gave it the datum").isNotEmpty();
+        assertThat(awaited(plan))
+                .as("settled for the plan that gave it the datum")
+                .isNotEmpty();
 
         says("b", 5);
         assertThat(awaited(plan)).isEmpty();
@@ -153,11 +152,7 @@ class ReleaseGateTest {
     @Test
     void aServerThatIsDownOrOutIsNotAwaited() {
         View view = view(5, CATALOG, "a");
-        View out =
-                Given.with(
-                        view,
-                        "c",
-                        new ServerState(new Incarnation(3, 1), ServerState.State.OUT, true));
+        View out = Given.with(view, "c", new ServerState(new Incarnation(3, 1), ServerState.State.OUT, true));
 
         assertThat(awaited(plan(out, CATALOG))).isEmpty();
     }
@@ -176,15 +171,9 @@ class ReleaseGateTest {
 
     @Test
     void aDatumFromAnotherGroupOrSystemIsTheSameDatum() {
-        ClusterSpec before =
-                clusterSpec(
-                        SERVERS,
-                        Given.named(
-                                spec(
-                                        SystemSpec.Kind.SHARD,
-                                        List.of("b"),
-                                        List.of(Given.group("pair", "1", "2"))),
-                                "old"));
+        ClusterSpec before = clusterSpec(
+                SERVERS,
+                Given.named(spec(SystemSpec.Kind.SHARD, List.of("b"), List.of(Given.group("pair", "1", "2"))), "old"));
         ClusterSpec after = clusterSpec(1, SERVERS, spec(List.of("a"), "1"));
         plan(view(4, before, "a", "b"), before);
         Plan plan = plan(view(5, after, "a", "b"), after);
@@ -196,9 +185,7 @@ class ReleaseGateTest {
     @Test
     void aReplicatedGroupWaitsForNoServer() {
         ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS,
-                        spec(SystemSpec.Kind.REPLICATE, List.of("a", "b"), List.of(group("1"))));
+                clusterSpec(SERVERS, spec(SystemSpec.Kind.REPLICATE, List.of("a", "b"), List.of(group("1"))));
 
         assertThat(awaited(plan(view(5, clusterSpec, "a", "b"), clusterSpec))).isEmpty();
     }
@@ -206,12 +193,9 @@ class ReleaseGateTest {
     @Test
     void aSingletonWaitsLikeAShardedGroup() {
         ClusterSpec clusterSpec =
-                clusterSpec(
-                        SERVERS,
-                        spec(SystemSpec.Kind.SINGLETON, List.of("a", "b"), List.of(group("1"))));
+                clusterSpec(SERVERS, spec(SystemSpec.Kind.SINGLETON, List.of("a", "b"), List.of(group("1"))));
 
-        assertThat(awaited(plan(view(5, clusterSpec, "a", "b"), clusterSpec)))
-                .containsExactly(id("b"));
+        assertThat(awaited(plan(view(5, clusterSpec, "a", "b"), clusterSpec))).containsExactly(id("b"));
     }
 
     @Test
@@ -232,18 +216,17 @@ class ReleaseGateTest {
     void thePlansOfAnotherClusterSayNothing() {
         plan(3, "a", "b", "c");
         View view = view(4, CATALOG, "a", "b");
-        Plan other =
-                plan(
-                        new View(
-                                view.clusterId() + 1,
-                                1,
-                                view.epoch(),
-                                view.configVersion(),
-                                view.longestBinding(),
-                                view.quorum(),
-                                view.serverStates(),
-                                view.exclusions()),
-                        CATALOG);
+        Plan other = plan(
+                new View(
+                        view.clusterId() + 1,
+                        1,
+                        view.epoch(),
+                        view.configVersion(),
+                        view.longestBinding(),
+                        view.quorum(),
+                        view.serverStates(),
+                        view.exclusions()),
+                CATALOG);
         says("b", 3);
 
         assertThat(awaited(other)).containsExactly(id("b"));

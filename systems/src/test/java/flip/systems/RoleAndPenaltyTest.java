@@ -188,21 +188,12 @@ class RoleAndPenaltyTest {
 
     private static HealthCheck check(String name, Fitness failure) {
         return new HealthCheck(
-                HealthCheck.Kind.PROCESS,
-                ImmutableList.of(name),
-                true,
-                A_MOMENT,
-                A_MOMENT,
-                1,
-                1,
-                failure);
+                HealthCheck.Kind.PROCESS, ImmutableList.of(name), true, A_MOMENT, A_MOMENT, 1, 1, failure);
     }
 
     private SystemSpec spec(HealthCheck... checks) {
         return Given.stopping(Given.spec(List.of("a", "b"), "x"))
-                .with(
-                        Supervision.of(
-                                ImmutableList.copyOf(checks), releases, failback, Program.NONE));
+                .with(Supervision.of(ImmutableList.copyOf(checks), releases, failback, Program.NONE));
     }
 
     private void startWithPenalties() {
@@ -249,11 +240,8 @@ class RoleAndPenaltyTest {
     }
 
     private ClusterSpec document(HealthCheck... checks) {
-        ClusterSpec next =
-                Given.clusterSpec(
-                        documents.size(),
-                        Stream.of("a", "b", "c").map(Given::server).toList(),
-                        spec(checks));
+        ClusterSpec next = Given.clusterSpec(
+                documents.size(), Stream.of("a", "b", "c").map(Given::server).toList(), spec(checks));
         documents.put(next.configuration().text(), next);
         return next;
     }
@@ -268,6 +256,8 @@ class RoleAndPenaltyTest {
     }
 
     private long acquisitions(String server) {
-        return all.testNode(server).runs.stream().filter(it -> it.verb() == Verb.ALIVE).count();
+        return all.testNode(server).runs.stream()
+                .filter(it -> it.verb() == Verb.ALIVE)
+                .count();
     }
 }

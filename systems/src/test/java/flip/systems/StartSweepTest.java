@@ -56,10 +56,9 @@ class StartSweepTest {
             assertThat(stage.notices).allMatch(Notice::isWarning);
             assertThat(stage.notices)
                     .extracting(Notice::sentence)
-                    .containsExactly(
-                            "down of ip/1 failed after 5 ms: exit code 2; tried again in "
-                                    + wait.toMillis()
-                                    + " ms; until it succeeds the datum counts as held here");
+                    .containsExactly("down of ip/1 failed after 5 ms: exit code 2; tried again in "
+                            + wait.toMillis()
+                            + " ms; until it succeeds the datum counts as held here");
 
             assertThat(stage.reconciler.wakeAt()).isEqualTo(stage.now().plus(wait));
             stage.passes(wait.minusMillis(1));
@@ -73,8 +72,7 @@ class StartSweepTest {
     /** For instance, an address on an interface that is gone. */
     @Test
     void aServerServesOtherDataAlthoughItCannotReleaseOneOfItsFormerLife() {
-        ClusterSpec two =
-                clusterSpec(List.of(server("a"), server("b")), spec(List.of("a", "b"), "1", "2"));
+        ClusterSpec two = clusterSpec(List.of(server("a"), server("b")), spec(List.of("a", "b"), "1", "2"));
         ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, two);
         stage.reconcile();
         stage.releases("2");
@@ -95,9 +93,7 @@ class StartSweepTest {
 
     @Test
     void noMoreDownsRunAtATimeThanConfigured() {
-        ClusterSpec many =
-                clusterSpec(
-                        List.of(server("a")), Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
+        ClusterSpec many = clusterSpec(List.of(server("a")), Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
         ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, many);
 
         assertThat(stage.reconcile()).containsExactly("down 1", "down 2");
@@ -109,21 +105,14 @@ class StartSweepTest {
     @Test
     void aDatumThatEitherToolMayHaveAcquiredIsReleasedByBoth() {
         ClusterSpec agreed = clusterSpec(List.of(server("a")), spec(List.of("a"), "1", "2"));
-        DataGroup moved =
-                new DataGroup(
-                        "1",
-                        ImmutableList.of(
-                                new Datum(
-                                        "1", "{\"interface\":\"eth1\"}", ImmutableSortedMap.of())),
-                        ImmutableList.of());
-        ClusterSpec file =
-                clusterSpec(
-                        1,
-                        List.of(server("a")),
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a"),
-                                List.of(moved, Given.group("2"), Given.group("3"))));
+        DataGroup moved = new DataGroup(
+                "1",
+                ImmutableList.of(new Datum("1", "{\"interface\":\"eth1\"}", ImmutableSortedMap.of())),
+                ImmutableList.of());
+        ClusterSpec file = clusterSpec(
+                1,
+                List.of(server("a")),
+                spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(moved, Given.group("2"), Given.group("3"))));
         ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, file, agreed);
 
         assertThat(stage.reconcile()).containsExactly("down 1", "down 2", "down 3");

@@ -63,7 +63,9 @@ class StepsTest {
     }
 
     private static List<String> runs(List<String> actions) {
-        return actions.stream().filter(it -> it.matches("(alive|down|cancel) .*")).toList();
+        return actions.stream()
+                .filter(it -> it.matches("(alive|down|cancel) .*"))
+                .toList();
     }
 
     @Test
@@ -85,12 +87,10 @@ class StepsTest {
         install(2, "b", "1", "2");
 
         assertThat(runs(stage.reconcile())).containsExactly("down 1 JOB");
-        assertThat(runs(stage.releases("1 JOB")))
-                .containsExactly("down 1 SCRIPTS", "down 2 SCRIPTS");
+        assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 1 SCRIPTS", "down 2 SCRIPTS");
         assertThat(stage.lastRun.environment()).containsEntry("FLIP_REASON", "moved");
         assertThat(runs(stage.releases("1 SCRIPTS"))).isEmpty();
-        assertThat(runs(stage.releases("2 SCRIPTS")))
-                .containsExactly("down 1 DRIVER", "down 2 DRIVER");
+        assertThat(runs(stage.releases("2 SCRIPTS"))).containsExactly("down 1 DRIVER", "down 2 DRIVER");
         assertThat(stage.releases("1 DRIVER")).isEmpty();
         assertThat(stage.releases("2 DRIVER")).containsExactly("settle 2");
     }
@@ -100,15 +100,13 @@ class StepsTest {
     void onlyAnUnfitServerReleasesAsUnfit(Fitness fitness, String reason) {
         acquireAll();
         ClusterSpec config = config(2, "b", "1", "2");
-        ServerConditions conditions =
-                new ServerConditions(
-                        ImmutableSortedMap.of("ip", new HealthCondition(fitness, "a check", true)),
-                        ImmutableSortedSet.of(),
-                        ImmutableSortedSet.of());
+        ServerConditions conditions = new ServerConditions(
+                ImmutableSortedMap.of("ip", new HealthCondition(fitness, "a check", true)),
+                ImmutableSortedSet.of(),
+                ImmutableSortedSet.of());
 
         stage.installs(
-                Given.view(2, config, "a", "b")
-                        .with(ImmutableSortedSet.of(), Map.of(new ServerId("a"), conditions)),
+                Given.view(2, config, "a", "b").with(ImmutableSortedSet.of(), Map.of(new ServerId("a"), conditions)),
                 config);
         stage.reconcile();
         stage.releases("1 JOB");
@@ -122,12 +120,7 @@ class StepsTest {
         stage.leasedUntil(Given.at(0));
 
         assertThat(runs(stage.reconcile()))
-                .containsExactly(
-                        "down 1 DRIVER",
-                        "down 1 SCRIPTS",
-                        "down 1 JOB",
-                        "down 2 DRIVER",
-                        "down 2 SCRIPTS");
+                .containsExactly("down 1 DRIVER", "down 1 SCRIPTS", "down 1 JOB", "down 2 DRIVER", "down 2 SCRIPTS");
         assertThat(stage.lastRun.environment()).containsEntry("FLIP_REASON", "cut_off");
     }
 
@@ -147,8 +140,7 @@ class StepsTest {
         acquire("1 DRIVER", "2 DRIVER");
         stage.leasedUntil(Given.at(0));
 
-        assertThat(runs(stage.reconcile()))
-                .containsExactly("cancel 1 SCRIPTS", "down 1 DRIVER", "down 2 DRIVER");
+        assertThat(runs(stage.reconcile())).containsExactly("cancel 1 SCRIPTS", "down 1 DRIVER", "down 2 DRIVER");
         assertThat(runs(stage.isCancelled("1 SCRIPTS"))).containsExactly("down 1 SCRIPTS");
     }
 
@@ -214,15 +206,9 @@ class StepsTest {
     void dataWithDifferentStepsAreReleasedInReverse() {
         acquireAll();
         SystemSpec onlyScripts =
-                Given.spec(
-                        SystemSpec.Kind.SHARD,
-                        List.of("a"),
-                        List.of(Given.group("db", "1", "2", "3")));
+                Given.spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(Given.group("db", "1", "2", "3")));
         ClusterSpec next =
-                Given.clusterSpec(
-                        2,
-                        List.of(Given.server("a"), Given.server("b")),
-                        Given.stopping(onlyScripts));
+                Given.clusterSpec(2, List.of(Given.server("a"), Given.server("b")), Given.stopping(onlyScripts));
         install(2, next);
         // The host refuses the new settings, so only the new datum gets them.
         stage.reconciler.reported(stage.now(), new Event.Validated(2, ImmutableSortedSet.of("ip")));
@@ -232,8 +218,7 @@ class StepsTest {
         install(3, "b", "1", "2", "3");
         stage.reconcile();
 
-        assertThat(runs(stage.releases("1 JOB")))
-                .containsExactly("down 1 SCRIPTS", "down 2 SCRIPTS", "down 3 SCRIPTS");
+        assertThat(runs(stage.releases("1 JOB"))).containsExactly("down 1 SCRIPTS", "down 2 SCRIPTS", "down 3 SCRIPTS");
     }
 
     @Test
@@ -281,15 +266,10 @@ class StepsTest {
 
     @Test
     void aSweepAfterAChangeOfStepsRunsOneDownScriptAtATime() {
-        ClusterSpec onlyScripts =
-                Given.clusterSpec(
-                        List.of(Given.server("a")),
-                        Given.spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a"),
-                                List.of(Given.group("db", "1"))));
-        ReconcilerFixture restarted =
-                new ReconcilerFixture("a", Rules.ALL, onlyScripts, config(2, "a", "1"));
+        ClusterSpec onlyScripts = Given.clusterSpec(
+                List.of(Given.server("a")),
+                Given.spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(Given.group("db", "1"))));
+        ReconcilerFixture restarted = new ReconcilerFixture("a", Rules.ALL, onlyScripts, config(2, "a", "1"));
         restarted.namesSteps = true;
 
         assertThat(runs(restarted.reconcile())).containsOnlyOnce("down 1 SCRIPTS");
@@ -301,8 +281,7 @@ class StepsTest {
         ReconcilerFixture restarted = new ReconcilerFixture("a", Rules.ALL, config(1, "a", "1"));
         restarted.namesSteps = true;
 
-        assertThat(runs(restarted.reconcile()))
-                .containsExactly("down 1 DRIVER", "down 1 SCRIPTS", "down 1 JOB");
+        assertThat(runs(restarted.reconcile())).containsExactly("down 1 DRIVER", "down 1 SCRIPTS", "down 1 JOB");
         assertThat(restarted.lastRun.environment()).containsEntry("FLIP_REASON", "cleanup");
     }
 }

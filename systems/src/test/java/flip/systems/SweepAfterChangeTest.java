@@ -13,11 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /** Start sweep after a crash during a change of the configuration. */
 class SweepAfterChangeTest {
-    private static final ClusterSpec WITHOUT_FLIP1 =
-            clusterSpec(
-                    1,
-                    documented().configuration().roster().servers(),
-                    spec(List.of("flip"), "192.168.0.1", "192.168.0.2"));
+    private static final ClusterSpec WITHOUT_FLIP1 = clusterSpec(
+            1, documented().configuration().roster().servers(), spec(List.of("flip"), "192.168.0.1", "192.168.0.2"));
 
     private static ClusterSpec read(String text) {
         return text.equals("configuration 1") ? WITHOUT_FLIP1 : documented();

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Start sweep after a kill: it releases the data in the persistent state, and nothing else. */
 class SweepAfterKillTest {
-    private static final RunOutcome HANGS =
-            new RunOutcome.Failed(Duration.ofSeconds(10), "time-out");
+    private static final RunOutcome HANGS = new RunOutcome.Failed(Duration.ofSeconds(10), "time-out");
 
     private final Map<String, ClusterSpec> clusterSpecs = new TreeMap<>();
 
@@ -42,19 +41,15 @@ class SweepAfterKillTest {
                 .orElseThrow(() -> new IllegalArgumentException("no configuration: " + text));
     }
 
-    /**
-     * Makes a version of a system on one of three servers. Each datum may have its own
-     * configuration.
-     */
+    /** Makes a version of a system on one of three servers. Each datum may have its own configuration. */
     private ClusterSpec version(long number, String... data) {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        number,
-                        documented().configuration().roster().servers(),
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("flip"),
-                                List.of(data).stream().map(SweepAfterKillTest::made).toList()));
+        ClusterSpec clusterSpec = clusterSpec(
+                number,
+                documented().configuration().roster().servers(),
+                spec(
+                        SystemSpec.Kind.SHARD,
+                        List.of("flip"),
+                        List.of(data).stream().map(SweepAfterKillTest::made).toList()));
         clusterSpecs.put(clusterSpec.configuration().text(), clusterSpec);
         return clusterSpec;
     }
@@ -66,10 +61,7 @@ class SweepAfterKillTest {
                 : new DataGroup(
                         datum.substring(0, slash),
                         ImmutableList.of(
-                                new Datum(
-                                        datum.substring(0, slash),
-                                        datum.substring(slash),
-                                        ImmutableSortedMap.of())),
+                                new Datum(datum.substring(0, slash), datum.substring(slash), ImmutableSortedMap.of())),
                         ImmutableList.of());
     }
 
@@ -196,10 +188,9 @@ class SweepAfterKillTest {
 
         for (int gone = 1; gone < data.length; gone++) {
             flip.runOutcomes.put("down " + (9 + gone), HANGS);
-            flip.proposes(
-                    version(gone, Arrays.copyOfRange(data, gone, data.length))
-                            .configuration()
-                            .text());
+            flip.proposes(version(gone, Arrays.copyOfRange(data, gone, data.length))
+                    .configuration()
+                    .text());
             all.passes(Duration.ofSeconds(2));
         }
         flip.runOutcomes.clear();
@@ -216,11 +207,13 @@ class SweepAfterKillTest {
         for (int number = 1; number < Holdings.MAX_FORMER_CONFIGS; number++) {
             String datum = Integer.toString(number);
             flip.runOutcomes.put("down " + (number - 1), HANGS);
-            flip.proposes(version(number, datum + "/eth" + number).configuration().text());
+            flip.proposes(
+                    version(number, datum + "/eth" + number).configuration().text());
             all.until(() -> all.table().contains(datum + " flip"));
         }
         flip.runOutcomes.put("down " + (Holdings.MAX_FORMER_CONFIGS - 1), HANGS);
-        flip.proposes(version(Holdings.MAX_FORMER_CONFIGS, "9/eth9").configuration().text());
+        flip.proposes(
+                version(Holdings.MAX_FORMER_CONFIGS, "9/eth9").configuration().text());
 
         all.passes(Duration.ofSeconds(60));
         assertThat(all.table()).hasSize(Holdings.MAX_FORMER_CONFIGS).doesNotContain("9 flip");
@@ -254,10 +247,8 @@ class SweepAfterKillTest {
     private static PossibleHoldings naming(String system, String datum) {
         return new PossibleHoldings(
                 false,
-                ImmutableList.of(
-                        new PossibleHoldings.Part(
-                                "configuration 1",
-                                ImmutableSortedMap.of(system, ImmutableSortedSet.of(datum)))));
+                ImmutableList.of(new PossibleHoldings.Part(
+                        "configuration 1", ImmutableSortedMap.of(system, ImmutableSortedSet.of(datum)))));
     }
 
     private List<String> swept(Optional<PersistentState> persistentState) {

@@ -25,15 +25,7 @@ class SystemHealthTest {
 
     private static HealthCheck check(Fitness failure) {
         Duration second = Duration.ofSeconds(1);
-        return new HealthCheck(
-                HealthCheck.Kind.TCP,
-                ImmutableList.of("x:1"),
-                false,
-                second,
-                second,
-                2,
-                3,
-                failure);
+        return new HealthCheck(HealthCheck.Kind.TCP, ImmutableList.of("x:1"), false, second, second, 2, 3, failure);
     }
 
     private String fitness() {
@@ -44,11 +36,8 @@ class SystemHealthTest {
     private String probe(HealthCheck check, String tries) {
         List<String> words = new ArrayList<>();
         for (int at = 0; at < tries.length(); at++) {
-            health.probed(
-                    new Event.Probed(
-                            "web",
-                            check.id(),
-                            tries.charAt(at) == '+' ? Optional.empty() : Optional.of("no")));
+            health.probed(new Event.Probed(
+                    "web", check.id(), tries.charAt(at) == '+' ? Optional.empty() : Optional.of("no")));
             words.add(fitness());
         }
         return String.join(" ", words);
@@ -98,16 +87,9 @@ class SystemHealthTest {
     void thePauseGrowsAndIsForgiven() {
         FlapDamping damping = new FlapDamping();
 
-        assertThat(
-                        Stream.of(0, 1, 2, 3, 60)
-                                .map(
-                                        it ->
-                                                damping.recovered(
-                                                                new Moment(0)
-                                                                        .plus(
-                                                                                Duration.ofMinutes(
-                                                                                        it)))
-                                                        .toSeconds()))
+        assertThat(Stream.of(0, 1, 2, 3, 60)
+                        .map(it -> damping.recovered(new Moment(0).plus(Duration.ofMinutes(it)))
+                                .toSeconds()))
                 .containsExactly(0L, 5L, 10L, 20L, 0L);
     }
 }

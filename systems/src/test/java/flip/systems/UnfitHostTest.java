@@ -13,10 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** A host that lacks the interface of a system. */
 class UnfitHostTest {
-    private static final ClusterSpecReader NONE =
-            text -> {
-                throw new IllegalArgumentException(text);
-            };
+    private static final ClusterSpecReader NONE = text -> {
+        throw new IllegalArgumentException(text);
+    };
 
     private final ClusterSpec clusterSpec = documented();
     private final NodeCluster all = new NodeCluster(clusterSpec, NONE);

@@ -20,22 +20,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * I3, I10: a release that began under a lease must end within the guard after that lease, like all
- * other releases then.
+ * I3, I10: a release that began under a lease must end within the guard after that lease, like all other releases then.
  */
 class UrgentReleaseTest {
     private static final List<Server> SERVERS = List.of(server("a"), server("b"), server("c"));
     private static final SystemSpec FREEZING = spec(List.of("a", "b"), "1", "2");
     private static final ClusterSpec FROZEN = clusterSpec(SERVERS, FREEZING);
     private static final ClusterSpec STOPPING = clusterSpec(SERVERS, stopping(FREEZING));
-    private static final ClusterSpec DRIVEN =
-            clusterSpec(SERVERS, driven(stopping(FREEZING), "fake"));
+    private static final ClusterSpec DRIVEN = clusterSpec(SERVERS, driven(stopping(FREEZING), "fake"));
     private static final Duration GUARD = Given.TIMING.guard();
 
-    /**
-     * Server a holds 1, and the view gives it to another server. The lease ends after one and a
-     * half guards.
-     */
+    /** Server a holds 1, and the view gives it to another server. The lease ends after one and a half guards. */
     private static ReconcilerFixture releasing(ClusterSpec clusterSpec) {
         ReconcilerFixture stage = holding(clusterSpec);
         stage.leasedUntil(stage.now().plus(GUARD).plus(GUARD.dividedBy(2)));

@@ -24,22 +24,17 @@ import org.junit.jupiter.api.Test;
 class WantedExclusionsTest {
     private static final int MANY = 5000;
 
-    private final ClusterSpec clusterSpec =
-            clusterSpec(
-                    List.of(server("a"), server("b")),
-                    spec(
-                            List.of("a", "b"),
-                            IntStream.range(0, MANY)
-                                    .mapToObj(Integer::toString)
-                                    .toArray(String[]::new)));
+    private final ClusterSpec clusterSpec = clusterSpec(
+            List.of(server("a"), server("b")),
+            spec(
+                    List.of("a", "b"),
+                    IntStream.range(0, MANY).mapToObj(Integer::toString).toArray(String[]::new)));
     private final PendingGroups pendingGroups = new PendingGroups(id("a"));
     private final WantedExclusions wanted =
-            new WantedExclusions(
-                    new DesiredState(id("a"), clusterSpec), new Holdings(), pendingGroups);
+            new WantedExclusions(new DesiredState(id("a"), clusterSpec), new Holdings(), pendingGroups);
 
     private Plan plan(Exclusion... exclusions) {
-        return new Plan(
-                clusterSpec, excluding(view(1, clusterSpec, "a", "b"), exclusions), id("a"));
+        return new Plan(clusterSpec, excluding(view(1, clusterSpec, "a", "b"), exclusions), id("a"));
     }
 
     private void fail(PlacedGroup placed) {
@@ -54,8 +49,7 @@ class WantedExclusionsTest {
         wanted.update(at(1), true, List.of());
 
         assertThat(wanted.latest()).isEmpty();
-        View next =
-                plan().view().with(ImmutableSortedSet.of(), Map.of(id("a"), wanted.conditions()));
+        View next = plan().view().with(ImmutableSortedSet.of(), Map.of(id("a"), wanted.conditions()));
         assertThat(new Plan(clusterSpec, next, id("a")).ours()).isEmpty();
     }
 

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watch on the addresses that this server holds. It is a resident program that notices when
- * another host claims one of them, or when one is gone, and that announces them again
- * (docs/reference/watch.md). Where it cannot run, everything else goes on. No method waits for it.
+ * The watch on the addresses that this server holds. It is a resident program that notices when another host claims one
+ * of them, or when one is gone, and that announces them again (docs/reference/watch.md). Where it cannot run,
+ * everything else goes on. No method waits for it.
  */
 public final class AddressWatch implements AutoCloseable {
     /** Looked up like a script. */
@@ -101,17 +101,13 @@ public final class AddressWatch implements AutoCloseable {
      * @param drivers one of which may run the watch in its process
      */
     public AddressWatch(ScriptResolver folders, Path folder, DriverRegistry drivers) {
-        this(
-                () -> new DriverStarter(NAME, folders, folder).startWatch(drivers),
-                POLL_PERIOD,
-                ANSWER_TIMEOUT);
+        this(() -> new DriverStarter(NAME, folders, folder).startWatch(drivers), POLL_PERIOD, ANSWER_TIMEOUT);
     }
 
     public AddressWatch(Callable<DriverProcess> starter, Duration look, Duration answerTimeout) {
         this.look = look;
         this.answerTimeout = answerTimeout;
-        supervisor =
-                new Supervisor<>(NAME, new Protocol(), starter, DriverTimeouts.DEFAULT, threads);
+        supervisor = new Supervisor<>(NAME, new Protocol(), starter, DriverTimeouts.DEFAULT, threads);
     }
 
     private void change(Runnable verb) {
@@ -130,98 +126,89 @@ public final class AddressWatch implements AutoCloseable {
 
     /** Says whether the watch should run. */
     public void setWanted(boolean it) {
-        change(
-                () -> {
-                    wanted = it;
-                    trouble = trouble.filter(why -> it);
-                });
+        change(() -> {
+            wanted = it;
+            trouble = trouble.filter(why -> it);
+        });
     }
 
     /**
-     * Has an address announced as soon as a script has added it. Call {@link #watch} or {@link
-     * #cancelExpected} when the script has ended.
+     * Has an address announced as soon as a script has added it. Call {@link #watch} or {@link #cancelExpected} when
+     * the script has ended.
      *
      * @return false if the script must announce the address itself
      */
     public boolean expect(String system, String datum, String configJson) {
         String name = name(system, datum);
         String line = EXPECT + " " + name + " " + configJson;
-        change(
-                () -> {
-                    expected.put(name, line);
-                    if (offersExpect) {
-                        send(line);
-                    }
-                });
+        change(() -> {
+            expected.put(name, line);
+            if (offersExpect) {
+                send(line);
+            }
+        });
         return supervisor.query(protocol -> ready && offersExpect);
     }
 
     /** Undoes {@link #expect} after the script has failed. A watched address stays watched. */
     public void cancelExpected(String system, String datum) {
         String name = name(system, datum);
-        change(
-                () -> {
-                    if (expected.remove(name) != null && offersExpect) {
-                        send(watched.getOrDefault(name, "unwatch " + name));
-                    }
-                });
+        change(() -> {
+            if (expected.remove(name) != null && offersExpect) {
+                send(watched.getOrDefault(name, "unwatch " + name));
+            }
+        });
     }
 
     /** Watches an address that is held here. Its config names the interface. */
     public void watch(String system, String datum, String configJson) {
         String name = name(system, datum);
         String line = "watch " + name + " " + configJson;
-        change(
-                () -> {
-                    expected.remove(name);
-                    watched.put(name, line);
-                    send(line);
-                });
+        change(() -> {
+            expected.remove(name);
+            watched.put(name, line);
+            send(line);
+        });
     }
 
     /**
-     * Asks whether another host has an address that is not held here. The answer is the hardware
-     * address of that host. It is empty if there is none, and when nobody can be asked.
+     * Asks whether another host has an address that is not held here. The answer is the hardware address of that host.
+     * It is empty if there is none, and when nobody can be asked.
      */
-    public void probe(
-            String system, String datum, String configJson, Consumer<Optional<String>> answer) {
+    public void probe(String system, String datum, String configJson, Consumer<Optional<String>> answer) {
         String name = name(system, datum);
         String line = "ask " + name + " " + configJson;
-        change(
-                () -> {
-                    if (!wanted || trouble.isPresent()) {
-                        answer.accept(Optional.empty());
-                        return;
-                    }
-                    questions.put(name, new Question(line, System.nanoTime(), answer));
-                    send(line);
-                });
+        change(() -> {
+            if (!wanted || trouble.isPresent()) {
+                answer.accept(Optional.empty());
+                return;
+            }
+            questions.put(name, new Question(line, System.nanoTime(), answer));
+            send(line);
+        });
     }
 
     /** Watches an address no more. */
     public void unwatch(String system, String datum) {
         String name = name(system, datum);
-        change(
-                () -> {
-                    if (watched.remove(name) != null) {
-                        send("unwatch " + name);
-                    }
-                });
+        change(() -> {
+            if (watched.remove(name) != null) {
+                send("unwatch " + name);
+            }
+        });
     }
 
     /** Names the interfaces whose neighbours all servers should know. */
     public void shareNeighbours(Set<String> interfaces) {
-        String line =
-                interfaces.stream()
-                        .map(it -> " " + PercentEncoding.encode(it))
-                        .collect(Collectors.joining("", NO_NEIGHBOURS, ""));
-        change(
-                () -> {
-                    if (!line.equals(neighbours)) {
-                        neighbours = line;
-                        send(line);
-                    }
-                });
+        String line = interfaces.stream()
+                .map(it -> " " + PercentEncoding.encode(it))
+                .collect(Collectors.joining("", NO_NEIGHBOURS, ""));
+        change(() -> {
+            if (!line.equals(neighbours)) {
+                neighbours = line;
+                send(line);
+            }
+        });
     }
 
     /** Passes on what the watch of another server knows. Anything else is dropped. */
@@ -244,16 +231,15 @@ public final class AddressWatch implements AutoCloseable {
 
     /** Allows announcements for so long: no longer than this server surely owns its data. */
     public void renew(Duration length) {
-        change(
-                () -> {
-                    long now = System.nanoTime();
-                    boolean isBack = leaseUntilNanos.filter(until -> until - now <= 0).isPresent();
-                    leaseUntilNanos = Optional.of(now + length.toNanos());
-                    tellLease(now);
-                    if (isBack) {
-                        send("announce");
-                    }
-                });
+        change(() -> {
+            long now = System.nanoTime();
+            boolean isBack = leaseUntilNanos.filter(until -> until - now <= 0).isPresent();
+            leaseUntilNanos = Optional.of(now + length.toNanos());
+            tellLease(now);
+            if (isBack) {
+                send("announce");
+            }
+        });
     }
 
     /** Answers the question for the lease, once there is one. Each renewal would wake the watch. */
@@ -301,10 +287,9 @@ public final class AddressWatch implements AutoCloseable {
         if (questions.isEmpty()) {
             return;
         }
-        List<Question> old =
-                questions.values().stream()
-                        .filter(question -> question.askedNanos() - beforeNanos <= 0)
-                        .toList();
+        List<Question> old = questions.values().stream()
+                .filter(question -> question.askedNanos() - beforeNanos <= 0)
+                .toList();
         questions.values().removeAll(old);
         old.forEach(question -> question.answer().accept(Optional.empty()));
     }
@@ -321,11 +306,8 @@ public final class AddressWatch implements AutoCloseable {
             ready = true;
             offersExpect = List.of(words.split(" ", -1)).contains(EXPECT);
             orders.add(new Directive.Ready());
-            trouble.ifPresent(
-                    why ->
-                            Events.of(EventCode.WATCH_RECOVERED)
-                                    .publish(
-                                            "it is noticed again when another host claims an address"));
+            trouble.ifPresent(why -> Events.of(EventCode.WATCH_RECOVERED)
+                    .publish("it is noticed again when another host claims an address"));
             trouble = Optional.empty();
             misses = 0;
             lookNanos = nowNanos + look.toNanos();
@@ -405,8 +387,7 @@ public final class AddressWatch implements AutoCloseable {
             ready = false;
             giveUp(System.nanoTime());
             if (wanted) {
-                String sentence =
-                        "nobody here notices when another host claims an address: " + reason;
+                String sentence = "nobody here notices when another host claims an address: " + reason;
                 if (trouble.isEmpty()) { // Once, until it runs again.
                     Events.of(EventCode.WATCH_FAILED).publish("{}", sentence);
                 }

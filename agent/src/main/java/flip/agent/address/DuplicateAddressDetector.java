@@ -16,10 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Addresses that no server of the cluster has had yet, as far as this one knows. Another machine
- * may use one, because somebody mistyped it. So the address watch asks before {@code alive} (RFC
- * 5227, section 2.1). It never asks about an address that a server had: its next owner must not
- * wait. Only on the event loop.
+ * Addresses that no server of the cluster has had yet, as far as this one knows. Another machine may use one, because
+ * somebody mistyped it. So the address watch asks before {@code alive} (RFC 5227, section 2.1). It never asks about an
+ * address that a server had: its next owner must not wait. Only on the event loop.
  */
 public final class DuplicateAddressDetector {
     private final AddressWatch watch;
@@ -75,8 +74,6 @@ public final class DuplicateAddressDetector {
 
     /** Reason why an address is not acquired that this machine has. */
     public static String refusal(String hardware) {
-        return "another machine has this address: "
-                + hardware
-                + "; correct the address, or remove it there";
+        return "another machine has this address: " + hardware + "; correct the address, or remove it there";
     }
 }

@@ -46,9 +46,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks, every few seconds, which of the configured addresses are on this host, and which of their
- * interfaces are missing or have no carrier. A person, or the configuration of the network, may
- * have put an address here that belongs to another server.
+ * Looks, every few seconds, which of the configured addresses are on this host, and which of their interfaces are
+ * missing or have no carrier. A person, or the configuration of the network, may have put an address here that belongs
+ * to another server.
  */
 public final class HostMonitor implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(5);
@@ -196,21 +196,17 @@ public final class HostMonitor implements AutoCloseable {
                     network.probed(clusterSpec.configuration().roster(), self));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
-            return new Findings(
-                    ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of(), ImmutableList.of());
+            return new Findings(ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of(), ImmutableList.of());
         }
     }
 
     private static ImmutableMap<String, Event.Checked> unfit(Map<String, String> missing) {
         ImmutableMap.Builder<String, Event.Checked> all = ImmutableMap.builder();
-        missing.forEach(
-                (system, why) -> all.put(system, new Event.Checked(system, Fitness.UNFIT, why)));
+        missing.forEach((system, why) -> all.put(system, new Event.Checked(system, Fitness.UNFIT, why)));
         return all.buildOrThrow();
     }
 
-    /**
-     * Takes a new cluster spec, and looks soon: this host may have one of its addresses already.
-     */
+    /** Takes a new cluster spec, and looks soon: this host may have one of its addresses already. */
     public void use(ClusterSpec inForce) {
         clusterSpec = inForce;
         executor.execute(this::validate);
@@ -241,8 +237,7 @@ public final class HostMonitor implements AutoCloseable {
             }
         }
         validationListener.accept(
-                new Event.Validated(
-                        spec.configuration().version(), ImmutableSortedSet.copyOf(unusable)));
+                new Event.Validated(spec.configuration().version(), ImmutableSortedSet.copyOf(unusable)));
         return network;
     }
 
@@ -261,12 +256,15 @@ public final class HostMonitor implements AutoCloseable {
     /** Problems of the addresses and scripts of this host. */
     public List<Problem> problems() {
         changed();
-        return ImmutableList.<Problem>builder().addAll(problems).addAll(toolProblems).build();
+        return ImmutableList.<Problem>builder()
+                .addAll(problems)
+                .addAll(toolProblems)
+                .build();
     }
 
     /**
-     * Looks soon, because something has failed or changed here. Not at once: two failures in a row
-     * would take a driver that restarts for one that does not start.
+     * Looks soon, because something has failed or changed here. Not at once: two failures in a row would take a driver
+     * that restarts for one that does not start.
      */
     public synchronized void scheduleScan() {
         changed();
@@ -289,9 +287,7 @@ public final class HostMonitor implements AutoCloseable {
     }
 
     private static ImmutableSet<String> connected(ImmutableSet<String> interfaces) {
-        return interfaces.stream()
-                .filter(Interfaces::hasCarrier)
-                .collect(ImmutableSet.toImmutableSet());
+        return interfaces.stream().filter(Interfaces::hasCarrier).collect(ImmutableSet.toImmutableSet());
     }
 
     private void lookIfDue() {
@@ -315,19 +311,16 @@ public final class HostMonitor implements AutoCloseable {
             LocalNetwork network = readNetwork(spec);
             interfaces = network.interfaces();
             connected = connected(interfaces);
-            MissingPrivileges privileges =
-                    new MissingPrivileges(missingCapabilities, network.systems());
-            problems =
-                    ImmutableList.<Problem>builder()
-                            .addAll(privileges.problems())
-                            .addAll(network.problems(outdated))
-                            .build();
+            MissingPrivileges privileges = new MissingPrivileges(missingCapabilities, network.systems());
+            problems = ImmutableList.<Problem>builder()
+                    .addAll(privileges.problems())
+                    .addAll(network.problems(outdated))
+                    .build();
             lookAtTools();
             Map<String, String> missing = network.missing();
             // A wrong setting reaches the servers less evenly than the failure of a switch.
-            boolean cableLost =
-                    spec.configuration().version() == scannedRevision
-                            && !lacking.keySet().containsAll(missing.keySet());
+            boolean cableLost = spec.configuration().version() == scannedRevision
+                    && !lacking.keySet().containsAll(missing.keySet());
             if (spec.configuration().version() != scannedRevision) {
                 everRoutable.clear();
             }
@@ -342,12 +335,11 @@ public final class HostMonitor implements AutoCloseable {
             if (!findings.values().stream().allMatch(it -> it.fitness().isDecided())) {
                 pause = cableLost ? CARRIER_POLL_PERIOD : RECHECK_DELAY;
             }
-            found.accept(
-                    new Findings(
-                            network.present(),
-                            network.absent(),
-                            ImmutableMap.copyOf(findings),
-                            network.probed(spec.configuration().roster(), self)));
+            found.accept(new Findings(
+                    network.present(),
+                    network.absent(),
+                    ImmutableMap.copyOf(findings),
+                    network.probed(spec.configuration().roster(), self)));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
         }
@@ -356,65 +348,43 @@ public final class HostMonitor implements AutoCloseable {
         }
     }
 
-    /**
-     * A change counts at the second look. So a switch that fails, or comes back, moves no address.
-     */
+    /** A change counts at the second look. So a switch that fails, or comes back, moves no address. */
     private ImmutableMap<String, Event.Checked> lacking(Map<String, String> missing) {
         Map<String, Event.Checked> all = new TreeMap<>();
-        lacking.forEach(
-                (system, before) -> {
-                    if (before.fitness() == Fitness.UNFIT) {
-                        all.put(
-                                system,
-                                new Event.Checked(
-                                        system,
-                                        Fitness.RISING,
-                                        "its interface or driver has just come back"));
-                    }
-                });
-        missing.forEach(
-                (system, reason) ->
-                        all.put(
-                                system,
-                                new Event.Checked(
-                                        system,
-                                        lacking.containsKey(system)
-                                                ? Fitness.UNFIT
-                                                : Fitness.FALLING,
-                                        reason)));
+        lacking.forEach((system, before) -> {
+            if (before.fitness() == Fitness.UNFIT) {
+                all.put(
+                        system,
+                        new Event.Checked(system, Fitness.RISING, "its interface or driver has just come back"));
+            }
+        });
+        missing.forEach((system, reason) -> all.put(
+                system,
+                new Event.Checked(system, lacking.containsKey(system) ? Fitness.UNFIT : Fitness.FALLING, reason)));
         return ImmutableMap.copyOf(all);
     }
 
     /**
-     * Finds the systems whose held addresses have lost their route, as after an expired DHCP lease.
-     * This host comes last until the route is back. An interface that never had one may be routed
-     * in a way that flip does not see.
+     * Finds the systems whose held addresses have lost their route, as after an expired DHCP lease. This host comes
+     * last until the route is back. An interface that never had one may be routed in a way that flip does not see.
      */
     private Map<String, Event.Checked> lostRoutes(LocalNetwork network) {
         network.besideOwnAddress().forEach(everRoutable::add);
         Set<DatumName> present = network.present();
         Set<DatumName> before = unroutable;
         Map<DatumName, String> lost =
-                network.unroutable(
-                        it ->
-                                everRoutable.contains(it)
-                                        && (present.contains(it) || before.contains(it)));
+                network.unroutable(it -> everRoutable.contains(it) && (present.contains(it) || before.contains(it)));
         unroutable = lost.keySet();
         Map<String, Event.Checked> findings = new TreeMap<>();
-        lost.forEach(
-                (name, why) ->
-                        findings.putIfAbsent(
-                                name.system(),
-                                new Event.Checked(
-                                        name.system(),
-                                        before.contains(name) ? Fitness.AVOIDED : Fitness.FALLING,
-                                        why)));
+        lost.forEach((name, why) -> findings.putIfAbsent(
+                name.system(),
+                new Event.Checked(name.system(), before.contains(name) ? Fitness.AVOIDED : Fitness.FALLING, why)));
         return findings;
     }
 
     /**
-     * Finds the systems for which this host comes last. That, too, counts at the second look, so
-     * nothing moves if all servers lack kernel leases.
+     * Finds the systems for which this host comes last. That, too, counts at the second look, so nothing moves if all
+     * servers lack kernel leases.
      */
     private Map<String, Event.Checked> missingKernelLeases(ClusterSpec inForce) {
         Map<String, DriverStatus> states = drivers.reports();
@@ -428,8 +398,7 @@ public final class HostMonitor implements AutoCloseable {
                 continue;
             }
             boolean known = unprotected.contains(spec.name());
-            if ((state.isReady() ? state.lacksKernelLeases() : known)
-                    && ResourceAgentReader.hasKernelLease(spec)) {
+            if ((state.isReady() ? state.lacksKernelLeases() : known) && ResourceAgentReader.hasKernelLease(spec)) {
                 findings.put(
                         spec.name(),
                         new Event.Checked(
@@ -454,13 +423,9 @@ public final class HostMonitor implements AutoCloseable {
         for (SystemSpec spec : present.systems().values()) {
             for (String resourceAgent : spec.toolNames()) {
                 Optional<String> why =
-                        spec.servers().contains(self)
-                                ? whyNotRun.apply(resourceAgent)
-                                : Optional.empty();
-                why.map(
-                                it ->
-                                        "system %s needs %s, which cannot be started: %s"
-                                                .formatted(spec.name(), resourceAgent, it))
+                        spec.servers().contains(self) ? whyNotRun.apply(resourceAgent) : Optional.empty();
+                why.map(it -> "system %s needs %s, which cannot be started: %s"
+                                .formatted(spec.name(), resourceAgent, it))
                         .map(it -> Problem.of(ProblemCode.PROGRAM_MISSING, it))
                         .ifPresent(it -> problems.add(it.with("system", spec.name())));
             }

@@ -55,11 +55,10 @@ final class LocalNetwork {
         this.configured = configured;
         this.addresses = addresses;
         this.devices = devices;
-        this.own =
-                own.stream()
-                        .flatMap(it -> addresses.inverse().get(it).stream().limit(1))
-                        .distinct()
-                        .toList();
+        this.own = own.stream()
+                .flatMap(it -> addresses.inverse().get(it).stream().limit(1))
+                .distinct()
+                .toList();
         ImmutableMap.Builder<String, String> names = ImmutableMap.builder();
         configured.stream()
                 .map(Watched::place)
@@ -73,8 +72,7 @@ final class LocalNetwork {
      *
      * @param own address on which this agent listens
      */
-    static LocalNetwork read(ClusterSpec clusterSpec, ServerId self, InetAddress own)
-            throws SocketException {
+    static LocalNetwork read(ClusterSpec clusterSpec, ServerId self, InetAddress own) throws SocketException {
         ImmutableSetMultimap.Builder<String, InetAddress> here = ImmutableSetMultimap.builder();
         ImmutableSet<Watched> configured = WatchedAddresses.all(clusterSpec, self);
         Map<String, NetworkInterface> devices = new TreeMap<>();
@@ -84,18 +82,11 @@ final class LocalNetwork {
                 each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
             }
         }
-        List<InetAddress> paths =
-                clusterSpec
-                        .configuration()
-                        .roster()
-                        .find(self)
-                        .filter(Server::isMultihomed)
-                        .stream()
-                        .flatMap(server -> server.hosts().stream())
-                        .map(host -> IpAddress.parse(host).orElseThrow().inetAddress())
-                        .toList();
-        return new LocalNetwork(
-                configured, here.build(), devices, paths.isEmpty() ? List.of(own) : paths);
+        List<InetAddress> paths = clusterSpec.configuration().roster().find(self).filter(Server::isMultihomed).stream()
+                .flatMap(server -> server.hosts().stream())
+                .map(host -> IpAddress.parse(host).orElseThrow().inetAddress())
+                .toList();
+        return new LocalNetwork(configured, here.build(), devices, paths.isEmpty() ? List.of(own) : paths);
     }
 
     /** The address without the scope, as in %eth0, that Java appends. */
@@ -114,21 +105,13 @@ final class LocalNetwork {
 
     /** Data whose address is not on its interface. */
     ImmutableSet<DatumName> absent() {
-        return Sets.difference(
-                        configured.stream()
-                                .map(Watched::name)
-                                .collect(ImmutableSet.toImmutableSet()),
-                        present())
+        return Sets.difference(configured.stream().map(Watched::name).collect(ImmutableSet.toImmutableSet()), present())
                 .immutableCopy();
     }
 
     private Stream<Watched> here() {
         return configured.stream()
-                .filter(
-                        each ->
-                                places(each)
-                                        .anyMatch(
-                                                it -> addresses.containsEntry(it, each.address())));
+                .filter(each -> places(each).anyMatch(it -> addresses.containsEntry(it, each.address())));
     }
 
     /** Interfaces from which a release removes the address. */
@@ -149,38 +132,33 @@ final class LocalNetwork {
     }
 
     /**
-     * Interfaces that need link probes, and have an address to send them from. The only interface
-     * of the heartbeats needs none: if its port is dead, this server is voted down.
+     * Interfaces that need link probes, and have an address to send them from. The only interface of the heartbeats
+     * needs none: if its port is dead, this server is voted down.
      */
     ImmutableList<ProbedInterface> probed(Roster roster, ServerId self) {
-        List<String> hosts = roster.find(self).stream().flatMap(it -> it.hosts().stream()).toList();
+        List<String> hosts =
+                roster.find(self).stream().flatMap(it -> it.hosts().stream()).toList();
         int port = roster.servers().stream().mapToInt(Server::port).min().orElseThrow();
-        Set<InetAddress> moving =
-                configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
-        ImmutableListMultimap<String, Watched> byInterface =
-                Multimaps.index(configured, this::main);
+        Set<InetAddress> moving = configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
+        ImmutableListMultimap<String, Watched> byInterface = Multimaps.index(configured, this::main);
         ImmutableList.Builder<ProbedInterface> probed = ImmutableList.builder();
         for (String name : byInterface.keySet()) {
-            boolean onlyPath =
-                    own.equals(List.of(name)) || hosts.stream().allMatch(host -> isOn(name, host));
+            boolean onlyPath = own.equals(List.of(name)) || hosts.stream().allMatch(host -> isOn(name, host));
             if (onlyPath || !Interfaces.answersArp(name)) {
                 continue;
             }
-            ImmutableList<InetAddress> sources =
-                    sources(Sets.difference(addresses.get(name), moving));
+            ImmutableList<InetAddress> sources = sources(Sets.difference(addresses.get(name), moving));
             NetworkInterface device = devices.get(name);
             if (device != null && !sources.isEmpty()) {
                 List<Watched> data = byInterface.get(name);
-                DatumName first = Collections.min(data.stream().map(Watched::name).toList());
-                List<String> systems =
-                        data.stream().filter(Watched::ours).map(it -> it.name().system()).toList();
-                probed.add(
-                        new ProbedInterface(
-                                device,
-                                port,
-                                Wire.digest(first.toString()),
-                                ImmutableSortedSet.copyOf(systems),
-                                sources));
+                DatumName first =
+                        Collections.min(data.stream().map(Watched::name).toList());
+                List<String> systems = data.stream()
+                        .filter(Watched::ours)
+                        .map(it -> it.name().system())
+                        .toList();
+                probed.add(new ProbedInterface(
+                        device, port, Wire.digest(first.toString()), ImmutableSortedSet.copyOf(systems), sources));
             }
         }
         return probed.build();
@@ -211,19 +189,14 @@ final class LocalNetwork {
 
     /** Interfaces whose carrier matters. */
     ImmutableSet<String> interfaces() {
-        return Stream.concat(mainNames.values().stream(), own.stream())
-                .collect(ImmutableSet.toImmutableSet());
+        return Stream.concat(mainNames.values().stream(), own.stream()).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Why this host cannot hold a system now, as a sentence, by the name of the system. */
     Map<String, String> missing() {
         ImmutableSet<String> places =
-                configured.stream()
-                        .filter(Watched::ours)
-                        .map(Watched::place)
-                        .collect(ImmutableSet.toImmutableSet());
-        ImmutableMap<String, String> reasons =
-                ImmutableMap.copyOf(Maps.asMap(places, this::reason));
+                configured.stream().filter(Watched::ours).map(Watched::place).collect(ImmutableSet.toImmutableSet());
+        ImmutableMap<String, String> reasons = ImmutableMap.copyOf(Maps.asMap(places, this::reason));
         Map<String, String> missing = new TreeMap<>();
         for (Watched each : configured) {
             String reason = reasons.getOrDefault(each.place(), "");
@@ -246,9 +219,8 @@ final class LocalNetwork {
     }
 
     /**
-     * Whether the others cannot reach this server. They replace it anyway. If it also asked for
-     * fewer data, it would get none for a moment after the cut, and its addresses would go to and
-     * fro.
+     * Whether the others cannot reach this server. They replace it anyway. If it also asked for fewer data, it would
+     * get none for a moment after the cut, and its addresses would go to and fro.
      */
     private boolean isCutOff() {
         return !own.isEmpty() && own.stream().noneMatch(Interfaces::hasCarrier);
@@ -256,15 +228,11 @@ final class LocalNetwork {
 
     /** Sentences about addresses that are here, and do not work as they should. */
     ImmutableList<Problem> problems(Set<DatumName> outdated) {
-        ImmutableSetMultimap<InetAddress, String> expected =
-                configured.stream()
-                        .collect(
-                                ImmutableSetMultimap.flatteningToImmutableSetMultimap(
-                                        Watched::address, this::places));
+        ImmutableSetMultimap<InetAddress, String> expected = configured.stream()
+                .collect(ImmutableSetMultimap.flatteningToImmutableSetMultimap(Watched::address, this::places));
         ImmutableList.Builder<Problem> problems = ImmutableList.builder();
         for (Watched each : configured) {
-            Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address()))
-                    .stream()
+            Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address())).stream()
                     // An address with former settings may be on its former interface.
                     .filter(name -> isHeard(each, name) && !outdated.contains(each.name()))
                     .forEach(name -> problems.add(stray(each, name)));
@@ -276,8 +244,7 @@ final class LocalNetwork {
         for (Watched each : first.values()) {
             if (isMute(main(each), isIpv4(each.address()), expected.keySet())) {
                 problems.add(
-                        Problem.of(ProblemCode.ADDRESS_UNROUTABLE, mute(each))
-                                .withDatum(each.name()));
+                        Problem.of(ProblemCode.ADDRESS_UNROUTABLE, mute(each)).withDatum(each.name()));
             }
         }
         own.stream().filter(it -> isCutOff()).map(LocalNetwork::noCarrier).forEach(problems::add);
@@ -285,12 +252,11 @@ final class LocalNetwork {
     }
 
     /**
-     * Whether other hosts get an answer for an address that is on that interface. Load balancers
-     * have addresses on lo on purpose, and nobody answers for them.
+     * Whether other hosts get an answer for an address that is on that interface. Load balancers have addresses on lo
+     * on purpose, and nobody answers for them.
      */
     private boolean isHeard(Watched each, String name) {
-        return Interfaces.answersArp(name)
-                || (isIpv4(each.address()) && Interfaces.answersForOthers(main(each)));
+        return Interfaces.answersArp(name) || (isIpv4(each.address()) && Interfaces.answersForOthers(main(each)));
     }
 
     private static boolean isIpv4(InetAddress address) {
@@ -298,19 +264,15 @@ final class LocalNetwork {
     }
 
     private static Problem noCarrier(String name) {
-        return Problem.of(
-                        ProblemCode.NO_CARRIER,
-                        "the other servers are not reached: no carrier on interface " + name)
+        return Problem.of(ProblemCode.NO_CARRIER, "the other servers are not reached: no carrier on interface " + name)
                 .with("interface", name);
     }
 
     private static Problem stray(Watched each, String name) {
-        String message =
-                "%s is on interface %s of this host, too, and flip does not remove it there"
-                        .formatted(each.name(), name);
+        String message = "%s is on interface %s of this host, too, and flip does not remove it there"
+                .formatted(each.name(), name);
         String command =
-                ShellQuoting.line(
-                        "ip", "address", "del", each.address().getHostAddress(), "dev", name);
+                ShellQuoting.line("ip", "address", "del", each.address().getHostAddress(), "dev", name);
         return Problem.of(ProblemCode.ADDRESS_MISPLACED, message)
                 .withRemedy("Run `" + command + "`.")
                 .withDatum(each.name())
@@ -322,16 +284,10 @@ final class LocalNetwork {
         ImmutableSet<InetAddress> moving = moving();
         Map<String, Boolean> known = new TreeMap<>();
         return configured.stream()
-                .filter(
-                        it ->
-                                it.ours()
-                                        && known.computeIfAbsent(
-                                                main(it) + isIpv4(it.address()),
-                                                key ->
-                                                        hasOwnAddress(
-                                                                main(it),
-                                                                isIpv4(it.address()),
-                                                                moving)))
+                .filter(it -> it.ours()
+                        && known.computeIfAbsent(
+                                main(it) + isIpv4(it.address()),
+                                key -> hasOwnAddress(main(it), isIpv4(it.address()), moving)))
                 .map(Watched::name);
     }
 
@@ -345,8 +301,7 @@ final class LocalNetwork {
             if (!isRouted(each)
                     && candidate.test(each.name())
                     && known.computeIfAbsent(
-                            main(each) + ipv4,
-                            key -> !isCutOff() && isMute(main(each), ipv4, moving))) {
+                            main(each) + ipv4, key -> !isCutOff() && isMute(main(each), ipv4, moving))) {
                 found.put(each.name(), mute(each));
             }
         }
@@ -359,22 +314,15 @@ final class LocalNetwork {
 
     private boolean hasOwnAddress(String main, boolean ipv4, Set<InetAddress> moving) {
         return addresses.get(main).stream()
-                .anyMatch(
-                        it ->
-                                isIpv4(it) == ipv4
-                                        && !it.isLinkLocalAddress()
-                                        && !moving.contains(it));
+                .anyMatch(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress() && !moving.contains(it));
     }
 
     /** Whether an interface has only addresses that move, and no route leads out of it. */
     private boolean isMute(String main, boolean ipv4, Set<InetAddress> moving) {
-        return Interfaces.answersArp(main)
-                && !hasOwnAddress(main, ipv4, moving)
-                && !Interfaces.hasRoute(main, ipv4);
+        return Interfaces.answersArp(main) && !hasOwnAddress(main, ipv4, moving) && !Interfaces.hasRoute(main, ipv4);
     }
 
     private static String mute(Watched each) {
-        return "%s may answer nobody, because no route leads out of interface %s"
-                .formatted(each.name(), each.place());
+        return "%s may answer nobody, because no route leads out of interface %s".formatted(each.name(), each.place());
     }
 }

@@ -22,8 +22,7 @@ record MissingPrivileges(List<NetworkCapability> capabilities, Set<String> syste
     }
 
     /**
-     * Lets this host come last. That counts at the second look, so nothing moves if all servers are
-     * alike.
+     * Lets this host come last. That counts at the second look, so nothing moves if all servers are alike.
      *
      * @param known systems that had a finding at the last look
      */
@@ -33,12 +32,7 @@ record MissingPrivileges(List<NetworkCapability> capabilities, Set<String> syste
         }
         String reason = reason(capabilities.get(0));
         return Maps.toMap(
-                systems,
-                it ->
-                        new Event.Checked(
-                                it,
-                                known.contains(it) ? Fitness.AVOIDED : Fitness.FALLING,
-                                reason));
+                systems, it -> new Event.Checked(it, known.contains(it) ? Fitness.AVOIDED : Fitness.FALLING, reason));
     }
 
     private static String reason(NetworkCapability capability) {

@@ -1,8 +1,7 @@
 /**
  * Watches the virtual addresses: which are on this host, and which another host claims.
  *
- * <p>May use the core, {@code os}, {@code api}, {@code telemetry}, {@code driver}, {@code script}
- * and {@code config}.
+ * <p>May use the core, {@code os}, {@code api}, {@code telemetry}, {@code driver}, {@code script} and {@code config}.
  */
 @NullMarked
 package flip.agent.address;

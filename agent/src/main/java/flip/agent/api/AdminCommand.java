@@ -4,9 +4,8 @@ import com.google.gson.annotations.SerializedName;
 import java.util.List;
 
 /**
- * What an operator asks of the cluster. A text that was not given is empty. A {@code duration} is
- * written as in the configuration, such as 10m. {@link Selection} reads {@code system} and {@code
- * datum}.
+ * What an operator asks of the cluster. A text that was not given is empty. A {@code duration} is written as in the
+ * configuration, such as 10m. {@link Selection} reads {@code system} and {@code datum}.
  */
 public sealed interface AdminCommand {
     /** A command that only decides where data are. The admin token may give it over TCP. */
@@ -20,8 +19,10 @@ public sealed interface AdminCommand {
 
     /** Empties a server. */
     record Drain(
-            String server, boolean atOnce, @SerializedName("for") String duration, String reason)
-            implements Order {}
+            String server,
+            boolean atOnce,
+            @SerializedName("for") String duration,
+            String reason) implements Order {}
 
     /** Ends a drain, also one that is under way. */
     record Undrain(String server) implements Order {}
@@ -32,8 +33,7 @@ public sealed interface AdminCommand {
             String datum,
             String server,
             @SerializedName("for") String duration,
-            String reason)
-            implements Order {}
+            String reason) implements Order {}
 
     /** Sends data home. */
     record Failback(String system, String datum) implements Order {}
@@ -44,8 +44,7 @@ public sealed interface AdminCommand {
             String system,
             String datum,
             @SerializedName("for") String duration,
-            String reason)
-            implements Order {}
+            String reason) implements Order {}
 
     /** Ends a ban. Without a datum, ends all bans of the server from that system. */
     record Unban(String server, String system, String datum) implements Order {}
@@ -70,8 +69,7 @@ public sealed interface AdminCommand {
     record Reload() implements AdminCommand {}
 
     /** Adds a server. Without systems it carries all, unless it is an arbiter. */
-    record AddServer(
-            String server, String address, List<String> systems, boolean arbiter, boolean noVote)
+    record AddServer(String server, String address, List<String> systems, boolean arbiter, boolean noVote)
             implements AdminCommand {}
 
     /** Removes a server. */

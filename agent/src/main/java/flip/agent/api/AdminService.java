@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Answers what the management socket asks of the agent. Callers wait for each answer, so the event
- * loop of the node must not call.
+ * Answers what the management socket asks of the agent. Callers wait for each answer, so the event loop of the node
+ * must not call.
  */
 public interface AdminService {
     /** Reports the latest snapshot of this server, with its age. Never waits for the node. */
@@ -48,8 +48,8 @@ public interface AdminService {
     List<EventRecord> events(long afterId);
 
     /**
-     * Passes each new event to a listener, in the order of the ids. {@link #events} has the event
-     * by then. The listener may run on the thread of the node, so it must not block.
+     * Passes each new event to a listener, in the order of the ids. {@link #events} has the event by then. The listener
+     * may run on the thread of the node, so it must not block.
      */
     Subscription subscribe(Consumer<EventRecord> listener);
 
@@ -66,10 +66,7 @@ public interface AdminService {
      */
     Explanation explain(String system, String datum);
 
-    /**
-     * Carries out a command, without making the caller wait. It may fail with {@link
-     * CommandException}.
-     */
+    /** Carries out a command, without making the caller wait. It may fail with {@link CommandException}. */
     CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller);
 
     /**

@@ -10,19 +10,15 @@ import flip.agent.os.TextSanitizer;
 
 /** Writes and reads the answers of the management socket as JSON. */
 public final class ApiJson {
-    private static final Gson GSON =
-            new GsonBuilder()
-                    .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
-                    // Texts may come from other servers, and go to a terminal.
-                    .registerTypeAdapter(
-                            String.class,
-                            (JsonDeserializer<String>)
-                                    (text, type, context) ->
-                                            TextSanitizer.printable(text.getAsString()))
-                    .disableHtmlEscaping()
-                    .serializeNulls()
-                    .setPrettyPrinting()
-                    .create();
+    private static final Gson GSON = new GsonBuilder()
+            .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
+            // Texts may come from other servers, and go to a terminal.
+            .registerTypeAdapter(String.class, (JsonDeserializer<String>)
+                    (text, type, context) -> TextSanitizer.printable(text.getAsString()))
+            .disableHtmlEscaping()
+            .serializeNulls()
+            .setPrettyPrinting()
+            .create();
 
     private static final Gson COMPACT =
             GSON.newBuilder().setFormattingStyle(FormattingStyle.COMPACT).create();

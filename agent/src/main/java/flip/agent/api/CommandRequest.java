@@ -34,104 +34,62 @@ import java.util.function.Function;
  * @param remark the field {@code author}: a name that nobody has checked; may be empty
  * @param revision that the operator has seen. The command is refused if another one is in force
  */
-public record CommandRequest(
-        AdminCommand command, String remark, Optional<Long> revision, boolean dryRun) {
-    private record Syntax<T extends AdminCommand>(
-            String name, Class<T> type, Function<RequestFields, T> reader) {}
+public record CommandRequest(AdminCommand command, String remark, Optional<Long> revision, boolean dryRun) {
+    private record Syntax<T extends AdminCommand>(String name, Class<T> type, Function<RequestFields, T> reader) {}
 
     /** The values of missing fields. */
     private static final ImmutableList<JsonElement> DEFAULTS =
             ImmutableList.of(new JsonPrimitive(""), new JsonPrimitive(false), new JsonArray());
 
-    private static final ImmutableList<Syntax<?>> COMMANDS =
-            ImmutableList.of(
-                    new Syntax<>(
-                            "drain",
-                            Drain.class,
-                            it ->
-                                    new Drain(
-                                            it.text("server"),
-                                            it.flag("at_once"),
-                                            it.optional("for"),
-                                            it.optional("reason"))),
-                    new Syntax<>("undrain", Undrain.class, it -> new Undrain(it.text("server"))),
-                    new Syntax<>(
-                            "move",
-                            Move.class,
-                            it ->
-                                    new Move(
-                                            it.optional("system"),
-                                            it.text("datum"),
-                                            it.text("server"),
-                                            it.optional("for"),
-                                            it.optional("reason"))),
-                    new Syntax<>(
-                            "failback",
-                            Failback.class,
-                            it -> new Failback(it.optional("system"), it.optional("datum"))),
-                    new Syntax<>(
-                            "ban",
-                            Ban.class,
-                            it ->
-                                    new Ban(
-                                            it.text("server"),
-                                            it.optional("system"),
-                                            it.optional("datum"),
-                                            it.optional("for"),
-                                            it.optional("reason"))),
-                    new Syntax<>(
-                            "unban",
-                            Unban.class,
-                            it ->
-                                    new Unban(
-                                            it.text("server"),
-                                            it.optional("system"),
-                                            it.optional("datum"))),
-                    new Syntax<>(
-                            "pause",
-                            Pause.class,
-                            it -> new Pause(it.optional("for"), it.optional("reason"))),
-                    new Syntax<>("resume", Resume.class, it -> new Resume()),
-                    new Syntax<>(
-                            "drill",
-                            Drill.class,
-                            it -> new Drill(it.optional("system"), it.optional("datum"))),
-                    new Syntax<>(
-                            "apply",
-                            Apply.class,
-                            it -> new Apply(it.text("configuration"), it.flag("force"))),
-                    new Syntax<>("reload", Reload.class, it -> new Reload()),
-                    new Syntax<>(
-                            "server add",
-                            AddServer.class,
-                            it ->
-                                    new AddServer(
-                                            it.text("server"),
-                                            it.text("address"),
-                                            it.list("systems"),
-                                            it.flag("arbiter"),
-                                            it.flag("no_vote"))),
-                    new Syntax<>(
-                            "server remove",
-                            RemoveServer.class,
-                            it -> new RemoveServer(it.text("server"))),
-                    new Syntax<>(
-                            "data add",
-                            AddData.class,
-                            it -> new AddData(it.text("system"), it.list("data"))),
-                    new Syntax<>(
-                            "data remove",
-                            RemoveData.class,
-                            it -> new RemoveData(it.text("system"), it.list("data"))),
-                    new Syntax<>("key add", AddKey.class, it -> new AddKey(it.optional("secret"))),
-                    new Syntax<>(
-                            "key use",
-                            UseKey.class,
-                            it -> new UseKey(it.text("key"), it.list("without"))),
-                    new Syntax<>(
-                            "key remove",
-                            RemoveKey.class,
-                            it -> new RemoveKey(it.text("key"), it.list("without"))));
+    private static final ImmutableList<Syntax<?>> COMMANDS = ImmutableList.of(
+            new Syntax<>(
+                    "drain",
+                    Drain.class,
+                    it -> new Drain(it.text("server"), it.flag("at_once"), it.optional("for"), it.optional("reason"))),
+            new Syntax<>("undrain", Undrain.class, it -> new Undrain(it.text("server"))),
+            new Syntax<>(
+                    "move",
+                    Move.class,
+                    it -> new Move(
+                            it.optional("system"),
+                            it.text("datum"),
+                            it.text("server"),
+                            it.optional("for"),
+                            it.optional("reason"))),
+            new Syntax<>("failback", Failback.class, it -> new Failback(it.optional("system"), it.optional("datum"))),
+            new Syntax<>(
+                    "ban",
+                    Ban.class,
+                    it -> new Ban(
+                            it.text("server"),
+                            it.optional("system"),
+                            it.optional("datum"),
+                            it.optional("for"),
+                            it.optional("reason"))),
+            new Syntax<>(
+                    "unban",
+                    Unban.class,
+                    it -> new Unban(it.text("server"), it.optional("system"), it.optional("datum"))),
+            new Syntax<>("pause", Pause.class, it -> new Pause(it.optional("for"), it.optional("reason"))),
+            new Syntax<>("resume", Resume.class, it -> new Resume()),
+            new Syntax<>("drill", Drill.class, it -> new Drill(it.optional("system"), it.optional("datum"))),
+            new Syntax<>("apply", Apply.class, it -> new Apply(it.text("configuration"), it.flag("force"))),
+            new Syntax<>("reload", Reload.class, it -> new Reload()),
+            new Syntax<>(
+                    "server add",
+                    AddServer.class,
+                    it -> new AddServer(
+                            it.text("server"),
+                            it.text("address"),
+                            it.list("systems"),
+                            it.flag("arbiter"),
+                            it.flag("no_vote"))),
+            new Syntax<>("server remove", RemoveServer.class, it -> new RemoveServer(it.text("server"))),
+            new Syntax<>("data add", AddData.class, it -> new AddData(it.text("system"), it.list("data"))),
+            new Syntax<>("data remove", RemoveData.class, it -> new RemoveData(it.text("system"), it.list("data"))),
+            new Syntax<>("key add", AddKey.class, it -> new AddKey(it.optional("secret"))),
+            new Syntax<>("key use", UseKey.class, it -> new UseKey(it.text("key"), it.list("without"))),
+            new Syntax<>("key remove", RemoveKey.class, it -> new RemoveKey(it.text("key"), it.list("without"))));
 
     /**
      * Reads a body.
@@ -140,12 +98,11 @@ public record CommandRequest(
      */
     public static CommandRequest of(String body) {
         RequestFields fields = new RequestFields(body);
-        CommandRequest request =
-                new CommandRequest(
-                        syntax(fields.text("command")).reader().apply(fields),
-                        fields.optional("author"),
-                        fields.number("revision"),
-                        fields.flag("dry_run"));
+        CommandRequest request = new CommandRequest(
+                syntax(fields.text("command")).reader().apply(fields),
+                fields.optional("author"),
+                fields.number("revision"),
+                fields.flag("dry_run"));
         fields.requireNoOthers();
         return request;
     }
@@ -158,10 +115,7 @@ public record CommandRequest(
         }
         throw new BadRequestException(
                 "command",
-                "there is no command "
-                        + name
-                        + "; the commands are "
-                        + Lists.transform(COMMANDS, Syntax::name));
+                "there is no command " + name + "; the commands are " + Lists.transform(COMMANDS, Syntax::name));
     }
 
     /** Name of the command, such as "server add". */
@@ -178,10 +132,7 @@ public record CommandRequest(
         return !(command instanceof AdminCommand.Order);
     }
 
-    /**
-     * The body that {@link #of} reads. It lacks the unused fields, which an older agent may not
-     * know.
-     */
+    /** The body that {@link #of} reads. It lacks the unused fields, which an older agent may not know. */
     public String toJson() {
         JsonObject json = JsonParser.parseString(ApiJson.write(command)).getAsJsonObject();
         json.addProperty("command", name());

@@ -39,33 +39,14 @@ public record CommandResponse(
     /** The same answer, for a command that has not got further than the message says. */
     public CommandResponse incomplete(String why) {
         return new CommandResponse(
-                outcome,
-                revision,
-                why,
-                undo,
-                differences,
-                moves,
-                warnings,
-                restartNeeded,
-                false,
-                operation);
+                outcome, revision, why, undo, differences, moves, warnings, restartNeeded, false, operation);
     }
 
     public CommandResponse withOperation(String id) {
         return new CommandResponse(
-                outcome,
-                revision,
-                message,
-                undo,
-                differences,
-                moves,
-                warnings,
-                restartNeeded,
-                complete,
-                id);
+                outcome, revision, message, undo, differences, moves, warnings, restartNeeded, complete, id);
     }
 
     /** One datum, with its owners before and after. Either list may be empty. */
-    public record Moved(
-            String system, String datum, String group, List<String> from, List<String> to) {}
+    public record Moved(String system, String datum, String group, List<String> from, List<String> to) {}
 }

@@ -18,12 +18,7 @@ import java.util.List;
  * @param orders a sentence for each order in force
  */
 public record ConfigReport(
-        long revision,
-        String lastChange,
-        String server,
-        String file,
-        JsonObject configuration,
-        List<String> orders) {
+        long revision, String lastChange, String server, String file, JsonObject configuration, List<String> orders) {
     /** A sentence for each order that lasts. */
     public static List<String> sentences(List<Constraint> orders, Collection<SystemSpec> systems) {
         return orders.stream()

@@ -11,16 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param socket path to which programs connect; empty while the agent does not listen
  * @param coordinator server that grants the locks; empty while this server is not up
  * @param awaitedMs servers whose answer is missing here, each with the time of that wait
- * @param waitReason why this server enters no candidates: no_quorum, not_up or drained. Empty if it
- *     does
+ * @param waitReason why this server enters no candidates: no_quorum, not_up or drained. Empty if it does
  * @param candidates on this server, with the leaders
  * @param maxRefs most candidates and watchers on this server
  * @param locks number of paths whose lock is on this server
  * @param elected leaders that began on this server since the agent's start
  * @param deposed leaders that ended on this server since then, by reason
  * @param pathCount number of paths, with those that are not listed
- * @param paths sorted by name. A status lists at most {@link #MAX_STATUS_PATHS}, and prefers local
- *     locks
+ * @param paths sorted by name. A status lists at most {@link #MAX_STATUS_PATHS}, and prefers local locks
  */
 public record ElectionReport(
         String socket,
@@ -53,11 +51,7 @@ public record ElectionReport(
      * @param watchers on this server
      */
     public record PathReport(
-            String path,
-            @Nullable LeaderReport leader,
-            boolean locked,
-            int candidates,
-            int watchers) {}
+            String path, @Nullable LeaderReport leader, boolean locked, int candidates, int watchers) {}
 
     /**
      * A leader. Any user of the socket chooses id and value.
@@ -68,12 +62,11 @@ public record ElectionReport(
 
     /** Returns this report with only the paths that a status lists. */
     public ElectionReport abridged() {
-        List<PathReport> listed =
-                paths.stream()
-                        .sorted(Comparator.comparing(it -> !it.locked()))
-                        .limit(MAX_STATUS_PATHS)
-                        .sorted(Comparator.comparing(PathReport::path))
-                        .toList();
+        List<PathReport> listed = paths.stream()
+                .sorted(Comparator.comparing(it -> !it.locked()))
+                .limit(MAX_STATUS_PATHS)
+                .sorted(Comparator.comparing(PathReport::path))
+                .toList();
         return new ElectionReport(
                 socket,
                 coordinator,

@@ -6,8 +6,8 @@ import com.google.gson.annotations.JsonAdapter;
 import java.util.List;
 
 /**
- * Stable name of a kind of event, with its meaning and the names of its fields. {@code
- * bin/reference} makes the tables of docs/reference/events.md from these.
+ * Stable name of a kind of event, with its meaning and the names of its fields. {@code bin/reference} makes the tables
+ * of docs/reference/events.md from these.
  */
 @JsonAdapter(LowerCaseEnums.class)
 public enum EventCode {
@@ -35,87 +35,44 @@ public enum EventCode {
             "system group count from"),
 
     SERVER_UP(Topic.SERVERS, Severity.NOTICE, "A server has joined.", "server"),
-    SERVER_DOWN(
-            Topic.SERVERS, Severity.WARNING, "A quorum agreed that a server has failed.", "server"),
-    SERVER_LEFT(
-            Topic.SERVERS,
-            Severity.NOTICE,
-            "An agent has ended, and its data were handed over.",
-            "server"),
+    SERVER_DOWN(Topic.SERVERS, Severity.WARNING, "A quorum agreed that a server has failed.", "server"),
+    SERVER_LEFT(Topic.SERVERS, Severity.NOTICE, "An agent has ended, and its data were handed over.", "server"),
     SERVER_SUSPECTED(
             Topic.SERVERS,
             Severity.INFO,
             Shown.IN_DETAILS,
             "A server has not answered for `ping_timeout`.",
             "server silent_ms"),
-    SERVER_ANSWERS(
-            Topic.SERVERS,
-            Severity.INFO,
-            Shown.IN_DETAILS,
-            "A suspected server answers again.",
-            "server"),
+    SERVER_ANSWERS(Topic.SERVERS, Severity.INFO, Shown.IN_DETAILS, "A suspected server answers again.", "server"),
     SERVER_REFUSED(
             Topic.SERVERS,
             Severity.WARNING,
             "Messages of an unknown server, a copy or another cluster are dropped.",
             "server"),
     JOIN_WAITING(
-            Topic.SERVERS,
-            Severity.INFO,
-            Shown.IN_DETAILS,
-            "This server waits for others before it can join.",
-            ""),
+            Topic.SERVERS, Severity.INFO, Shown.IN_DETAILS, "This server waits for others before it can join.", ""),
     LEASE_HELD(Topic.SERVERS, Severity.INFO, "Enough voters reach this server.", ""),
     LEASE_LOST(Topic.SERVERS, Severity.WARNING, "Too few voters reach this server.", ""),
     LEASE_ENDED(
-            Topic.SERVERS,
-            Severity.INFO,
-            Shown.IN_DETAILS,
-            "This server needs no lease, because it is not up.",
-            ""),
+            Topic.SERVERS, Severity.INFO, Shown.IN_DETAILS, "This server needs no lease, because it is not up.", ""),
     ALL_RELEASED(Topic.SERVERS, Severity.WARNING, "This server releases all its data.", ""),
-    CLUSTER_LEFT(
-            Topic.SERVERS,
-            Severity.WARNING,
-            "This server halts, or starts anew in another cluster.",
-            ""),
+    CLUSTER_LEFT(Topic.SERVERS, Severity.WARNING, "This server halts, or starts anew in another cluster.", ""),
     RECOVERY_ORDERED(Topic.SERVERS, Severity.WARNING, "An operator ran `flip recover`.", ""),
     RECOVERY_REFUSED(Topic.SERVERS, Severity.WARNING, "A recovery order was refused.", ""),
 
-    VOTED(
-            Topic.AGREEMENT,
-            Severity.DEBUG,
-            Shown.IN_DETAILS,
-            "This server voted on a change.",
-            "vote round"),
-    VIEW_REFUSED(
-            Topic.AGREEMENT,
-            Severity.DEBUG,
-            Shown.IN_DETAILS,
-            "This server objected to a view.",
-            "epoch"),
+    VOTED(Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server voted on a change.", "vote round"),
+    VIEW_REFUSED(Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server objected to a view.", "epoch"),
     VIEW_CHOSEN(
             Topic.AGREEMENT,
             Severity.DEBUG,
             Shown.IN_DETAILS,
             "A quorum accepted the proposal of this server.",
             "epoch round"),
-    VIEW_INSTALLED(
-            Topic.AGREEMENT,
-            Severity.DEBUG,
-            Shown.IN_DETAILS,
-            "This server acts on a new view.",
-            "epoch"),
-    VIEW_CONFLICT(
-            Topic.AGREEMENT, Severity.WARNING, "Two servers disagree on what was agreed.", "epoch"),
-    VIEW_LAGGING(
-            Topic.AGREEMENT, Severity.WARNING, "This server cannot act on what was agreed.", ""),
+    VIEW_INSTALLED(Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server acts on a new view.", "epoch"),
+    VIEW_CONFLICT(Topic.AGREEMENT, Severity.WARNING, "Two servers disagree on what was agreed.", "epoch"),
+    VIEW_LAGGING(Topic.AGREEMENT, Severity.WARNING, "This server cannot act on what was agreed.", ""),
     INCARNATION_STARTED(
-            Topic.AGREEMENT,
-            Severity.DEBUG,
-            Shown.IN_DETAILS,
-            "This server asks to join or to leave.",
-            "incarnation"),
+            Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server asks to join or to leave.", "incarnation"),
 
     SERVER_FIT(
             Topic.DATA,
@@ -128,40 +85,16 @@ public enum EventCode {
             "A health check, interface or driver of a server fails.",
             "server system fitness reason"),
     FENCE_ENDED(Topic.DATA, Severity.NOTICE, "The fence of a server is over.", "server system by"),
-    FENCE_TIMED_OUT(
-            Topic.DATA,
-            Severity.WARNING,
-            "Data move although the fence did not succeed.",
-            "server system"),
+    FENCE_TIMED_OUT(Topic.DATA, Severity.WARNING, "Data move although the fence did not succeed.", "server system"),
     HANDOVER_TIMED_OUT(
-            Topic.DATA,
-            Severity.WARNING,
-            "Data are acquired although a server has not released them.",
-            "system group"),
-    DATUM_CONTESTED(
-            Topic.DATA, Severity.WARNING, "Another host claims an address.", "system datum"),
-    DATUM_MISPLACED(
-            Topic.DATA,
-            Severity.WARNING,
-            "An address of another server is removed here.",
-            "system datum"),
-    DATUM_LOST(
-            Topic.DATA,
-            Severity.WARNING,
-            "A held datum has vanished from this host.",
-            "system datum"),
+            Topic.DATA, Severity.WARNING, "Data are acquired although a server has not released them.", "system group"),
+    DATUM_CONTESTED(Topic.DATA, Severity.WARNING, "Another host claims an address.", "system datum"),
+    DATUM_MISPLACED(Topic.DATA, Severity.WARNING, "An address of another server is removed here.", "system datum"),
+    DATUM_LOST(Topic.DATA, Severity.WARNING, "A held datum has vanished from this host.", "system datum"),
     DATUM_FAILED(
-            Topic.DATA,
-            Severity.WARNING,
-            "A job, the check of a datum, or a new datum has failed.",
-            "system datum"),
-    SETTINGS_ROLLED_BACK(
-            Topic.DATA, Severity.WARNING, "Data go back to their former settings.", "system group"),
-    JOB_FINISHED(
-            Topic.DATA,
-            Severity.INFO,
-            "A job has ended, and is not started again.",
-            "system datum"),
+            Topic.DATA, Severity.WARNING, "A job, the check of a datum, or a new datum has failed.", "system datum"),
+    SETTINGS_ROLLED_BACK(Topic.DATA, Severity.WARNING, "Data go back to their former settings.", "system group"),
+    JOB_FINISHED(Topic.DATA, Severity.INFO, "A job has ended, and is not started again.", "system datum"),
 
     LEADER_ELECTED(
             Topic.ELECTIONS,
@@ -174,15 +107,9 @@ public enum EventCode {
             "A program on this server leads no more. The reason is `left`, `disconnected`, `silent`, `no_lease`, `drained` or `not_up`.",
             "path candidate token reason"),
     LEADERS_CHANGED(
-            Topic.ELECTIONS,
-            Severity.INFO,
-            "Counts the changes that got no event of their own.",
-            "elected deposed"),
+            Topic.ELECTIONS, Severity.INFO, "Counts the changes that got no event of their own.", "elected deposed"),
     ELECTION_SOCKET_FAILED(
-            Topic.ELECTIONS,
-            Severity.WARNING,
-            "The socket that `elections.socket` names cannot be opened.",
-            ""),
+            Topic.ELECTIONS, Severity.WARNING, "The socket that `elections.socket` names cannot be opened.", ""),
 
     SCRIPT_RAN(
             Topic.PROGRAMS,
@@ -195,95 +122,45 @@ public enum EventCode {
             Severity.WARNING,
             "`alive`, `down` or a hook has failed.",
             "system datum verb took_ms reason"),
-    SCRIPT_OUTPUT(
-            Topic.PROGRAMS,
-            Severity.INFO,
-            Shown.IN_DETAILS,
-            "A script printed a line.",
-            "system datum"),
-    DRIVER_FAILED(
-            Topic.PROGRAMS, Severity.ERROR, "A driver has ended, hangs or cannot start.", "driver"),
+    SCRIPT_OUTPUT(Topic.PROGRAMS, Severity.INFO, Shown.IN_DETAILS, "A script printed a line.", "system datum"),
+    DRIVER_FAILED(Topic.PROGRAMS, Severity.ERROR, "A driver has ended, hangs or cannot start.", "driver"),
     DRIVER_LOCK_FAILED(
-            Topic.PROGRAMS,
-            Severity.WARNING,
-            "The lock file of a driver is taken, or cannot be used.",
-            "driver"),
-    DRIVER_LINGERS(
-            Topic.PROGRAMS,
-            Severity.WARNING,
-            "A driver still releases data while the agent ends.",
-            "pid"),
+            Topic.PROGRAMS, Severity.WARNING, "The lock file of a driver is taken, or cannot be used.", "driver"),
+    DRIVER_LINGERS(Topic.PROGRAMS, Severity.WARNING, "A driver still releases data while the agent ends.", "pid"),
     WATCH_FAILED(Topic.PROGRAMS, Severity.WARNING, "Claims of other hosts go unnoticed.", ""),
     WATCH_RECOVERED(Topic.PROGRAMS, Severity.INFO, "Claims of other hosts are noticed again.", ""),
-    PLUGIN_FAILED(
-            Topic.PROGRAMS, Severity.ERROR, "A plugin has failed, or does not answer.", "plugin"),
+    PLUGIN_FAILED(Topic.PROGRAMS, Severity.ERROR, "A plugin has failed, or does not answer.", "plugin"),
     PLUGIN_RECOVERED(Topic.PROGRAMS, Severity.INFO, "A plugin answers in time again.", "plugin"),
 
-    CONFIG_CHANGED(
-            Topic.CONFIGURATION,
-            Severity.NOTICE,
-            "An order or a new configuration is in force.",
-            "revision"),
+    CONFIG_CHANGED(Topic.CONFIGURATION, Severity.NOTICE, "An order or a new configuration is in force.", "revision"),
     CLUSTER_PAUSED(
             Topic.CONFIGURATION,
             Severity.WARNING,
             "An order or a new configuration is in force, and nothing fails over.",
             "revision"),
-    ORDER_STOPPED(
-            Topic.CONFIGURATION,
-            Severity.WARNING,
-            "A drain or a drill has stopped before its end.",
-            ""),
+    ORDER_STOPPED(Topic.CONFIGURATION, Severity.WARNING, "A drain or a drill has stopped before its end.", ""),
     CONFIG_UNCHANGED(Topic.CONFIGURATION, Severity.INFO, "A reload found no change.", "file"),
-    CONFIG_WARNING(
-            Topic.CONFIGURATION,
-            Severity.WARNING,
-            "The file has a warning, waits, or needs a restart.",
-            ""),
+    CONFIG_WARNING(Topic.CONFIGURATION, Severity.WARNING, "The file has a warning, waits, or needs a restart.", ""),
     CONFIG_REFUSED(Topic.CONFIGURATION, Severity.ERROR, "A configuration is refused.", ""),
-    CONFIG_DIFFERS(
-            Topic.CONFIGURATION,
-            Severity.WARNING,
-            "Two files differ, but have one version.",
-            "server version"),
+    CONFIG_DIFFERS(Topic.CONFIGURATION, Severity.WARNING, "Two files differ, but have one version.", "server version"),
     CONFIG_UNCHECKED(
-            Topic.CONFIGURATION,
-            Severity.WARNING,
-            "A new configuration could not be checked on a server.",
-            "server"),
-    KEYS_CHANGED(
-            Topic.CONFIGURATION,
-            Severity.INFO,
-            Shown.IN_DETAILS,
-            "This server uses other keys.",
-            ""),
-    KEYS_EXPOSED(
-            Topic.CONFIGURATION, Severity.WARNING, "Other users may have read the keys.", "file"),
+            Topic.CONFIGURATION, Severity.WARNING, "A new configuration could not be checked on a server.", "server"),
+    KEYS_CHANGED(Topic.CONFIGURATION, Severity.INFO, Shown.IN_DETAILS, "This server uses other keys.", ""),
+    KEYS_EXPOSED(Topic.CONFIGURATION, Severity.WARNING, "Other users may have read the keys.", "file"),
 
     AGENT_STARTED(Topic.AGENT, Severity.NOTICE, "The agent has started.", "server version pid"),
     AGENT_STOPPING(Topic.AGENT, Severity.NOTICE, "The agent was asked to stop.", ""),
     AGENT_STOPPED(Topic.AGENT, Severity.NOTICE, "The agent has handed everything over.", ""),
-    AGENT_ABORTED(
-            Topic.AGENT,
-            Severity.WARNING,
-            "The agent was asked to stop again, and ends at once.",
-            ""),
+    AGENT_ABORTED(Topic.AGENT, Severity.WARNING, "The agent was asked to stop again, and ends at once.", ""),
     AGENT_FAILED(Topic.AGENT, Severity.ERROR, "The agent cannot start, go on, or hand over.", ""),
     HTTP_UNAVAILABLE(
-            Topic.AGENT,
-            Severity.ERROR,
-            "The port, a token or the certificate of `admin.http` cannot be used.",
-            ""),
-    CERTIFICATE_EXPIRED(
-            Topic.AGENT, Severity.ERROR, "The certificate of `admin.http` is not valid now.", ""),
-    CERTIFICATE_EXPIRING(
-            Topic.AGENT, Severity.WARNING, "The certificate of `admin.http` expires soon.", ""),
-    PROCESS_PAUSED(
-            Topic.AGENT, Severity.WARNING, "The agent did not run for a while.", "paused_ms"),
+            Topic.AGENT, Severity.ERROR, "The port, a token or the certificate of `admin.http` cannot be used.", ""),
+    CERTIFICATE_EXPIRED(Topic.AGENT, Severity.ERROR, "The certificate of `admin.http` is not valid now.", ""),
+    CERTIFICATE_EXPIRING(Topic.AGENT, Severity.WARNING, "The certificate of `admin.http` expires soon.", ""),
+    PROCESS_PAUSED(Topic.AGENT, Severity.WARNING, "The agent did not run for a while.", "paused_ms"),
     CLOCK_JUMPED(Topic.AGENT, Severity.WARNING, "The clock jumped ahead.", ""),
     DISK_SLOW(Topic.AGENT, Severity.WARNING, "Writes to `data_dir` pile up.", ""),
-    FILE_FAILED(
-            Topic.AGENT, Severity.WARNING, "A file in `data_dir` cannot be read or written.", ""),
+    FILE_FAILED(Topic.AGENT, Severity.WARNING, "A file in `data_dir` cannot be read or written.", ""),
     EVENTS_DROPPED(
             Topic.AGENT,
             Severity.INFO,

@@ -13,12 +13,7 @@ import java.util.Objects;
  * @param message one sentence for people; programs read the code and the fields
  */
 public record EventRecord(
-        long id,
-        String time,
-        EventCode code,
-        Severity severity,
-        String message,
-        Map<String, String> fields) {
+        long id, String time, EventCode code, Severity severity, String message, Map<String, String> fields) {
     public EventRecord {
         time = Instant.parse(time).toString();
         Objects.requireNonNull(code, "code");

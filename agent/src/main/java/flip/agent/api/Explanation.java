@@ -69,20 +69,9 @@ public record Explanation(
             order.forEach(it -> servers.add(new Candidate(it.value(), role(it), obstacle(it))));
             clusterSpec.configuration().roster().ids().stream()
                     .filter(it -> !order.contains(it))
-                    .forEach(
-                            it ->
-                                    servers.add(
-                                            new Candidate(
-                                                    it.value(),
-                                                    "none",
-                                                    "does not carry " + spec.name())));
+                    .forEach(it -> servers.add(new Candidate(it.value(), "none", "does not carry " + spec.name())));
             return new Explanation(
-                    spec.name(),
-                    datum,
-                    Lists.transform(owners, ServerId::value),
-                    reason(),
-                    servers,
-                    wouldMove());
+                    spec.name(), datum, Lists.transform(owners, ServerId::value), reason(), servers, wouldMove());
         }
 
         private boolean isReplicated() {
@@ -109,7 +98,9 @@ public record Explanation(
         }
 
         private ServerId home() {
-            return group.preferenceList().isEmpty() ? order.get(0) : group.preferenceList().get(0);
+            return group.preferenceList().isEmpty()
+                    ? order.get(0)
+                    : group.preferenceList().get(0);
         }
 
         private String obstacle(ServerId server) {
@@ -146,10 +137,7 @@ public record Explanation(
             }
             return group.move()
                     .map(it -> ConfigReport.sentence(it, List.of(spec)))
-                    .orElse(
-                            group.preferred().isEmpty()
-                                    ? "that is its home"
-                                    : "the configuration prefers that server");
+                    .orElse(group.preferred().isEmpty() ? "that is its home" : "the configuration prefers that server");
         }
 
         private List<String> wouldMove() {
@@ -158,10 +146,9 @@ public record Explanation(
                 lines.add("nowhere before `flip resume`: flip is paused");
             }
             if (spec.isFollower()) {
-                lines.add(
-                        "to the next leader of "
-                                + spec.supervision().follow().orElseThrow()
-                                + ", if its server is fit");
+                lines.add("to the next leader of "
+                        + spec.supervision().follow().orElseThrow()
+                        + ", if its server is fit");
                 return lines;
             }
             if (spec.hasRoleCheck()) {
@@ -180,21 +167,18 @@ public record Explanation(
                 }
             }
             if (group.movedTo().filter(to -> !to.equals(home())).isPresent()) {
-                lines.add(
-                        "to its home "
-                                + home()
-                                + " after `"
-                                + ShellQuoting.flip(
-                                        "failback", spec.name(), spec.displayName(group.name()))
-                                + "`");
+                lines.add("to its home "
+                        + home()
+                        + " after `"
+                        + ShellQuoting.flip("failback", spec.name(), spec.displayName(group.name()))
+                        + "`");
             }
             return lines;
         }
 
         private String afterLoss(ServerId owner) {
-            List<String> next =
-                    PlanPreview.answer(clusterSpec, view, List.of(owner.value()), List.of())
-                            .owners(spec.name(), group.data().get(0).id());
+            List<String> next = PlanPreview.answer(clusterSpec, view, List.of(owner.value()), List.of())
+                    .owners(spec.name(), group.data().get(0).id());
             return next.isEmpty()
                     ? "to no server if " + owner + " fails"
                     : "to " + next.get(0) + " if " + owner + " fails, is stopped or is drained";
@@ -204,21 +188,17 @@ public record Explanation(
             Optional<Constraint> bar = group.blockingConstraint(server);
             if (bar.isPresent()) {
                 String id = server.value();
-                String undo =
-                        bar.get().drains(id)
-                                ? ShellQuoting.flip("undrain", id)
-                                : ShellQuoting.flip(
-                                        "unban",
-                                        id,
-                                        spec.name(),
-                                        spec.displayName(bar.get().group()));
+                String undo = bar.get().drains(id)
+                        ? ShellQuoting.flip("undrain", id)
+                        : ShellQuoting.flip(
+                                "unban",
+                                id,
+                                spec.name(),
+                                spec.displayName(bar.get().group()));
                 return "after `" + undo + "`";
             }
             String failback = "`" + ShellQuoting.flip("failback", spec.name()) + "`";
-            String wait =
-                    spec.supervision().failback().isZero()
-                            ? ""
-                            : ", and the wait of `failback` is over";
+            String wait = spec.supervision().failback().isZero() ? "" : ", and the wait of `failback` is over";
             if (!view.isUp(server)) {
                 return "when that is up" + wait;
             }

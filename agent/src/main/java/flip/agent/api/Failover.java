@@ -8,11 +8,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Move of data from one server to another, planned or not, as the asked server saw it. Times are in
- * UTC, as ISO 8601 has it.
+ * Move of data from one server to another, planned or not, as the asked server saw it. Times are in UTC, as ISO 8601
+ * has it.
  *
- * <p>Each ends with one event {@link EventCode#FAILOVER_ENDED}, which has the fields {@code
- * system}, {@code count}, {@code cause}, and {@code gap_ms} if that is known.
+ * <p>Each ends with one event {@link EventCode#FAILOVER_ENDED}, which has the fields {@code system}, {@code count},
+ * {@code cause}, and {@code gap_ms} if that is known.
  *
  * @param id number that grows with each failover that this server sees
  * @param data ids of the data; at most {@link #MAX_DATA}
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param to empty while no server can take the data
  * @param reason the cause in words, such as "web1 is down"
  * @param startedAt when the former owner stopped to serve the data
- * @param endedAt when the new owner had all the data; null while they are on nobody. If the gap is
- *     not known, the time of the last known step
+ * @param endedAt when the new owner had all the data; null while they are on nobody. If the gap is not known, the time
+ *     of the last known step
  * @param gapMs time between these two; null before the end, and if this server missed a part
  * @param estimated whether the start or the end of the gap is known only from another server
  * @param steps oldest first
@@ -63,24 +63,16 @@ public record Failover(
     /** The same failover, after this server has lost sight of it. Its gap stays unknown. */
     public Failover abandoned() {
         String last = steps.isEmpty() ? startedAt : steps.get(steps.size() - 1).time();
-        return new Failover(
-                id, system, data, count, from, to, cause, reason, startedAt, last, null, true,
-                steps, "");
+        return new Failover(id, system, data, count, from, to, cause, reason, startedAt, last, null, true, steps, "");
     }
 
     /** What moved and why, for people. */
     public String summary() {
-        String names =
-                system + "/" + data.get(0) + (count > 1 ? " and " + (count - 1) + " more" : "");
+        String names = system + "/" + data.get(0) + (count > 1 ? " and " + (count - 1) + " more" : "");
         String source = String.join(" ", from);
         String target = String.join(" ", to);
         if (to.isEmpty()) {
-            return names
-                    + " left "
-                    + source
-                    + ", because "
-                    + reason
-                    + ", and no server can take over";
+            return names + " left " + source + ", because " + reason + ", and no server can take over";
         }
         if (from.equals(to)) {
             return names
@@ -100,16 +92,12 @@ public record Failover(
             return endedAt == null ? "no owner yet" : "this server could not measure the gap";
         }
         // A datum may work until its `down` ends, or after its owner was last heard.
-        boolean isReported =
-                steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
+        boolean isReported = steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
         boolean isUpperBound =
-                cause == Cause.SERVER_DOWN
-                        || (!cause.isAnnouncedLate() && (isReported || gapMs >= 1000));
+                cause == Cause.SERVER_DOWN || (!cause.isAnnouncedLate() && (isReported || gapMs >= 1000));
         return "no owner for "
                 + (isUpperBound ? "up to " : "about ")
-                + (gapMs < 1000
-                        ? gapMs + " ms"
-                        : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));
+                + (gapMs < 1000 ? gapMs + " ms" : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));
     }
 
     /** Why data move. */
@@ -144,10 +132,7 @@ public record Failover(
             };
         }
 
-        /**
-         * Returns whether the others hear of the release only after it, so that the gap may read
-         * short.
-         */
+        /** Returns whether the others hear of the release only after it, so that the gap may read short. */
         public boolean isAnnouncedLate() {
             return this == SERVER_LEFT || this == AGENT_FAILED;
         }

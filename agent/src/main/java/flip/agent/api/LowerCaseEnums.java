@@ -20,8 +20,7 @@ final class LowerCaseEnums implements JsonSerializer<Enum<?>>, JsonDeserializer<
     @Override
     public Enum<?> deserialize(JsonElement json, Type type, JsonDeserializationContext context) {
         for (Object constant : ((Class<?>) type).getEnumConstants()) {
-            if (constant instanceof Enum<?> value
-                    && Ascii.equalsIgnoreCase(value.name(), json.getAsString())) {
+            if (constant instanceof Enum<?> value && Ascii.equalsIgnoreCase(value.name(), json.getAsString())) {
                 return value;
             }
         }

@@ -37,10 +37,10 @@ public final class PlanPreview {
      * The preview, as it is printed and sent: {@code {"systems": {NAME: {DATUM: [SERVER, ...]}}}}.
      *
      * @param systems owners by system and datum
-     * @param follows path of each system that follows a leader; null if there is none. Such a
-     *     system has owners only where its present leader stays
-     * @param roles systems that have a role check; null if there is none. Such a system has owners
-     *     only where a present primary stays
+     * @param follows path of each system that follows a leader; null if there is none. Such a system has owners only
+     *     where its present leader stays
+     * @param roles systems that have a role check; null if there is none. Such a system has owners only where a present
+     *     primary stays
      */
     public record Answer(
             SortedMap<String, SortedMap<String, List<String>>> systems,
@@ -79,12 +79,9 @@ public final class PlanPreview {
 
     /** Makes a view of this configuration in which every server is up. */
     public static View allUp(ClusterSpec clusterSpec) {
-        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates = ImmutableSortedMap.naturalOrder();
         for (Server server : clusterSpec.configuration().roster().servers()) {
-            serverStates.put(
-                    server.id(),
-                    new ServerState(new Incarnation(1, 1), ServerState.State.UP, server.voter()));
+            serverStates.put(server.id(), new ServerState(new Incarnation(1, 1), ServerState.State.UP, server.voter()));
         }
         return new View(
                 1,
@@ -102,23 +99,21 @@ public final class PlanPreview {
      *
      * @throws IllegalArgumentException when an id is no server's; the message lists the servers
      */
-    public static Answer answer(
-            ClusterSpec clusterSpec, View view, List<String> down, List<String> up) {
+    public static Answer answer(ClusterSpec clusterSpec, View view, List<String> down, List<String> up) {
         TreeMap<ServerId, ServerState> serverStates = new TreeMap<>(view.serverStates());
         down.forEach(id -> set(serverStates, clusterSpec, id, ServerState.State.DOWN));
         up.forEach(id -> set(serverStates, clusterSpec, id, ServerState.State.UP));
-        View changed =
-                new View(
-                        view.clusterId(),
-                        view.generation(),
-                        view.epoch(),
-                        view.configVersion(),
-                        view.longestBinding(),
-                        view.quorum(),
-                        new ServerStates(serverStates),
-                        view.exclusions(),
-                        view.conditions(),
-                        view.recoveryHistory());
+        View changed = new View(
+                view.clusterId(),
+                view.generation(),
+                view.epoch(),
+                view.configVersion(),
+                view.longestBinding(),
+                view.quorum(),
+                new ServerStates(serverStates),
+                view.exclusions(),
+                view.conditions(),
+                view.recoveryHistory());
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
         SortedMap<String, String> follows = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
@@ -126,39 +121,29 @@ public final class PlanPreview {
             Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, changed);
             SortedMap<String, List<String>> data = new TreeMap<>();
             for (DataGroup group : spec.groups()) {
-                List<String> names =
-                        owners.getOrDefault(group.name(), ImmutableList.of()).stream()
-                                .filter(it -> !Leadership.lacksLock(spec, changed, it))
-                                .filter(it -> !Primaries.lacksRole(spec, changed, it))
-                                .map(ServerId::value)
-                                .toList();
+                List<String> names = owners.getOrDefault(group.name(), ImmutableList.of()).stream()
+                        .filter(it -> !Leadership.lacksLock(spec, changed, it))
+                        .filter(it -> !Primaries.lacksRole(spec, changed, it))
+                        .map(ServerId::value)
+                        .toList();
                 group.data().forEach(datum -> data.put(datum.id(), names));
             }
             systems.put(spec.name(), data);
         }
-        List<String> roles =
-                clusterSpec.systems().values().stream()
-                        .filter(SystemSpec::hasRoleCheck)
-                        .map(SystemSpec::name)
-                        .toList();
-        return new Answer(
-                systems, follows.isEmpty() ? null : follows, roles.isEmpty() ? null : roles);
+        List<String> roles = clusterSpec.systems().values().stream()
+                .filter(SystemSpec::hasRoleCheck)
+                .map(SystemSpec::name)
+                .toList();
+        return new Answer(systems, follows.isEmpty() ? null : follows, roles.isEmpty() ? null : roles);
     }
 
     private static void set(
-            Map<ServerId, ServerState> serverStates,
-            ClusterSpec clusterSpec,
-            String id,
-            ServerState.State state) {
-        Server server =
-                clusterSpec.configuration().roster().servers().stream()
-                        .filter(known -> known.id().value().equals(id))
-                        .findFirst()
-                        .orElseThrow(
-                                () ->
-                                        new BadRequestException(
-                                                state == ServerState.State.UP ? "up" : "down",
-                                                unknown(clusterSpec, id)));
+            Map<ServerId, ServerState> serverStates, ClusterSpec clusterSpec, String id, ServerState.State state) {
+        Server server = clusterSpec.configuration().roster().servers().stream()
+                .filter(known -> known.id().value().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new BadRequestException(
+                        state == ServerState.State.UP ? "up" : "down", unknown(clusterSpec, id)));
         ServerState before = serverStates.get(server.id());
         serverStates.put(
                 server.id(),
@@ -168,10 +153,9 @@ public final class PlanPreview {
     }
 
     private static String unknown(ClusterSpec clusterSpec, String id) {
-        String known =
-                clusterSpec.configuration().roster().ids().stream()
-                        .map(ServerId::value)
-                        .collect(Collectors.joining(", "));
+        String known = clusterSpec.configuration().roster().ids().stream()
+                .map(ServerId::value)
+                .collect(Collectors.joining(", "));
         return "there is no server " + id + "; the servers are " + known;
     }
 }

@@ -14,12 +14,7 @@ import java.util.TreeMap;
  * @param remedy what to do, in whole sentences
  * @param fields what it is about, such as {@code server}, {@code system} and {@code datum}
  */
-public record Problem(
-        ProblemCode code,
-        Severity severity,
-        String message,
-        String remedy,
-        Map<String, String> fields) {
+public record Problem(ProblemCode code, Severity severity, String message, String remedy, Map<String, String> fields) {
     public Problem {
         fields = Collections.unmodifiableMap(new TreeMap<>(fields));
     }

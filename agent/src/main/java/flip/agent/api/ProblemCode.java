@@ -10,8 +10,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stable code of a {@link Problem}, with its severity and usual remedy. Each has an entry in
- * docs/on-call/problems.md.
+ * Stable code of a {@link Problem}, with its severity and usual remedy. Each has an entry in docs/on-call/problems.md.
  */
 @JsonAdapter(ProblemCode.Adapter.class)
 public enum ProblemCode {
@@ -39,73 +38,49 @@ public enum ProblemCode {
             Severity.ERROR,
             "Look for a slow `down` or a full disk on that server, or a network that drops long packets."),
     SERVER_LEAVING(Severity.ERROR, "Wait for its `down` scripts. Its log shows which still run."),
-    NO_LEASE(
-            Severity.ERROR,
-            "Check that the server reaches a quorum of voters: run `flip doctor` there."),
+    NO_LEASE(Severity.ERROR, "Check that the server reaches a quorum of voters: run `flip doctor` there."),
     DISK_FAILED(Severity.ERROR, "Free space in data_dir, or repair its disk."),
     DISK_SLOW(Severity.ERROR, "Put data_dir on a faster or less busy disk."),
 
     // Data.
     NO_ELIGIBLE_SERVER(
-            Severity.CRITICAL,
-            "Start or repair a server of the system. `flip explain` tells why each is ruled out."),
-    OUTAGE(
-            Severity.CRITICAL,
-            "Run `flip status` on the server that should hold it, and repair what that names."),
+            Severity.CRITICAL, "Start or repair a server of the system. `flip explain` tells why each is ruled out."),
+    OUTAGE(Severity.CRITICAL, "Run `flip status` on the server that should hold it, and repair what that names."),
     NOT_HELD(Severity.ERROR, "Wait for the move to end. If it lasts, read the log of that server."),
     SCRIPT_FAILED(
-            Severity.ERROR,
-            "Repair the cause. The log has the output of the script. flip tries again by itself."),
-    EXCLUDED(
-            Severity.ERROR,
-            "Repair the cause, which is in the log of that server. Then run `flip failback`."),
-    OUTDATED_SETTINGS(
-            Severity.ERROR, "Correct the new settings, or try them again with `flip failback`."),
+            Severity.ERROR, "Repair the cause. The log has the output of the script. flip tries again by itself."),
+    EXCLUDED(Severity.ERROR, "Repair the cause, which is in the log of that server. Then run `flip failback`."),
+    OUTDATED_SETTINGS(Severity.ERROR, "Correct the new settings, or try them again with `flip failback`."),
     UNFIT(Severity.ERROR, "Repair what the check names. flip notices that by itself."),
-    MULTIPLE_PRIMARIES(
-            Severity.ERROR,
-            "Demote all but one. If only one is a primary, correct the role check."),
+    MULTIPLE_PRIMARIES(Severity.ERROR, "Demote all but one. If only one is a primary, correct the role check."),
     FAILBACK_WAITING(Severity.NOTICE, "Run `flip failback` to end the wait."),
     RELEASE_SLOW(Severity.WARNING, "Make `down` faster, or raise `guard`."),
 
     // Elections.
     ELECTIONS_STALLED(
-            Severity.ERROR,
-            "Check the load of that server, and the network to it. If it lasts, restart its agent."),
-    ELECTION_SOCKET_FAILED(
-            Severity.ERROR,
-            "Repair the cause, or correct `elections.socket`. Then restart the agent."),
+            Severity.ERROR, "Check the load of that server, and the network to it. If it lasts, restart its agent."),
+    ELECTION_SOCKET_FAILED(Severity.ERROR, "Repair the cause, or correct `elections.socket`. Then restart the agent."),
 
     // Addresses and network.
     ADDRESS_CONFLICT(
-            Severity.ERROR,
-            "Find that machine with `ip neighbour` or in the switch, and take the address off it."),
+            Severity.ERROR, "Find that machine with `ip neighbour` or in the switch, and take the address off it."),
     ADDRESS_MISPLACED(
             Severity.ERROR,
             "Take the address out of this host's network configuration, and stop other programs that manage it."),
     ADDRESS_REMOVED(Severity.ERROR, "Tell the network manager to leave the address alone."),
-    ADDRESS_UNROUTABLE(
-            Severity.ERROR, "Give the interface an address of its own, or set `prefix`."),
-    ADDRESS_IN_USE(
-            Severity.NOTICE,
-            "Start the other agents, and stop whatever has managed the address so far."),
-    LISTEN_ADDRESS_LOST(
-            Severity.ERROR, "Restore it, or correct `ip` in the file and restart the agent."),
+    ADDRESS_UNROUTABLE(Severity.ERROR, "Give the interface an address of its own, or set `prefix`."),
+    ADDRESS_IN_USE(Severity.NOTICE, "Start the other agents, and stop whatever has managed the address so far."),
+    LISTEN_ADDRESS_LOST(Severity.ERROR, "Restore it, or correct `ip` in the file and restart the agent."),
     NO_CARRIER(Severity.ERROR, "Check the cable and the switch port."),
     LINK_SILENT(Severity.ERROR, "Check the switch ports, VLANs and firewalls of that network."),
     PATH_LOST(Severity.ERROR, "Check the cables, the switch and the firewall of that path."),
-    DETOUR(
-            Severity.ERROR,
-            "Repair the link or the firewall between the servers that have this problem."),
+    DETOUR(Severity.ERROR, "Repair the link or the firewall between the servers that have this problem."),
 
     // Programs.
-    DRIVER_NOT_READY(
-            Severity.ERROR,
-            "Repair the cause, which is in the log. flip starts the driver again by itself."),
+    DRIVER_NOT_READY(Severity.ERROR, "Repair the cause, which is in the log. flip starts the driver again by itself."),
     KERNEL_LEASE_MISSING(Severity.ERROR, "Run `flip doctor`, which says what this host lacks."),
     PRIVILEGE_MISSING(
-            Severity.ERROR,
-            "Give the agent CAP_NET_ADMIN and CAP_NET_RAW in its unit or container, and restart it."),
+            Severity.ERROR, "Give the agent CAP_NET_ADMIN and CAP_NET_RAW in its unit or container, and restart it."),
     PROGRAM_MISSING(Severity.ERROR, "Install the program, or correct its permissions."),
     PROGRAM_UNLISTED(
             Severity.WARNING,
@@ -117,29 +92,19 @@ public enum ProblemCode {
     CONFIG_DRIFT(
             Severity.ERROR,
             "`flip config --diff` there shows the differences. Put the file in force with `flip apply`, or drop its changes with `flip config --save` and `flip reload`."),
-    CONFIG_REFUSED(
-            Severity.ERROR,
-            "Correct the file, check it with `flip validate`, and run `flip reload`."),
+    CONFIG_REFUSED(Severity.ERROR, "Correct the file, check it with `flip validate`, and run `flip reload`."),
     CONFIG_UNSAFE(Severity.ERROR, "Correct the setting, and restart the agent."),
     CONFIG_WARNING(Severity.WARNING, "Correct the file. `flip validate` shows the line."),
     RESTART_NEEDED(Severity.ERROR, "Restart this agent."),
-    KEY_MISSING(
-            Severity.ERROR,
-            "Compare the servers with `flip key list`, and check that data_dir can be written."),
-    KEY_WEAK(
-            Severity.ERROR,
-            "Change to a key from `flip keygen`, and remove this one with `flip key remove`."),
-    KEY_DRIFT(
-            Severity.WARNING,
-            "Write the cluster's key into the configuration file, or its key_file."),
+    KEY_MISSING(Severity.ERROR, "Compare the servers with `flip key list`, and check that data_dir can be written."),
+    KEY_WEAK(Severity.ERROR, "Change to a key from `flip keygen`, and remove this one with `flip key remove`."),
+    KEY_DRIFT(Severity.WARNING, "Write the cluster's key into the configuration file, or its key_file."),
 
     // Monitoring.
-    HTTP_UNAVAILABLE(
-            Severity.ERROR, "Free the port, or correct `admin.http` and restart the agent."),
+    HTTP_UNAVAILABLE(Severity.ERROR, "Free the port, or correct `admin.http` and restart the agent."),
     CERTIFICATE_EXPIRED(Severity.ERROR, "Renew the certificate of `admin.http.tls`."),
     CERTIFICATE_EXPIRING(Severity.WARNING, "Renew the certificate of `admin.http.tls`."),
-    SYSLOG_UNREACHABLE(
-            Severity.ERROR, "Start the syslog server, or correct its address in the file.");
+    SYSLOG_UNREACHABLE(Severity.ERROR, "Start the syslog server, or correct its address in the file.");
 
     private final Severity severity;
     private final String remedy;

@@ -9,24 +9,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tells from its status whether a server can stand in for another one. A rolling restart waits for
- * that. Unlike the verdict, it does not depend on the problems of other servers.
+ * Tells from its status whether a server can stand in for another one. A rolling restart waits for that. Unlike the
+ * verdict, it does not depend on the problems of other servers.
  */
 public final class Readiness {
     /** Results of the checks with which a server gets data when their holder leaves. */
     private static final Set<String> ABLE = Set.of("fit", "waiting", "avoided", "standby");
 
     /** Problems with which a server cannot vote, or cannot be trusted to acquire data. */
-    private static final Set<ProblemCode> BLOCKING =
-            Sets.immutableEnumSet(
-                    ProblemCode.NODE_STALLED,
-                    ProblemCode.DISK_FAILED,
-                    ProblemCode.DRIVER_NOT_READY,
-                    ProblemCode.EXCLUDED,
-                    ProblemCode.KERNEL_LEASE_MISSING,
-                    ProblemCode.PRIVILEGE_MISSING,
-                    ProblemCode.PROGRAM_MISSING,
-                    ProblemCode.SCRIPT_FAILED);
+    private static final Set<ProblemCode> BLOCKING = Sets.immutableEnumSet(
+            ProblemCode.NODE_STALLED,
+            ProblemCode.DISK_FAILED,
+            ProblemCode.DRIVER_NOT_READY,
+            ProblemCode.EXCLUDED,
+            ProblemCode.KERNEL_LEASE_MISSING,
+            ProblemCode.PRIVILEGE_MISSING,
+            ProblemCode.PROGRAM_MISSING,
+            ProblemCode.SCRIPT_FAILED);
 
     private Readiness() {}
 
@@ -35,10 +34,7 @@ public final class Readiness {
         String id = report.server();
         ServerReport self = report.servers().get(id);
         if (self == null || !self.state().equals("up")) {
-            return Optional.of(
-                    id
-                            + " is not up"
-                            + (report.waitingFor().isEmpty() ? "" : ": " + report.waitingFor()));
+            return Optional.of(id + " is not up" + (report.waitingFor().isEmpty() ? "" : ": " + report.waitingFor()));
         }
         if (!report.phase().equals("running")) {
             return Optional.of(id + " is " + report.phase());

@@ -4,8 +4,7 @@ import com.google.gson.JsonParseException;
 import flip.systems.NodeStatus;
 
 /**
- * Answer to {@code /v1/recover}: the state of an operator's recovery order, as this server knows
- * it.
+ * Answer to {@code /v1/recover}: the state of an operator's recovery order, as this server knows it.
  *
  * @param state none, asking, refused, forming or formed
  * @param detail a sentence for people
@@ -45,9 +44,7 @@ public record RecoveryReport(String state, String detail, String clusterId) {
         return ApiJson.write(this);
     }
 
-    /**
-     * Reads the text of {@link #toJson}. Throws JsonParseException when the text is something else.
-     */
+    /** Reads the text of {@link #toJson}. Throws JsonParseException when the text is something else. */
     public static RecoveryReport fromJson(String json) {
         RecoveryReport report = ApiJson.read(json, RecoveryReport.class);
         if (report.state() == null || report.detail() == null) {

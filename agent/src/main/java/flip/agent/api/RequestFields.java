@@ -38,7 +38,9 @@ final class RequestFields {
 
     /** A text; empty if it is missing. */
     String optional(String field) {
-        return get(field, "text", RequestFields::isText).map(JsonElement::getAsString).orElse("");
+        return get(field, "text", RequestFields::isText)
+                .map(JsonElement::getAsString)
+                .orElse("");
     }
 
     /** A list of texts; empty if it is missing. */
@@ -50,25 +52,17 @@ final class RequestFields {
     }
 
     boolean flag(String field) {
-        return get(
-                        field,
-                        "true or false",
-                        it -> it instanceof JsonPrimitive value && value.isBoolean())
+        return get(field, "true or false", it -> it instanceof JsonPrimitive value && value.isBoolean())
                 .map(JsonElement::getAsBoolean)
                 .orElse(false);
     }
 
     Optional<Long> number(String field) {
-        return get(
-                        field,
-                        "a whole number",
-                        it -> it.isJsonPrimitive() && Longs.tryParse(it.getAsString()) != null)
+        return get(field, "a whole number", it -> it.isJsonPrimitive() && Longs.tryParse(it.getAsString()) != null)
                 .map(JsonElement::getAsLong);
     }
 
-    /**
-     * Refuses the fields that nobody has read. A mistyped {@code dry_run} must not change anything.
-     */
+    /** Refuses the fields that nobody has read. A mistyped {@code dry_run} must not change anything. */
     void requireNoOthers() {
         for (String field : json.keySet()) {
             if (!known.contains(field)) {
@@ -92,7 +86,6 @@ final class RequestFields {
     }
 
     private static boolean isTextList(JsonElement value) {
-        return value instanceof JsonArray items
-                && items.asList().stream().allMatch(RequestFields::isText);
+        return value instanceof JsonArray items && items.asList().stream().allMatch(RequestFields::isText);
     }
 }

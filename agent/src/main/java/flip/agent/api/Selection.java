@@ -17,8 +17,8 @@ import java.util.function.Predicate;
  */
 public record Selection(SystemSpec spec, String group) {
     /**
-     * Finds what a request names. A datum needs no system if only one system has it. It may then
-     * stand in either field, because a command line cannot tell the two apart.
+     * Finds what a request names. A datum needs no system if only one system has it. It may then stand in either field,
+     * because a command line cannot tell the two apart.
      *
      * @throws BadRequestException when nothing has that name, or several things
      */
@@ -27,10 +27,7 @@ public record Selection(SystemSpec spec, String group) {
         if (!datum.isEmpty()) {
             return system.isEmpty()
                     ? only(find(all, datum), datum, "there is")
-                    : only(
-                            find(List.of(system(document, system)), datum),
-                            datum,
-                            "system " + system + " has");
+                    : only(find(List.of(system(document, system)), datum), datum, "system " + system + " has");
         }
         if (system.isEmpty()) {
             throw BadRequestException.missing("system");
@@ -56,13 +53,13 @@ public record Selection(SystemSpec spec, String group) {
 
     /** Returns whether a name is the id of a datum, or its address without the prefix length. */
     public static boolean matches(String name, String id) {
-        return id.equals(name) || (id.startsWith(name + "/") && IpAddress.ofDatum(id).isPresent());
+        return id.equals(name)
+                || (id.startsWith(name + "/") && IpAddress.ofDatum(id).isPresent());
     }
 
     private static List<Selection> find(Collection<SystemSpec> systems, String datum) {
         List<Selection> found = new ArrayList<>();
-        Predicate<DataGroup> hasIt =
-                group -> group.data().stream().anyMatch(it -> matches(datum, it.id()));
+        Predicate<DataGroup> hasIt = group -> group.data().stream().anyMatch(it -> matches(datum, it.id()));
         for (SystemSpec spec : systems) {
             spec.groupOf(datum)
                     .or(() -> spec.groups().stream().filter(hasIt).findFirst())
@@ -73,16 +70,12 @@ public record Selection(SystemSpec spec, String group) {
 
     private static Selection only(List<Selection> found, String datum, String where) {
         if (found.isEmpty()) {
-            throw new BadRequestException(
-                    "datum", where + " no datum " + datum + "; `flip status` lists them");
+            throw new BadRequestException("datum", where + " no datum " + datum + "; `flip status` lists them");
         }
         if (found.size() > 1) {
             throw new BadRequestException(
                     "system",
-                    "several systems have "
-                            + datum
-                            + ": name one of "
-                            + Lists.transform(found, Selection::systemName));
+                    "several systems have " + datum + ": name one of " + Lists.transform(found, Selection::systemName));
         }
         return found.get(0);
     }

@@ -8,16 +8,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answer to {@code GET /v1/status}: one server, for its operator. The agent writes it. The commands
- * read it, and load no other class of the agent for that.
+ * Answer to {@code GET /v1/status}: one server, for its operator. The agent writes it. The commands read it, and load
+ * no other class of the agent for that.
  *
  * @param server that reports
  * @param time of day at which the node was in this state, as in RFC 3339
  * @param ageMs time since then. Above ping_timeout, the verdict is critical
  * @param agent its process
  * @param health the verdict
- * @param outages data that are on no server. Of those that another server lacks, only the first are
- *     known
+ * @param outages data that are on no server. Of those that another server lacks, only the first are known
  * @param problems why the verdict is not {@link Health#HEALTHY}, the worst first
  * @param warnings what the operator should know although all works
  * @param orders of operators that are in force
@@ -138,8 +137,7 @@ public record StatusReport(
      * @param suspected whether the agent suspects it, because it does not answer
      * @param arbiter whether it only votes, while other servers carry systems
      * @param checks agreed result of its checks, for each system that it carries
-     * @param links of another server, its addresses as heard from here; of this server, its probed
-     *     interfaces
+     * @param links of another server, its addresses as heard from here; of this server, its probed interfaces
      */
     public record ServerReport(
             String state,
@@ -161,8 +159,8 @@ public record StatusReport(
     /**
      * Result of the checks of one server for one system.
      *
-     * @param fitness fit, waiting, avoided, falling, rising or unfit; or standby, if the system
-     *     follows a leader or a primary that is not on this server
+     * @param fitness fit, waiting, avoided, falling, rising or unfit; or standby, if the system follows a leader or a
+     *     primary that is not on this server
      * @param reason why the server is not fit, or else why it is no primary; may be empty
      * @param role primary or standby, by the role checks; empty if there is no result
      * @param penalty sum of the penalties of an avoided server; 0 if a cause has none
@@ -200,8 +198,7 @@ public record StatusReport(
      * @param noQuorumPolicy freeze or stop
      * @param data by id
      */
-    public record SystemReport(
-            String type, Resource resource, String noQuorumPolicy, Map<String, DatumReport> data) {}
+    public record SystemReport(String type, Resource resource, String noQuorumPolicy, Map<String, DatumReport> data) {}
 
     /**
      * One datum: its planned owners, and its state on this server.
@@ -213,8 +210,8 @@ public record StatusReport(
      * @param failures of its script here, in a row
      * @param lastFailure reason of the last failure; empty after a success
      * @param waitsFor servers that must release the datum before this one acquires it
-     * @param steps state here of driver, scripts and job, in this order; empty unless the system
-     *     has several, and one has begun
+     * @param steps state here of driver, scripts and job, in this order; empty unless the system has several, and one
+     *     has begun
      */
     public record DatumReport(
             String group,
@@ -230,20 +227,14 @@ public record StatusReport(
      * One driver.
      *
      * @param state gone, starting, greeted, ready or ending
-     * @param sinceMs time since its process said hello, or since the last process ended; 0 before
-     *     that
+     * @param sinceMs time since its process said hello, or since the last process ended; 0 before that
      * @param pid of its process; 0 without one
      * @param words abilities that it has named
      * @param hasLastWill whether the driver has confirmed a last will
      * @param trouble why it is not ready; empty when it is
      */
     public record DriverReport(
-            String state,
-            long sinceMs,
-            long pid,
-            String words,
-            boolean hasLastWill,
-            String trouble) {
+            String state, long sinceMs, long pid, String words, boolean hasLastWill, String trouble) {
         /** State of a driver that takes requests. */
         public static final String READY = "ready";
     }
@@ -251,13 +242,12 @@ public record StatusReport(
     /**
      * Protection of one system on this server, for the case that the agent is killed.
      *
-     * @param driver that then releases the data by itself. Empty with scripts: the data then stay
-     *     until `flip release` runs
+     * @param driver that then releases the data by itself. Empty with scripts: the data then stay until `flip release`
+     *     runs
      * @param lastWill whether the driver can send a last will
-     * @param kernelLease what makes the kernel stop the service when the lease ends: {@code
-     *     nftables}. {@code none} if it is configured but missing; empty if it is not configured.
-     *     {@code unknown} while data are held with former settings. {@code partly} if a config
-     *     turns it off for some data
+     * @param kernelLease what makes the kernel stop the service when the lease ends: {@code nftables}. {@code none} if
+     *     it is configured but missing; empty if it is not configured. {@code unknown} while data are held with former
+     *     settings. {@code partly} if a config turns it off for some data
      */
     public record LayersReport(String driver, boolean lastWill, String kernelLease) {
         /** The kernel lease is configured, but the driver has none. */
@@ -279,8 +269,8 @@ public record StatusReport(
     public record Disk(long behind, String trouble) {}
 
     /**
-     * Returns whether this server serves a datum now. Under {@code stop} that ends with the lease,
-     * even if the node has stalled and still lists the datum as alive.
+     * Returns whether this server serves a datum now. Under {@code stop} that ends with the lease, even if the node has
+     * stalled and still lists the datum as alive.
      */
     public boolean serves(String system, String datum) {
         SystemReport ofSystem = systems.get(system);
@@ -302,9 +292,7 @@ public record StatusReport(
         boolean leased = lease.held() && leaseLeft.compareTo(Duration.ZERO) > 0;
         List<Problem> all = new ArrayList<>(problems);
         if (stalled) {
-            String message =
-                    "the agent of %s has stalled: this status is %d ms old"
-                            .formatted(server, age.toMillis());
+            String message = "the agent of %s has stalled: this status is %d ms old".formatted(server, age.toMillis());
             all.add(
                     0,
                     Problem.of(ProblemCode.NODE_STALLED, message)

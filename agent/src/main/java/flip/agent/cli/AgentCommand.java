@@ -27,17 +27,15 @@ import picocli.CommandLine.Spec;
             "3:It left before everything was handed over.",
             "70:An invariant was broken. `flip release` gives up what is still held."
         },
-        footer = {
-            "  flip agent",
-            "  flip agent --config web.json --name web1",
-            "  flip agent --dev"
-        })
+        footer = {"  flip agent", "  flip agent --config web.json --name web1", "  flip agent --dev"})
 final class AgentCommand implements Callable<Integer> {
     private final Commands.AgentRunner agents;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin
+    private ServerOptions server = new ServerOptions();
 
     @Option(
             names = "--dev",
@@ -57,8 +55,7 @@ final class AgentCommand implements Callable<Integer> {
         ParseResult given = spec.commandLine().getParseResult();
         if (given.hasMatchedOption("--config") || given.hasMatchedOption("--name")) {
             throw new CliException(
-                    ExitCode.USAGE,
-                    "--dev makes its own configuration: leave out --config and --name, or --dev");
+                    ExitCode.USAGE, "--dev makes its own configuration: leave out --config and --name, or --dev");
         }
         return DevServer.ofEnvironment().run(agents, spec.commandLine().getOut());
     }

@@ -9,12 +9,11 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * The completion for bash. It knows only flip's own words, and leaves file names to bash.
  *
- * <p>Other users choose file names, and root presses the key. So the script evaluates nothing. That
- * of picocli passes file names to {@code compgen -W}, which runs the commands in them.
+ * <p>Other users choose file names, and root presses the key. So the script evaluates nothing. That of picocli passes
+ * file names to {@code compgen -W}, which runs the commands in them.
  */
 final class BashCompletion {
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             # Completes the commands and options of flip. Bash itself completes file names.
             _complete_flip() {
                 local -A words=(
@@ -63,7 +62,6 @@ final class BashCompletion {
                 words.addAll(List.of(option.names()));
             }
         }
-        lines.add(
-                "        ['%s']='%s'".formatted(command.qualifiedName(), String.join(" ", words)));
+        lines.add("        ['%s']='%s'".formatted(command.qualifiedName(), String.join(" ", words)));
     }
 }

@@ -57,7 +57,8 @@ public final class Commands implements Runnable {
     private static final Set<String> CLIENT_OPTIONS =
             Set.of("-s", "--socket", "-u", "--url", "--token-file", "--ca-file");
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     private Commands() {}
 
@@ -93,8 +94,7 @@ public final class Commands implements Runnable {
     }
 
     /** Sets up the commands that these arguments may need. Without arguments, those are all. */
-    static CommandLine commandLine(
-            String[] arguments, AgentRunner agents, PrintWriter out, PrintWriter err) {
+    static CommandLine commandLine(String[] arguments, AgentRunner agents, PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Commands());
         List<Object> commands = new ArrayList<>();
         Collections.addAll(
@@ -130,10 +130,8 @@ public final class Commands implements Runnable {
                 .setExpandAtFiles(false) // A datum may begin with an @.
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler(
-                        (failure, all) ->
-                                exitCode(failure.getCommandLine(), misunderstood(failure, err)))
-                .setExecutionExceptionHandler(
-                        (failure, command, all) -> exitCode(command, failed(failure, err)));
+                        (failure, all) -> exitCode(failure.getCommandLine(), misunderstood(failure, err)))
+                .setExecutionExceptionHandler((failure, command, all) -> exitCode(command, failed(failure, err)));
         addHelp(line);
         return line;
     }
@@ -146,8 +144,7 @@ public final class Commands implements Runnable {
     /** Turns {@code -s PATH status} into {@code status -s PATH}. */
     private static String[] commandFirst(List<String> given) {
         int command = 0;
-        while (command < given.size()
-                && CLIENT_OPTIONS.stream().anyMatch(given.get(command)::startsWith)) {
+        while (command < given.size() && CLIENT_OPTIONS.stream().anyMatch(given.get(command)::startsWith)) {
             command += CLIENT_OPTIONS.contains(given.get(command)) ? 2 : 1;
         }
         List<String> words = new ArrayList<>(given);
@@ -173,8 +170,7 @@ public final class Commands implements Runnable {
         if (!usage.exitCodeList().isEmpty()) {
             Map<String, String> codes = new TreeMap<>(comparingInt(Integer::parseInt));
             codes.putAll(usage.exitCodeList());
-            codes.putIfAbsent(
-                    String.valueOf(exitCode(line, ExitCode.USAGE)), "The command line is wrong.");
+            codes.putIfAbsent(String.valueOf(exitCode(line, ExitCode.USAGE)), "The command line is wrong.");
             usage.exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
         }
         line.getSubcommands().values().forEach(Commands::addHelp);
@@ -182,9 +178,7 @@ public final class Commands implements Runnable {
 
     /** Exit code of a command that has failed. */
     private static int exitCode(CommandLine command, int usual) {
-        return command.getCommandSpec().userObject() instanceof StatusCommand
-                ? ExitCode.UNKNOWN
-                : usual;
+        return command.getCommandSpec().userObject() instanceof StatusCommand ? ExitCode.UNKNOWN : usual;
     }
 
     private static int misunderstood(ParameterException failure, PrintWriter err) {
@@ -210,16 +204,15 @@ public final class Commands implements Runnable {
         if (name.isEmpty()) {
             name = System.getProperty("native.encoding", "");
         }
-        return Charset.isSupported(name) && !name.isEmpty()
-                ? Charset.forName(name)
-                : StandardCharsets.UTF_8;
+        return Charset.isSupported(name) && !name.isEmpty() ? Charset.forName(name) : StandardCharsets.UTF_8;
     }
 
     /** The version of the jar, and its commit. */
     static final class VersionLine implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String commit = FlipVersion.commit().map(id -> " (commit " + id + ")").orElse("");
+            String commit =
+                    FlipVersion.commit().map(id -> " (commit " + id + ")").orElse("");
             return new String[] {"flip " + FlipVersion.ofJar() + commit};
         }
     }

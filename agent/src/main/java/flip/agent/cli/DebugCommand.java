@@ -12,7 +12,8 @@ import picocli.CommandLine.Spec;
         subcommands = {DumpCommand.class, ReplayCommand.class},
         footer = {"  flip debug dump -o web1.dump.gz", "  flip debug replay web1.dump.gz"})
 final class DebugCommand implements Runnable {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public void run() {

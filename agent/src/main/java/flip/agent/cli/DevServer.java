@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * The cluster of {@code flip agent --dev}: an ordinary agent with a generated configuration.
  *
- * <p>All its files are in a folder beside the election socket. So each socket has its own cluster.
- * The folder stays after the agent's end, because tokens must keep growing.
+ * <p>All its files are in a folder beside the election socket. So each socket has its own cluster. The folder stays
+ * after the agent's end, because tokens must keep growing.
  */
 final class DevServer {
     private static final String ID = "dev";
@@ -45,11 +45,10 @@ final class DevServer {
     private static final long POLL_PERIOD_MS = 100;
 
     /**
-     * The first start takes ping_timeout. A longer one would not help on a busy host: nobody can
-     * vote this server down, and it renews its lease right after a pause.
+     * The first start takes ping_timeout. A longer one would not help on a busy host: nobody can vote this server down,
+     * and it renews its lease right after a pause.
      */
-    private static final String CONFIG =
-            """
+    private static final String CONFIG = """
             {
               "version": %s,
               "key": "%s",
@@ -77,36 +76,27 @@ final class DevServer {
     /** The server of FLIP_ELECT_SOCKET, or else this user's own. */
     static DevServer ofEnvironment() {
         String named = System.getenv("FLIP_ELECT_SOCKET");
-        return new DevServer(
-                Strings.isNullOrEmpty(named) ? userFolder().resolve("socket") : Path.of(named));
+        return new DevServer(Strings.isNullOrEmpty(named) ? userFolder().resolve("socket") : Path.of(named));
     }
 
     /** Unlike /tmp and /run, /var/tmp outlasts a reboot. Unlike a home, every user has it. */
     private static Path userFolder() {
-        return Path.of(
-                "/var/tmp/flip-dev-"
-                        + FileAccess.owner(Path.of("/proc/self"))
-                                .map(String::valueOf)
-                                .orElse(System.getProperty("user.name")));
+        return Path.of("/var/tmp/flip-dev-"
+                + FileAccess.owner(Path.of("/proc/self")).map(String::valueOf).orElse(System.getProperty("user.name")));
     }
 
-    /**
-     * Runs the agent to its end, and returns the exit code. Prints the next steps once it is ready.
-     */
+    /** Runs the agent to its end, and returns the exit code. Prints the next steps once it is ready. */
     int run(Commands.AgentRunner agents, PrintWriter out) throws CliException {
         Path config = writeConfig();
         ScheduledExecutorService poller = Threads.scheduler("flip-dev");
-        Runnable poll =
-                () -> {
-                    if (isReady()) {
-                        out.println(nextSteps());
-                        out.flush();
-                        poller.shutdown();
-                    }
-                };
-        Future<?> unused =
-                poller.scheduleWithFixedDelay(
-                        poll, POLL_PERIOD_MS, POLL_PERIOD_MS, TimeUnit.MILLISECONDS);
+        Runnable poll = () -> {
+            if (isReady()) {
+                out.println(nextSteps());
+                out.flush();
+                poller.shutdown();
+            }
+        };
+        Future<?> unused = poller.scheduleWithFixedDelay(poll, POLL_PERIOD_MS, POLL_PERIOD_MS, TimeUnit.MILLISECONDS);
         try {
             return agents.run(config, Optional.of(ID));
         } finally {
@@ -130,20 +120,16 @@ final class DevServer {
             // The former port may be taken by now. Only a higher version can change it.
             long version = System.currentTimeMillis();
             new SideFile(config)
-                    .write(
-                            CONFIG.formatted(
-                                    version,
-                                    SharedSecrets.random(),
-                                    ADMIN_SOCKET,
-                                    httpPort,
-                                    new JsonPrimitive(socket.toString()),
-                                    ID,
-                                    FreePort.onLoopback()));
+                    .write(CONFIG.formatted(
+                            version,
+                            SharedSecrets.random(),
+                            ADMIN_SOCKET,
+                            httpPort,
+                            new JsonPrimitive(socket.toString()),
+                            ID,
+                            FreePort.onLoopback()));
         } catch (DataDirException e) {
-            throw refused(
-                    e.isInUse()
-                            ? "another `flip agent --dev` runs there"
-                            : String.valueOf(e.getMessage()));
+            throw refused(e.isInUse() ? "another `flip agent --dev` runs there" : String.valueOf(e.getMessage()));
         } catch (AccessDeniedException e) {
             throw refused("this user may not write " + e.getFile());
         } catch (IOException e) {
@@ -155,12 +141,12 @@ final class DevServer {
     private static void createPrivate(Path path) throws IOException {
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             Files.createDirectories(
-                    path,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
         // In a shared folder, another user may have been first.
-        if (FileAccess.of(path, LinkOption.NOFOLLOW_LINKS).map(FileAccess::isOpen).orElse(true)) {
+        if (FileAccess.of(path, LinkOption.NOFOLLOW_LINKS)
+                .map(FileAccess::isOpen)
+                .orElse(true)) {
             throw new IOException(path + " is a link, or other users can change it");
         }
     }
@@ -168,11 +154,7 @@ final class DevServer {
     private CliException refused(String reason) {
         return new CliException(
                 ExitCode.FAILED,
-                "cannot listen on "
-                        + socket
-                        + ": "
-                        + reason
-                        + "; set FLIP_ELECT_SOCKET to another path");
+                "cannot listen on " + socket + ": " + reason + "; set FLIP_ELECT_SOCKET to another path");
     }
 
     private boolean isReady() {
@@ -202,8 +184,7 @@ final class DevServer {
                See who leads:
                  %s status
                  http://127.0.0.1:%s
-               """
-                .formatted(
+               """.formatted(
                         ShellQuoting.quoted(socket),
                         ShellQuoting.quoted(folder.resolve(ADMIN_SOCKET)),
                         launcher(),

@@ -29,14 +29,11 @@ import picocli.CommandLine.Spec;
             "Writes the recent events of this host's agent, and its reactions, to a file.",
             "The file is compressed text. It has the configuration of the cluster in it, but no key."
         },
-        exitCodeList = {
-            "0:The file is written.",
-            "1:It could not be written.",
-            "3:No agent answers."
-        },
+        exitCodeList = {"0:The file is written.", "1:It could not be written.", "3:No agent answers."},
         footer = "  flip debug dump -o web1.dump.gz")
 final class DumpCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = {"-o", "--output"},
@@ -47,7 +44,8 @@ final class DumpCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     @Override
     public Integer call() throws CliException {
@@ -59,20 +57,16 @@ final class DumpCommand implements Callable<Integer> {
         try (OutputStream out = PrivateFile.create(file)) {
             answer.writeTo(out);
         } catch (FileAlreadyExistsException e) {
-            throw new CliException(
-                    ExitCode.FAILED, file + " is there already: name another file with -o");
+            throw new CliException(ExitCode.FAILED, file + " is there already: name another file with -o");
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, file + " cannot be written: " + e);
         }
-        spec.commandLine()
-                .getOut()
-                .println(json ? ApiJson.write(Map.of("file", file.toString())) : file);
+        spec.commandLine().getOut().println(json ? ApiJson.write(Map.of("file", file.toString())) : file);
         return 0;
     }
 
     private static Path named() {
         DateTimeFormatter format = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
-        return Path.of(
-                "flip-" + LocalDateTime.now(ZoneId.systemDefault()).format(format) + ".dump.gz");
+        return Path.of("flip-" + LocalDateTime.now(ZoneId.systemDefault()).format(format) + ".dump.gz");
     }
 }

@@ -28,35 +28,23 @@ final class ElectionTable {
     List<String> lines(ElectionReport report) {
         List<String> lines = new ArrayList<>();
         lines.add(Terminal.wrapped(summary(report), columns));
-        lines.add(
-                textColors.faint(
-                        report.socket().isEmpty() ? "  no socket" : "  socket " + report.socket()));
+        lines.add(textColors.faint(report.socket().isEmpty() ? "  no socket" : "  socket " + report.socket()));
         if (!report.waitReason().isEmpty()) {
-            lines.add(
-                    textColors.warning(
-                            "  nobody is elected here: " + report.waitReason().replace('_', ' ')));
+            lines.add(textColors.warning(
+                    "  nobody is elected here: " + report.waitReason().replace('_', ' ')));
         }
-        report.awaitedMs()
-                .forEach(
-                        (server, ms) -> {
-                            if (ms >= MIN_SHOWN_WAIT_MS) {
-                                lines.add(
-                                        textColors.warning(
-                                                "  "
-                                                        + server
-                                                        + " is awaited for "
-                                                        + DurationText.text(ms)));
-                            }
-                        });
+        report.awaitedMs().forEach((server, ms) -> {
+            if (ms >= MIN_SHOWN_WAIT_MS) {
+                lines.add(textColors.warning("  " + server + " is awaited for " + DurationText.text(ms)));
+            }
+        });
         if (!report.paths().isEmpty()) {
             lines.add("");
             lines.addAll(paths(report).lines(textColors, columns));
         }
         int omitted = report.pathCount() - report.paths().size();
         if (omitted > 0) {
-            lines.add(
-                    textColors.faint(
-                            "and " + omitted + " more: `flip status --elections` lists all"));
+            lines.add(textColors.faint("and " + omitted + " more: `flip status --elections` lists all"));
         }
         return lines;
     }
@@ -65,9 +53,7 @@ final class ElectionTable {
         return "%s: %s; %s, %s and %s here"
                 .formatted(
                         textColors.strong("elections"),
-                        report.coordinator().isEmpty()
-                                ? "no coordinator"
-                                : "coordinator " + report.coordinator(),
+                        report.coordinator().isEmpty() ? "no coordinator" : "coordinator " + report.coordinator(),
                         count(report.locks(), "lock"),
                         count(report.candidates(), "candidate"),
                         count(report.watchers(), "watcher"));
@@ -86,9 +72,7 @@ final class ElectionTable {
                 table.add(
                         name,
                         id,
-                        isCutOff
-                                ? textColors.warning(leader.server() + " (unconfirmed)")
-                                : leader.server(),
+                        isCutOff ? textColors.warning(leader.server() + " (unconfirmed)") : leader.server(),
                         leader.token(),
                         here(path));
             }

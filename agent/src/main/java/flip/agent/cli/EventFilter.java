@@ -18,10 +18,7 @@ final class EventFilter {
     @Option(names = "--system", paramLabel = "SYSTEM", description = "Only what names this system.")
     private Optional<String> system = Optional.empty();
 
-    @Option(
-            names = "--datum",
-            paramLabel = "DATUM",
-            description = "Only what names this address or job.")
+    @Option(names = "--datum", paramLabel = "DATUM", description = "Only what names this address or job.")
     private Optional<String> datum = Optional.empty();
 
     boolean hasDatum() {
@@ -35,9 +32,7 @@ final class EventFilter {
                 && (isCutShort || matchesDatum(failover.system(), failover.data().stream()));
     }
 
-    /**
-     * The event of a failover names only its first datum, so the failover decides if it is given.
-     */
+    /** The event of a failover names only its first datum, so the failover decides if it is given. */
     boolean matches(EventRecord event, List<Failover> failovers) {
         Map<String, String> fields = event.fields();
         for (Failover failover : failovers) {
@@ -46,9 +41,7 @@ final class EventFilter {
             }
         }
         String ofSystem = fields.getOrDefault("system", "");
-        return matchesServer(
-                        values(fields, "server", "from", "to", "by")
-                                .flatMap(Splitter.on(' ')::splitToStream))
+        return matchesServer(values(fields, "server", "from", "to", "by").flatMap(Splitter.on(' ')::splitToStream))
                 && system.map(ofSystem::equals).orElse(true)
                 && matchesDatum(ofSystem, values(fields, "datum", "group"));
     }
@@ -60,12 +53,7 @@ final class EventFilter {
     /** The option may have the system in front, and may lack the prefix length. */
     private boolean matchesDatum(String ofSystem, Stream<String> data) {
         return datum.isEmpty()
-                || data.flatMap(
-                                id ->
-                                        Stream.of(
-                                                id,
-                                                id.replaceFirst("/\\d+$", ""),
-                                                ofSystem + "/" + id))
+                || data.flatMap(id -> Stream.of(id, id.replaceFirst("/\\d+$", ""), ofSystem + "/" + id))
                         .anyMatch(datum.get()::equals);
     }
 
@@ -73,25 +61,17 @@ final class EventFilter {
         return Stream.of(names).flatMap(name -> Stream.ofNullable(fields.get(name)));
     }
 
-    /**
-     * Names a server or system that the cluster does not have now. Old events may still name it.
-     */
+    /** Names a server or system that the cluster does not have now. Old events may still name it. */
     Optional<String> unknownName(StatusReport report) {
         return server.filter(it -> !report.servers().containsKey(it))
-                .map(
-                        it ->
-                                "there is no server "
-                                        + it
-                                        + "; the servers are "
-                                        + report.servers().keySet())
-                .or(
-                        () ->
-                                system.filter(it -> !report.systems().containsKey(it))
-                                        .map(
-                                                it ->
-                                                        "there is no system "
-                                                                + it
-                                                                + "; the systems are "
-                                                                + report.systems().keySet()));
+                .map(it -> "there is no server "
+                        + it
+                        + "; the servers are "
+                        + report.servers().keySet())
+                .or(() -> system.filter(it -> !report.systems().containsKey(it))
+                        .map(it -> "there is no system "
+                                + it
+                                + "; the systems are "
+                                + report.systems().keySet()));
     }
 }

@@ -34,11 +34,7 @@ import picocli.CommandLine.Spec;
             "Shows what happened, in order: each failover with its cause and its gap, health, orders and failures.",
             "The agent of this host is asked. It remembers some thousand events, also after a restart. While it does not run, read the file `events` in its data_dir."
         },
-        exitCodeList = {
-            "0:The events are shown.",
-            "1:There is no such server or system.",
-            "3:No agent answers."
-        },
+        exitCodeList = {"0:The events are shown.", "1:There is no such server or system.", "3:No agent answers."},
         footer = {
             "  flip events --since 1h",
             "  flip events --since 03:00 --until 03:30 --details",
@@ -48,7 +44,8 @@ import picocli.CommandLine.Spec;
 final class EventsCommand implements Callable<Integer> {
     private static final long FOLLOW_PERIOD_MS = 250;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = {"-f", "--follow"},
@@ -64,17 +61,17 @@ final class EventsCommand implements Callable<Integer> {
     @Option(names = "--until", paramLabel = "TIME", description = "Leave out what is newer.")
     private Optional<String> until = Optional.empty();
 
-    @Option(
-            names = "--details",
-            description = "Also show votes, views, scripts, and the code of each event.")
+    @Option(names = "--details", description = "Also show votes, views, scripts, and the code of each event.")
     private boolean details;
 
-    @Mixin private EventFilter filter = new EventFilter();
+    @Mixin
+    private EventFilter filter = new EventFilter();
 
     @Option(names = "--json", description = "Print each event as a line of JSON.")
     private boolean json;
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     private long lastId;
     private final Set<String> unknownCodes = new HashSet<>();
@@ -89,9 +86,7 @@ final class EventsCommand implements Callable<Integer> {
             if (unknown.isPresent()) {
                 throw new CliException(ExitCode.FAILED, unknown.get());
             }
-            spec.commandLine()
-                    .getErr()
-                    .println("flip: no event matches" + (details ? "" : "; --details shows more"));
+            spec.commandLine().getErr().println("flip: no event matches" + (details ? "" : "; --details shows more"));
         }
         boolean answered = true;
         while (follow && !spec.commandLine().getOut().checkError()) {
@@ -101,7 +96,10 @@ final class EventsCommand implements Callable<Integer> {
                 answered = true;
             } catch (CliException e) {
                 if (answered) { // Once. The agent may be restarting.
-                    spec.commandLine().getErr().printf("flip: %s%n", e.getMessage()).flush();
+                    spec.commandLine()
+                            .getErr()
+                            .printf("flip: %s%n", e.getMessage())
+                            .flush();
                 }
                 answered = false;
             }
@@ -145,20 +143,14 @@ final class EventsCommand implements Callable<Integer> {
                         && filter.matches(event, failovers)) {
                     spec.commandLine()
                             .getOut()
-                            .println(
-                                    json
-                                            ? ApiJson.writeLine(event)
-                                            : Terminal.wrapped(line(event), columns));
+                            .println(json ? ApiJson.writeLine(event) : Terminal.wrapped(line(event), columns));
                     printed = true;
                 }
             }
         }
     }
 
-    /**
-     * Reads the next events, and notes the last id. A newer agent may have codes that are not known
-     * here.
-     */
+    /** Reads the next events, and notes the last id. A newer agent may have codes that are not known here. */
     private List<EventRecord> readKnown(String answer) {
         List<EventRecord> known = new ArrayList<>();
         for (JsonObject item : ApiJson.read(answer, JsonObject[].class)) {
@@ -169,10 +161,9 @@ final class EventsCommand implements Callable<Integer> {
             } else if (unknownCodes.add(head.code())) {
                 spec.commandLine()
                         .getErr()
-                        .println(
-                                "flip: the agent is newer than this command, so its "
-                                        + head.code()
-                                        + " events are left out");
+                        .println("flip: the agent is newer than this command, so its "
+                                + head.code()
+                                + " events are left out");
             }
         }
         return known;

@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
         exitCodeList = "0:The command is explained.",
         footer = {"  flip help", "  flip help status", "  flip help debug dump"})
 final class HelpCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command to explain.")
     private List<String> names = List.of();
@@ -27,8 +28,7 @@ final class HelpCommand implements Callable<Integer> {
         for (String name : names) {
             CommandLine next = command.getSubcommands().get(name);
             if (next == null) {
-                throw new ParameterException(
-                        command, UsageError.noCommand(name, command.getCommandSpec()));
+                throw new ParameterException(command, UsageError.noCommand(name, command.getCommandSpec()));
             }
             command = next;
         }

@@ -13,7 +13,8 @@ import picocli.CommandLine.Spec;
         exitCodeList = "0:The key is printed.",
         footer = "  flip keygen")
 final class KeygenCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {

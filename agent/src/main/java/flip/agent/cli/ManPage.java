@@ -42,7 +42,9 @@ final class ManPage {
         text(name(command) + " - " + description.get(0));
         section("SYNOPSIS");
         if (usage.customSynopsis().length == 0) {
-            text(new Help(command, Help.defaultColorScheme(Ansi.OFF)).synopsis(0).strip());
+            text(new Help(command, Help.defaultColorScheme(Ansi.OFF))
+                    .synopsis(0)
+                    .strip());
         }
         for (String form : usage.customSynopsis()) {
             text(form.strip());
@@ -67,11 +69,10 @@ final class ManPage {
     }
 
     private void commands() {
-        List<CommandSpec> below =
-                command.subcommands().values().stream()
-                        .map(each -> each.getCommandSpec())
-                        .filter(each -> !each.usageMessage().hidden())
-                        .toList();
+        List<CommandSpec> below = command.subcommands().values().stream()
+                .map(each -> each.getCommandSpec())
+                .filter(each -> !each.usageMessage().hidden())
+                .toList();
         if (!below.isEmpty()) {
             section("COMMANDS");
             below.forEach(each -> entry(name(each) + "(1)", each.usageMessage().description()[0]));
@@ -86,9 +87,7 @@ final class ManPage {
         for (OptionSpec each : command.options()) {
             if (!each.hidden()) {
                 String value = each.arity().max() > 0 ? " " + each.paramLabel() : "";
-                entry(
-                        Arrays.stream(each.names()).collect(joining(", ")) + value,
-                        String.join(" ", each.description()));
+                entry(Arrays.stream(each.names()).collect(joining(", ")) + value, String.join(" ", each.description()));
             }
         }
     }

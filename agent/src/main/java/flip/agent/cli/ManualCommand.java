@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:They are written.", "1:They could not be written."},
         footer = "  flip manual /usr/share")
 final class ManualCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "FOLDER", description = "The folder to write to, like /usr/share.")
     private Path folder = Path.of("");

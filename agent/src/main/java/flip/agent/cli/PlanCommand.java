@@ -44,18 +44,13 @@ import picocli.CommandLine.Spec;
         },
         footer = {"  flip plan --down web1", "  flip plan --config new.json"})
 final class PlanCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--down",
-            paramLabel = "ID",
-            description = "Assume that this server is down. Repeat it for more.")
+    @Option(names = "--down", paramLabel = "ID", description = "Assume that this server is down. Repeat it for more.")
     private List<String> down = List.of();
 
-    @Option(
-            names = "--up",
-            paramLabel = "ID",
-            description = "Assume that this server is up. Repeat it for more.")
+    @Option(names = "--up", paramLabel = "ID", description = "Assume that this server is up. Repeat it for more.")
     private List<String> up = List.of();
 
     @Option(
@@ -64,11 +59,10 @@ final class PlanCommand implements Callable<Integer> {
             description = "Plan for this configuration. No agent is needed.")
     private Optional<Path> config = Optional.empty();
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
-    @Option(
-            names = "--json",
-            description = "Print JSON: {\"systems\": {NAME: {DATUM: [SERVER, ...]}}}.")
+    @Option(names = "--json", description = "Print JSON: {\"systems\": {NAME: {DATUM: [SERVER, ...]}}}.")
     private boolean json;
 
     @Override
@@ -81,9 +75,7 @@ final class PlanCommand implements Callable<Integer> {
             then = answer(clusterSpec, down, up);
             now = answer(clusterSpec, List.of(), List.of());
             ClusterConfig configuration = clusterSpec.configuration();
-            warnWithoutQuorum(
-                    configuration.roster().voters().stream().map(ServerId::value),
-                    configuration.quorum());
+            warnWithoutQuorum(configuration.roster().voters().stream().map(ServerId::value), configuration.quorum());
         } else {
             then = asked(path());
             now = json ? then : asked("/v1/plan");
@@ -91,11 +83,9 @@ final class PlanCommand implements Callable<Integer> {
             warnWithoutQuorum(
                     status.servers().entrySet().stream()
                             .filter(it -> it.getValue().voter())
-                            .filter(
-                                    it ->
-                                            it.getValue().reached()
-                                                    || it.getKey().equals(status.server())
-                                                    || up.contains(it.getKey()))
+                            .filter(it -> it.getValue().reached()
+                                    || it.getKey().equals(status.server())
+                                    || up.contains(it.getKey()))
                             .map(Map.Entry::getKey),
                     status.quorum().need());
         }
@@ -123,20 +113,11 @@ final class PlanCommand implements Callable<Integer> {
         TextColors textColors = TextColors.ofOutput();
         Table table = new Table("SYSTEM", "DATUM", "SERVER", "");
         then.systems()
-                .forEach(
-                        (system, data) ->
-                                data.forEach(
-                                        (datum, servers) ->
-                                                table.add(
-                                                        system,
-                                                        textColors.strong(datum),
-                                                        servers.isEmpty()
-                                                                ? unowned(then, system, textColors)
-                                                                : named(servers),
-                                                        textColors.warning(
-                                                                moved(
-                                                                        now.owners(system, datum),
-                                                                        servers)))));
+                .forEach((system, data) -> data.forEach((datum, servers) -> table.add(
+                        system,
+                        textColors.strong(datum),
+                        servers.isEmpty() ? unowned(then, system, textColors) : named(servers),
+                        textColors.warning(moved(now.owners(system, datum), servers)))));
         return table;
     }
 
@@ -159,8 +140,7 @@ final class PlanCommand implements Callable<Integer> {
 
     private String path() {
         StringBuilder path = new StringBuilder("/v1/plan");
-        for (Map.Entry<String, List<String>> each :
-                List.of(Map.entry("down", down), Map.entry("up", up))) {
+        for (Map.Entry<String, List<String>> each : List.of(Map.entry("down", down), Map.entry("up", up))) {
             for (String id : each.getValue()) {
                 path.append(path.indexOf("?") < 0 ? '?' : '&')
                         .append(each.getKey())
@@ -179,8 +159,8 @@ final class PlanCommand implements Callable<Integer> {
         return answer.as(PlanPreview.Answer::fromJson);
     }
 
-    private static PlanPreview.Answer answer(
-            ClusterSpec clusterSpec, List<String> down, List<String> up) throws CliException {
+    private static PlanPreview.Answer answer(ClusterSpec clusterSpec, List<String> down, List<String> up)
+            throws CliException {
         try {
             return PlanPreview.answer(clusterSpec, PlanPreview.allUp(clusterSpec), down, up);
         } catch (IllegalArgumentException e) {

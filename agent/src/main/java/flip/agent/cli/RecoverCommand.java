@@ -45,7 +45,8 @@ final class RecoverCommand implements Callable<Integer> {
 
     private final InputStream in;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--lost",
@@ -58,28 +59,21 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--above",
             paramLabel = "EPOCH",
-            description =
-                    "Go on above this epoch: the highest FLIP_EPOCH that anything has seen."
-                            + " For elections: the highest token, divided by a million, and rounded up.")
+            description = "Go on above this epoch: the highest FLIP_EPOCH that anything has seen."
+                    + " For elections: the highest token, divided by a million, and rounded up.")
     private long above;
 
-    @Option(
-            names = "--yes",
-            description = "Do not ask. Only after all that the question demands has been done.")
+    @Option(names = "--yes", description = "Do not ask. Only after all that the question demands has been done.")
     private boolean yes;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            description = "How long to wait for the new cluster (60).")
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for the new cluster (60).")
     private int timeoutSeconds = 60;
 
-    @Option(
-            names = "--json",
-            description = "Print the result as JSON, and all else on the standard error.")
+    @Option(names = "--json", description = "Print the result as JSON, and all else on the standard error.")
     private boolean json;
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     RecoverCommand(InputStream in) {
         this.in = in;
@@ -92,12 +86,9 @@ final class RecoverCommand implements Callable<Integer> {
         epochWarning(before).forEach(messages()::println);
         messages().flush();
         if (!yes && !isAnswered()) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "these are not the names of the lost voters: nothing was done");
+            throw new CliException(ExitCode.FAILED, "these are not the names of the lost voters: nothing was done");
         }
-        AdminClient.Response said =
-                client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
+        AdminClient.Response said = client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
         if (!said.isTaken()) {
             throw new CliException(ExitCode.FAILED, "refused: " + said.errorMessage());
         }
@@ -144,14 +135,12 @@ final class RecoverCommand implements Callable<Integer> {
     private boolean isAnswered() throws CliException, IOException {
         if (!TextColors.isTerminal(0)) {
             throw new CliException(
-                    ExitCode.USAGE,
-                    "there is no terminal to ask on: once all of this is done, add --yes");
+                    ExitCode.USAGE, "there is no terminal to ask on: once all of this is done, add --yes");
         }
         PrintWriter out = messages();
         out.print("To go on, type the names of the lost voters again: ");
         out.flush();
-        String line =
-                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
         return line != null && isAnswer(line, lost);
     }
 

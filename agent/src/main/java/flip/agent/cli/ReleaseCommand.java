@@ -39,15 +39,14 @@ import picocli.CommandLine.Spec;
                     + " manager runs it whenever the agent has ended.",
             "Without --name it acts for the server whose files are in `data_dir`. It needs no valid configuration: the agent notes its folders when it starts."
         },
-        exitCodeList = {
-            "0:Everything is released.",
-            "1:Something could not be released, or an agent runs."
-        },
+        exitCodeList = {"0:Everything is released.", "1:Something could not be released, or an agent runs."},
         footer = "  flip release")
 final class ReleaseCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin
+    private ServerOptions server = new ServerOptions();
 
     private final Optional<Path> service;
 
@@ -62,16 +61,11 @@ final class ReleaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
-        ReleaseTarget releaseTarget =
-                ReleaseTarget.of(server.config(), server.id(), service, notedPaths());
+        ReleaseTarget releaseTarget = ReleaseTarget.of(server.config(), server.id(), service, notedPaths());
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
-        out.println(
-                "for server %s (%s), with data_dir %s:"
-                        .formatted(
-                                releaseTarget.self(),
-                                releaseTarget.because(),
-                                releaseTarget.dataDir()));
+        out.println("for server %s (%s), with data_dir %s:"
+                .formatted(releaseTarget.self(), releaseTarget.because(), releaseTarget.dataDir()));
         out.flush();
         Optional<DataDir> lock = withoutAgent(releaseTarget.dataDir(), err);
         try {
@@ -90,9 +84,7 @@ final class ReleaseCommand implements Callable<Integer> {
         try {
             return AgentPaths.find(DefaultPaths.notesDir(server.config()), server.config());
         } catch (IOException e) {
-            spec.commandLine()
-                    .getErr()
-                    .println("flip: cannot read with which data_dir the agent started: " + e);
+            spec.commandLine().getErr().println("flip: cannot read with which data_dir the agent started: " + e);
             return List.of();
         }
     }
@@ -106,19 +98,16 @@ final class ReleaseCommand implements Callable<Integer> {
     }
 
     /**
-     * Locks the folder against agents. The result is empty where no lock is possible, as on a
-     * broken disk: not to release would be worse. If only this user may not lock it, the command
-     * fails.
+     * Locks the folder against agents. The result is empty where no lock is possible, as on a broken disk: not to
+     * release would be worse. If only this user may not lock it, the command fails.
      */
-    private static Optional<DataDir> withoutAgent(Path dataDir, PrintWriter err)
-            throws CliException {
+    private static Optional<DataDir> withoutAgent(Path dataDir, PrintWriter err) throws CliException {
         try {
             return DataDir.withoutAgents(dataDir);
         } catch (DataDirException e) {
             if (e.isInUse()) {
                 throw new CliException(
-                        ExitCode.FAILED,
-                        "nothing is released, because an agent runs here: " + e.getMessage());
+                        ExitCode.FAILED, "nothing is released, because an agent runs here: " + e.getMessage());
             }
             if (e.isForbidden()) {
                 throw new CliException(
@@ -135,24 +124,20 @@ final class ReleaseCommand implements Callable<Integer> {
 
     private static boolean release(ReleaseList left, PrintWriter out, PrintWriter err) {
         left.doubt()
-                .ifPresent(
-                        reason ->
-                                err.println(
-                                        "flip: everything that is configured is released, because it"
-                                                + " is not known what is held: "
-                                                + reason));
+                .ifPresent(reason -> err.println("flip: everything that is configured is released, because it"
+                        + " is not known what is held: "
+                        + reason));
         if (left.configuredDatum().isEmpty()) {
             out.println("nothing to release: no state file says that anything is held here");
         }
         boolean all = true;
         ReleaseTarget target = left.releaseTarget();
-        ScriptResolver folders =
-                ProgramAllowlist.of(
-                                target.scriptsDirs(),
-                                target.clusterSpec(),
-                                target.dataDir(),
-                                new AgreedSpecReader(target.self()))
-                        .folders();
+        ScriptResolver folders = ProgramAllowlist.of(
+                        target.scriptsDirs(),
+                        target.clusterSpec(),
+                        target.dataDir(),
+                        new AgreedSpecReader(target.self()))
+                .folders();
         try (ScriptRunner runner = new ScriptRunner(folders);
                 DriverRegistry drivers =
                         new DriverRegistry(folders, left.releaseTarget().dataDir());
@@ -162,13 +147,8 @@ final class ReleaseCommand implements Callable<Integer> {
             for (Map.Entry<String, CompletableFuture<Optional<String>>> run : runs.entrySet()) {
                 Optional<String> failure = run.getValue().join();
                 failure.ifPresentOrElse(
-                        reason ->
-                                err.println(
-                                        TextSanitizer.printable(
-                                                "flip: "
-                                                        + run.getKey()
-                                                        + ": not released: "
-                                                        + reason)),
+                        reason -> err.println(
+                                TextSanitizer.printable("flip: " + run.getKey() + ": not released: " + reason)),
                         () -> out.println(run.getKey() + " released"));
                 all &= failure.isEmpty();
             }

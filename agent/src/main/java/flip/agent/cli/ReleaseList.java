@@ -32,16 +32,16 @@ record ReleaseList(
         Optional<String> doubt) {
 
     /**
-     * The data that the state file names. Without one, flip has acquired nothing here. If it is
-     * damaged, these are all data that are configured for the server.
+     * The data that the state file names. Without one, flip has acquired nothing here. If it is damaged, these are all
+     * data that are configured for the server.
      */
     static ReleaseList of(ReleaseTarget releaseTarget) throws CliException {
         try {
             Optional<PersistentState> persistentState = stateFile(releaseTarget.dataDir());
-            long epoch =
-                    persistentState.map(remembered -> remembered.knownView().epoch()).orElse(0L);
-            return new ReleaseList(
-                    releaseTarget, epoch, swept(releaseTarget, persistentState), Optional.empty());
+            long epoch = persistentState
+                    .map(remembered -> remembered.knownView().epoch())
+                    .orElse(0L);
+            return new ReleaseList(releaseTarget, epoch, swept(releaseTarget, persistentState), Optional.empty());
         } catch (DataDirException | WireException | IllegalArgumentException unknown) {
             String reason = String.valueOf(unknown.getMessage());
             if (releaseTarget.clusterSpec().isEmpty()) {
@@ -50,7 +50,8 @@ record ReleaseList(
             return new ReleaseList(
                     releaseTarget,
                     0,
-                    StartSweep.everything(releaseTarget.self(), releaseTarget.clusterSpec().get()),
+                    StartSweep.everything(
+                            releaseTarget.self(), releaseTarget.clusterSpec().get()),
                     Optional.of(reason));
         }
     }
@@ -64,9 +65,8 @@ record ReleaseList(
     }
 
     /**
-     * The server whose holdings the state file in a folder names, so that no configuration is
-     * needed. Empty if there is no such state file, or if it belongs to another server than the one
-     * asked for.
+     * The server whose holdings the state file in a folder names, so that no configuration is needed. Empty if there is
+     * no such state file, or if it belongs to another server than the one asked for.
      */
     static Optional<ServerId> named(Path dataDir, Optional<String> asked) {
         try {
@@ -88,8 +88,7 @@ record ReleaseList(
                 .findFirst();
     }
 
-    private static Optional<PersistentState> stateFile(Path dataDir)
-            throws DataDirException, WireException {
+    private static Optional<PersistentState> stateFile(Path dataDir) throws DataDirException, WireException {
         StateFileContent stateFileContent = StateFile.peek(dataDir);
         if (stateFileContent instanceof StateFileContent.Payload payload) {
             return Optional.of(Wire.decodeState(payload.bytes()));

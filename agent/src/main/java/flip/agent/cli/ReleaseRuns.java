@@ -59,19 +59,15 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     /**
-     * Starts all runs. The result has for each datum the reason why it was not released, or
-     * nothing.
+     * Starts all runs. The result has for each datum the reason why it was not released, or nothing.
      *
      * @param sinks takes the lines that the run of a datum prints
      */
-    Map<String, CompletableFuture<Optional<String>>> start(
-            Function<String, Consumer<String>> sinks) {
+    Map<String, CompletableFuture<Optional<String>>> start(Function<String, Consumer<String>> sinks) {
         Map<String, CompletableFuture<Optional<String>>> all = new LinkedHashMap<>();
         Multimaps.index(left.configuredDatum(), ReleaseRuns::named)
                 .asMap()
-                .forEach(
-                        (named, variants) ->
-                                all.put(named, releaseSteps(variants, sinks.apply(named))));
+                .forEach((named, variants) -> all.put(named, releaseSteps(variants, sinks.apply(named))));
         return all;
     }
 
@@ -98,40 +94,33 @@ final class ReleaseRuns implements AutoCloseable {
         return turns.row(system.name())
                 .computeIfAbsent(
                         step,
-                        unused ->
-                                Executors.newFixedThreadPool(
-                                        system.parallel(), Threads.factory("flip-release")));
+                        unused -> Executors.newFixedThreadPool(system.parallel(), Threads.factory("flip-release")));
     }
 
     /** Releases the steps of a datum side by side, so that no address waits for a script. */
     private CompletableFuture<Optional<String>> releaseSteps(
             Collection<ConfiguredDatum> variants, Consumer<String> sink) {
         SystemSpec system = variants.iterator().next().spec();
-        CompletableFuture<Optional<String>> failure =
-                CompletableFuture.completedFuture(Optional.empty());
+        CompletableFuture<Optional<String>> failure = CompletableFuture.completedFuture(Optional.empty());
         for (Step step : Step.values()) {
             if (variants.stream().anyMatch(it -> it.spec().has(step))) {
-                failure =
-                        failure.thenCombine(
-                                CompletableFuture.supplyAsync(
-                                        () -> released(variants, step, sink), turns(system, step)),
-                                (first, second) -> first.or(() -> second));
+                failure = failure.thenCombine(
+                        CompletableFuture.supplyAsync(() -> released(variants, step, sink), turns(system, step)),
+                        (first, second) -> first.or(() -> second));
             }
         }
         return failure;
     }
 
     /** Releases a step in each way in which it may have been acquired. */
-    private Optional<String> released(
-            Collection<ConfiguredDatum> variants, Step step, Consumer<String> sink) {
+    private Optional<String> released(Collection<ConfiguredDatum> variants, Step step, Consumer<String> sink) {
         Optional<String> failure = Optional.empty();
         for (ConfiguredDatum datum : variants) {
             for (ResourceAgent tool : datum.spec().steps()) {
                 if (tool.step() == step) {
-                    Optional<String> reason =
-                            tool instanceof ResourceAgent.Driver driver
-                                    ? released(datum, driver)
-                                    : failure(start(run(datum, tool), sink).join());
+                    Optional<String> reason = tool instanceof ResourceAgent.Driver driver
+                            ? released(datum, driver)
+                            : failure(start(run(datum, tool), sink).join());
                     failure = failure.or(() -> reason);
                 }
             }
@@ -140,8 +129,7 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     /** Has a driver release the datum. The driver is started for that, and ends on close. */
-    private Optional<String> released(
-            ConfiguredDatum configuredDatum, ResourceAgent.Driver driver) {
+    private Optional<String> released(ConfiguredDatum configuredDatum, ResourceAgent.Driver driver) {
         SystemSpec system = configuredDatum.spec();
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
         // The timeout is for the release. The start of a JVM alone may take longer.
@@ -167,25 +155,21 @@ final class ReleaseRuns implements AutoCloseable {
         if (runOutcome instanceof RunOutcome.Failed failed) {
             return Optional.of(failed.reason());
         }
-        return runOutcome instanceof RunOutcome.NotStarted missing
-                ? Optional.of(missing.reason())
-                : Optional.empty();
+        return runOutcome instanceof RunOutcome.NotStarted missing ? Optional.of(missing.reason()) : Optional.empty();
     }
 
     private ScriptRun run(ConfiguredDatum configuredDatum, ResourceAgent scripts) {
         SystemSpec system = configuredDatum.spec();
         Datum datum = configuredDatum.datum();
         // As in a start sweep, the owners are not known.
-        Map<String, String> environment =
-                new TreeMap<>(
-                        ScriptEnvironment.of(
-                                Verb.DOWN.word(),
-                                left.releaseTarget().self(),
-                                system.name(),
-                                datum,
-                                left.epoch(),
-                                List.of(),
-                                List.of()));
+        Map<String, String> environment = new TreeMap<>(ScriptEnvironment.of(
+                Verb.DOWN.word(),
+                left.releaseTarget().self(),
+                system.name(),
+                datum,
+                left.epoch(),
+                List.of(),
+                List.of()));
         environment.put(ScriptEnvironment.REASON, ReleaseReason.CLEANUP.word());
         return new ScriptRun(
                 runs.incrementAndGet(),
@@ -200,8 +184,6 @@ final class ReleaseRuns implements AutoCloseable {
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
-        return run.script().startsWith(ResourceAgent.PLUGIN)
-                ? plugins.get().run(run)
-                : runner.run(run, sink);
+        return run.script().startsWith(ResourceAgent.PLUGIN) ? plugins.get().run(run) : runner.run(run, sink);
     }
 }

@@ -38,60 +38,45 @@ record ReleaseTarget(
     private static final String BY_DATA_DIR = "by its state file";
 
     /**
-     * Finds the target. The folders of the agent's last start win, because the file may have been
-     * broken or changed since.
+     * Finds the target. The folders of the agent's last start win, because the file may have been broken or changed
+     * since.
      *
      * @param service the folder that the service manager keeps for the agent, if it keeps one
      * @param noted the agents that were started with this file
      */
-    static ReleaseTarget of(
-            Path config, Optional<String> asked, Optional<Path> service, List<AgentPaths> noted)
+    static ReleaseTarget of(Path config, Optional<String> asked, Optional<Path> service, List<AgentPaths> noted)
             throws CliException {
-        List<AgentPaths> started =
-                noted.stream()
-                        .filter(it -> asked.isEmpty() || asked.get().equals(it.server()))
-                        .toList();
+        List<AgentPaths> started = noted.stream()
+                .filter(it -> asked.isEmpty() || asked.get().equals(it.server()))
+                .toList();
         if (started.size() > 1) {
             // A renamed server has left a note under its former id.
-            started =
-                    started.stream()
-                            .filter(
-                                    it ->
-                                            ReleaseList.named(
-                                                            it.dataDir(), Optional.of(it.server()))
-                                                    .isPresent())
-                            .toList();
+            started = started.stream()
+                    .filter(it -> ReleaseList.named(it.dataDir(), Optional.of(it.server()))
+                            .isPresent())
+                    .toList();
         }
         if (started.isEmpty()) {
             return ofFile(config, asked, service);
         }
         AgentPaths paths = started.get(0);
-        ReadResult read =
-                ConfigurationFile.read(config, new LocalIdSource.Named(paths.server()), false);
+        ReadResult read = ConfigurationFile.read(config, new LocalIdSource.Named(paths.server()), false);
         if (read instanceof ReadResult.Accepted accepted) {
             Settings settings = accepted.settings();
             return started.size() > 1 || settings.dataDir().toAbsolutePath().equals(paths.dataDir())
                     ? ofFile(config, asked, service)
-                    : ofLastStart(
-                            paths, settings.scriptsDirs(), Optional.of(settings.clusterSpec()), "");
+                    : ofLastStart(paths, settings.scriptsDirs(), Optional.of(settings.clusterSpec()), "");
         }
         if (started.size() > 1) {
             throw new CliException(
-                    ExitCode.FAILED,
-                    read.errors() + "\nseveral servers ran here with this file: name one with -n");
+                    ExitCode.FAILED, read.errors() + "\nseveral servers ran here with this file: name one with -n");
         }
         return ofLastStart(
-                paths,
-                ((ReadResult.Refused) read).fallbackPaths().scriptsDirs(),
-                Optional.empty(),
-                read.errors());
+                paths, ((ReadResult.Refused) read).fallbackPaths().scriptsDirs(), Optional.empty(), read.errors());
     }
 
     private static ReleaseTarget ofLastStart(
-            AgentPaths paths,
-            ScriptsDirs ofFile,
-            Optional<ClusterSpec> clusterSpec,
-            String trouble) {
+            AgentPaths paths, ScriptsDirs ofFile, Optional<ClusterSpec> clusterSpec, String trouble) {
         return new ReleaseTarget(
                 new ServerId(paths.server()),
                 "by its last start",
@@ -103,9 +88,8 @@ record ReleaseTarget(
     }
 
     /**
-     * Finds the server that was asked for, or else the one that data_dir belongs to. Without
-     * either, the configuration says which server this host is. If it is refused, the state file
-     * decides.
+     * Finds the server that was asked for, or else the one that data_dir belongs to. Without either, the configuration
+     * says which server this host is. If it is refused, the state file decides.
      *
      * @param service the folder that the service manager keeps for the agent, if it keeps one
      */
@@ -116,10 +100,9 @@ record ReleaseTarget(
             return of(usual, AS_ASKED, asked, service);
         }
         // Many hosts may share one file, with one `id`. The state file here knows better.
-        ReadResult any =
-                usual instanceof ReadResult.Accepted
-                        ? usual
-                        : ConfigurationFile.read(config, new LocalIdSource.Anyone(), false);
+        ReadResult any = usual instanceof ReadResult.Accepted
+                ? usual
+                : ConfigurationFile.read(config, new LocalIdSource.Anyone(), false);
         if (any instanceof ReadResult.Accepted accepted) {
             Optional<ServerId> owner = ReleaseList.named(accepted.settings().dataDir(), asked);
             if (owner.isPresent()) {
@@ -131,8 +114,7 @@ record ReleaseTarget(
     }
 
     private static ReleaseTarget of(
-            ReadResult readResult, String because, Optional<String> asked, Optional<Path> service)
-            throws CliException {
+            ReadResult readResult, String because, Optional<String> asked, Optional<Path> service) throws CliException {
         if (readResult instanceof ReadResult.Accepted accepted) {
             Settings settings = accepted.settings();
             return new ReleaseTarget(

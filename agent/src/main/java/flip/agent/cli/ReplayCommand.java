@@ -29,7 +29,8 @@ import picocli.CommandLine.Spec;
         },
         footer = "  flip debug replay /var/lib/flip/broken-1763760000000.dump.gz")
 final class ReplayCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(paramLabel = "FILE", description = "The dump.")
     private Path file = Path.of("");
@@ -41,11 +42,7 @@ final class ReplayCommand implements Callable<Integer> {
     public Integer call() throws CliException {
         PrintWriter out = spec.commandLine().getOut();
         Replay replay =
-                new Replay(
-                        file,
-                        AgreedSpecReader::new,
-                        messages,
-                        line -> out.println(TextSanitizer.printable(line)));
+                new Replay(file, AgreedSpecReader::new, messages, line -> out.println(TextSanitizer.printable(line)));
         try {
             return switch (replay.run()) {
                 case EQUAL -> 0;
@@ -53,8 +50,7 @@ final class ReplayCommand implements Callable<Integer> {
                 case READ_ONLY -> ExitCode.NOT_COMPARED;
             };
         } catch (DumpFormatException e) {
-            throw new CliException(
-                    ExitCode.NOT_COMPARED, TextSanitizer.printable(String.valueOf(e.getMessage())));
+            throw new CliException(ExitCode.NOT_COMPARED, TextSanitizer.printable(String.valueOf(e.getMessage())));
         }
     }
 }

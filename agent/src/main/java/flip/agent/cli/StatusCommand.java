@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
 public final class StatusCommand implements Callable<Integer> {
     private static final long WATCH_PERIOD_MS = 1000;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--json", description = "Print the status as JSON.")
     private boolean json;
@@ -42,20 +43,19 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--details",
             description =
-                    "Show also leases, round trips, the epoch, and what releases the data if the"
-                            + " agent is killed.")
+                    "Show also leases, round trips, the epoch, and what releases the data if the" + " agent is killed.")
     private boolean details;
 
     @Option(
             names = "--elections",
-            description =
-                    "Show only the elections, with all paths of this server. --json adds the values.")
+            description = "Show only the elections, with all paths of this server. --json adds the values.")
     private boolean elections;
 
     @Option(names = "--watch", description = "Show it again every second, until interrupted.")
     private boolean watch;
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     @Override
     public Integer call() throws CliException, InterruptedException {

@@ -76,17 +76,14 @@ final class StatusTable {
     }
 
     /** Problems in a row that have the same remedy share it. */
-    private void addProblems(
-            List<String> lines, List<Problem> problems, UnaryOperator<String> color) {
+    private void addProblems(List<String> lines, List<Problem> problems, UnaryOperator<String> color) {
         for (int at = 0; at < problems.size(); at++) {
             Problem problem = problems.get(at);
             lines.add(color.apply(Terminal.wrapped("  " + problem.message(), columns)));
-            if (at + 1 == problems.size()
-                    || !problems.get(at + 1).remedy().equals(problem.remedy())) {
-                String code = problem.code() == null ? "" : " [" + problem.code().label() + "]";
-                lines.add(
-                        Terminal.labeled(
-                                "    -> ", problem.remedy() + textColors.faint(code), columns));
+            if (at + 1 == problems.size() || !problems.get(at + 1).remedy().equals(problem.remedy())) {
+                String code =
+                        problem.code() == null ? "" : " [" + problem.code().label() + "]";
+                lines.add(Terminal.labeled("    -> ", problem.remedy() + textColors.faint(code), columns));
             }
         }
     }
@@ -104,38 +101,27 @@ final class StatusTable {
                     + ": "
                     + textColors.bad("critical, the agent has stalled; all below is out of date");
         }
-        String verdict =
-                Ascii.toLowerCase(report.health().name()) + outages(report) + missingQuorum(report);
+        String verdict = Ascii.toLowerCase(report.health().name()) + outages(report) + missingQuorum(report);
         int servers = report.servers().size();
         // No server probes itself.
-        long reached =
-                report.servers().entrySet().stream()
-                        .filter(
-                                server ->
-                                        server.getValue().reached()
-                                                || server.getKey().equals(report.server()))
-                        .count();
+        long reached = report.servers().entrySet().stream()
+                .filter(server -> server.getValue().reached() || server.getKey().equals(report.server()))
+                .count();
         return textColors.strong(report.server())
                 + ": "
                 + (report.health() == Health.HEALTHY
                         ? textColors.good(verdict)
-                        : report.health() == Health.DEGRADED
-                                ? textColors.warning(verdict)
-                                : textColors.bad(verdict))
+                        : report.health() == Health.DEGRADED ? textColors.warning(verdict) : textColors.bad(verdict))
                 + (report.phase().equals("running") ? "" : ", " + report.phase())
                 + reach(reached, servers)
-                + (report.health() == Health.CRITICAL
-                        ? ""
-                        : ", tolerates " + failures(report.failuresTolerated()));
+                + (report.health() == Health.CRITICAL ? "" : ", tolerates " + failures(report.failuresTolerated()));
     }
 
     private static String reach(long reached, int servers) {
         if (servers == 1) {
             return ", the only server";
         }
-        return (reached == servers ? ", all " : ", " + reached + " of ")
-                + servers
-                + " servers reached";
+        return (reached == servers ? ", all " : ", " + reached + " of ") + servers + " servers reached";
     }
 
     /** Names the first data, as a part of the first line. An alert often shows no other line. */
@@ -144,16 +130,12 @@ final class StatusTable {
         if (all.isEmpty()) {
             return "";
         }
-        List<OutageReport> named =
-                all.stream()
-                        .sorted(Comparator.comparing(it -> !it.certain()))
-                        .limit(MAX_NAMED_OUTAGES)
-                        .toList();
+        List<OutageReport> named = all.stream()
+                .sorted(Comparator.comparing(it -> !it.certain()))
+                .limit(MAX_NAMED_OUTAGES)
+                .toList();
         List<String> data = named.stream().map(OutageReport::datum).toList();
-        String subject =
-                all.size() > named.size()
-                        ? String.join(", ", data) + " and more"
-                        : String.join(" and ", data);
+        String subject = all.size() > named.size() ? String.join(", ", data) + " and more" : String.join(" and ", data);
         String verb = all.size() == 1 ? "is" : "are";
         if (report.problems().stream()
                 .map(it -> it.fields())
@@ -161,8 +143,7 @@ final class StatusTable {
             return ", %s %s not fully held".formatted(subject, verb);
         }
         return ", %s %s on no server"
-                .formatted(
-                        subject, named.stream().allMatch(OutageReport::certain) ? verb : "may be");
+                .formatted(subject, named.stream().allMatch(OutageReport::certain) ? verb : "may be");
     }
 
     private static String missingQuorum(StatusReport report) {
@@ -204,13 +185,11 @@ final class StatusTable {
     private Table servers(StatusReport report) {
         Table table = new Table("SERVER", "STATE", "SINCE", "");
         report.servers()
-                .forEach(
-                        (id, server) ->
-                                table.add(
-                                        textColors.strong(id),
-                                        state(server) + roles(server),
-                                        report.epoch() == 0 ? "-" : since(server),
-                                        note(id, server, report)));
+                .forEach((id, server) -> table.add(
+                        textColors.strong(id),
+                        state(server) + roles(server),
+                        report.epoch() == 0 ? "-" : since(server),
+                        note(id, server, report)));
         return table;
     }
 
@@ -224,14 +203,12 @@ final class StatusTable {
     private Table connections(StatusReport report) {
         Table table = new Table("SERVER", "INCARNATION", "VOTER", "LEASE", "ROUND TRIP");
         report.servers()
-                .forEach(
-                        (id, server) ->
-                                table.add(
-                                        textColors.strong(id),
-                                        Long.toString(server.incarnation()),
-                                        server.voter() ? "yes" : "no",
-                                        server.leased() ? "yes" : "no",
-                                        roundTrip(server)));
+                .forEach((id, server) -> table.add(
+                        textColors.strong(id),
+                        Long.toString(server.incarnation()),
+                        server.voter() ? "yes" : "no",
+                        server.leased() ? "yes" : "no",
+                        roundTrip(server)));
         return table;
     }
 
@@ -278,24 +255,18 @@ final class StatusTable {
     /** Whether a server may still hold data of others: it has not yet settled the present view. */
     private static boolean isReleasing(ServerReport server, StatusReport report, boolean here) {
         long settled = here ? report.settled() : server.settled();
-        return server.state().equals("up")
-                && (here || server.reached())
-                && settled < report.epoch();
+        return server.state().equals("up") && (here || server.reached()) && settled < report.epoch();
     }
 
     private Table data(StatusReport report) {
-        List<Resource> kinds =
-                report.systems().values().stream()
-                        .map(StatusReport.SystemReport::resource)
-                        .distinct()
-                        .toList();
+        List<Resource> kinds = report.systems().values().stream()
+                .map(StatusReport.SystemReport::resource)
+                .distinct()
+                .toList();
         Resource kind = kinds.size() == 1 ? kinds.get(0) : Resource.DATUM;
         Table table = new Table("SYSTEM", String.valueOf(kind), "BELONGS TO", "HERE", "");
         report.systems()
-                .forEach(
-                        (name, system) ->
-                                system.data()
-                                        .forEach((id, datum) -> addDatum(table, name, id, datum)));
+                .forEach((name, system) -> system.data().forEach((id, datum) -> addDatum(table, name, id, datum)));
         return table;
     }
 
@@ -310,23 +281,18 @@ final class StatusTable {
 
     /** The tools that hold each system here, and what remains when the agent is killed. */
     private Table layers(StatusReport report) {
-        Table table =
-                new Table("SYSTEM", "HELD BY", "STATE", "LAST WILL", "KERNEL LEASE", "WHEN KILLED");
-        report.layers()
-                .forEach(
-                        (name, layers) -> {
-                            boolean scripts = layers.driver().isEmpty();
-                            @Nullable DriverReport driver = report.drivers().get(layers.driver());
-                            table.add(
-                                    name,
-                                    scripts ? "scripts" : "driver " + layers.driver(),
-                                    state(driver),
-                                    driver != null && driver.hasLastWill() ? "handed over" : "-",
-                                    lease(layers),
-                                    scripts
-                                            ? textColors.warning("stays until `flip release`")
-                                            : "released by the driver");
-                        });
+        Table table = new Table("SYSTEM", "HELD BY", "STATE", "LAST WILL", "KERNEL LEASE", "WHEN KILLED");
+        report.layers().forEach((name, layers) -> {
+            boolean scripts = layers.driver().isEmpty();
+            @Nullable DriverReport driver = report.drivers().get(layers.driver());
+            table.add(
+                    name,
+                    scripts ? "scripts" : "driver " + layers.driver(),
+                    state(driver),
+                    driver != null && driver.hasLastWill() ? "handed over" : "-",
+                    lease(layers),
+                    scripts ? textColors.warning("stays until `flip release`") : "released by the driver");
+        });
         return table;
     }
 

@@ -19,8 +19,7 @@ import java.util.regex.Pattern;
 
 /** Reads and writes points in time for people. */
 final class TimeText {
-    private static final DateTimeFormatter FORMAT =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS z", Locale.US);
+    private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS z", Locale.US);
     private static final Pattern TIME_OF_DAY = Pattern.compile("\\d{1,2}:.*");
 
     private TimeText() {}
@@ -35,8 +34,7 @@ final class TimeText {
      *
      * @param dayStart a time of day means the first such time after this one
      */
-    static ZonedDateTime parse(
-            String option, String text, ZonedDateTime now, ZonedDateTime dayStart)
+    static ZonedDateTime parse(String option, String text, ZonedDateTime now, ZonedDateTime dayStart)
             throws CliException {
         Optional<Duration> age = Durations.of(new Json.TextNode(SourcePosition.WHOLE, text));
         if (age.isPresent()) {
@@ -45,9 +43,7 @@ final class TimeText {
         try {
             if (TIME_OF_DAY.matcher(text).matches()) {
                 ZonedDateTime time =
-                        dayStart.with(
-                                LocalTime.parse(
-                                        text, DateTimeFormatter.ofPattern("H:mm[:ss[.SSS]]")));
+                        dayStart.with(LocalTime.parse(text, DateTimeFormatter.ofPattern("H:mm[:ss[.SSS]]")));
                 return time.isBefore(dayStart) ? time.plusDays(1) : time;
             }
             if (!text.contains(":")) {

@@ -20,17 +20,11 @@ import picocli.CommandLine.Spec;
             "Prints this agent's token for the page and the API.",
             "The admin token allows drain, move, ban, pause and failback. Only the management socket tells it."
         },
-        exitCodeList = {
-            "0:The token is printed.",
-            "1:The agent has no such token.",
-            "3:No agent answers."
-        },
-        footer = {
-            "  sudo flip token",
-            "  sudo flip token --read | install -m 600 /dev/stdin read.token"
-        })
+        exitCodeList = {"0:The token is printed.", "1:The agent has no such token.", "3:No agent answers."},
+        footer = {"  sudo flip token", "  sudo flip token --read | install -m 600 /dev/stdin read.token"})
 final class TokenCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--read", description = "Print the token that may only read.")
     private boolean read;
@@ -38,7 +32,8 @@ final class TokenCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     @Override
     public Integer call() throws CliException {

@@ -14,22 +14,18 @@ final class UsageError {
 
     static String line(ParameterException failure) {
         CommandSpec command = failure.getCommandLine().getCommandSpec();
-        String sentence =
-                failure instanceof UnmatchedArgumentException unmatched
-                        ? unmatched(unmatched.getUnmatched().get(0), command)
-                        : String.valueOf(failure.getMessage()).replaceAll("\\s*\\R\\s*", " ");
-        return sentence.endsWith("?")
-                ? sentence
-                : sentence + "; see `" + command.qualifiedName() + " --help`";
+        String sentence = failure instanceof UnmatchedArgumentException unmatched
+                ? unmatched(unmatched.getUnmatched().get(0), command)
+                : String.valueOf(failure.getMessage()).replaceAll("\\s*\\R\\s*", " ");
+        return sentence.endsWith("?") ? sentence : sentence + "; see `" + command.qualifiedName() + " --help`";
     }
 
     private static String unmatched(String written, CommandSpec command) {
         if (written.startsWith("-")) {
-            List<String> options =
-                    command.options().stream()
-                            .filter(option -> !option.hidden())
-                            .map(OptionSpec::longestName)
-                            .toList();
+            List<String> options = command.options().stream()
+                    .filter(option -> !option.hidden())
+                    .map(OptionSpec::longestName)
+                    .toList();
             return none("option", written, options);
         }
         return command.subcommands().isEmpty()
@@ -39,11 +35,10 @@ final class UsageError {
 
     /** The sentence for a command that does not exist below another one. */
     static String noCommand(String written, CommandSpec above) {
-        List<String> names =
-                above.subcommands().entrySet().stream()
-                        .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
-                        .map(each -> each.getKey())
-                        .toList();
+        List<String> names = above.subcommands().entrySet().stream()
+                .filter(each -> !each.getValue().getCommandSpec().usageMessage().hidden())
+                .map(each -> each.getKey())
+                .toList();
         return none("command", written, names);
     }
 

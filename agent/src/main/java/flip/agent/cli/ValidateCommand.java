@@ -36,13 +36,10 @@ import picocli.CommandLine.Spec;
             "Every problem is shown at once, with its place in the file and what would be right."
         },
         exitCodeList = {"0:The configuration can be used.", "1:It cannot be used, or is unsafe."},
-        footer = {
-            "  flip validate",
-            "  flip validate --strict new.json",
-            "  flip validate --offline flip.json"
-        })
+        footer = {"  flip validate", "  flip validate --strict new.json", "  flip validate --offline flip.json"})
 final class ValidateCommand implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
             paramLabel = "FILE",
@@ -50,9 +47,7 @@ final class ValidateCommand implements Callable<Integer> {
             description = "The configuration (" + ConfigurationFile.DEFAULT_PATH + ").")
     private Path file = Path.of(ConfigurationFile.DEFAULT_PATH);
 
-    @Option(
-            names = "--strict",
-            description = "Also refuse known keys that have no effect, such as a needless fence.")
+    @Option(names = "--strict", description = "Also refuse known keys that have no effect, such as a needless fence.")
     private boolean strict;
 
     @Option(
@@ -89,20 +84,14 @@ final class ValidateCommand implements Callable<Integer> {
         try {
             problems = new Problems(file.toString(), ConfigurationFile.text(file), strict);
         } catch (ConfigurationFile.UnreadableFileException e) {
-            throw new CliException(
-                    ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
+            throw new CliException(ExitCode.FAILED, file + ": " + e.getMessage() + ". " + e.remedy());
         }
         Optional<ClusterSpec> clusterSpec = ConfigurationFile.checkOffline(problems);
         PrintWriter err = spec.commandLine().getErr();
         problems.all().forEach(problem -> err.println(problem.report()));
         err.flush();
         return clusterSpec
-                .map(
-                        it ->
-                                conclude(
-                                        it,
-                                        problems.all(),
-                                        "is valid; its key and the servers are not checked"))
+                .map(it -> conclude(it, problems.all(), "is valid; its key and the servers are not checked"))
                 .orElse(ExitCode.FAILED);
     }
 
@@ -115,9 +104,7 @@ final class ValidateCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.println(file + " " + verdict);
         int columns = Terminal.bounded(Terminal.columns());
-        Guarantees.of(clusterSpec)
-                .sentences()
-                .forEach(it -> out.println(Terminal.wrapped(it, columns)));
+        Guarantees.of(clusterSpec).sentences().forEach(it -> out.println(Terminal.wrapped(it, columns)));
         return 0;
     }
 
@@ -125,27 +112,17 @@ final class ValidateCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             return List.of(); // A pipe cannot be read again, and has no folder of scripts.
         }
-        ScriptResolver folders =
-                new ScriptResolver(
-                        settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
-        return HostRequirements.of(
-                file,
-                settings,
-                (kind, name) ->
-                        switch (kind) {
-                            case INTERFACE ->
-                                    Interfaces.main(name).isPresent()
-                                            ? Optional.empty()
-                                            : Optional.of(
-                                                    "this host has no interface "
-                                                            + name
-                                                            + ": `ip link` lists them");
-                            case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);
-                            default ->
-                                    folders.find(name)
-                                                    instanceof ScriptResolver.Found.Missing nothing
-                                            ? Optional.of(nothing.reason())
-                                            : Optional.empty();
-                        });
+        ScriptResolver folders = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
+        return HostRequirements.of(file, settings, (kind, name) -> switch (kind) {
+            case INTERFACE ->
+                Interfaces.main(name).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("this host has no interface " + name + ": `ip link` lists them");
+            case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);
+            default ->
+                folders.find(name) instanceof ScriptResolver.Found.Missing nothing
+                        ? Optional.of(nothing.reason())
+                        : Optional.empty();
+        });
     }
 }

@@ -30,34 +30,28 @@ import picocli.CommandLine.Spec;
             "Shows the last failover as a time line, and what would have made it shorter.",
             "The new owner knows the times best. Planned moves count, too."
         },
-        exitCodeList = {
-            "0:A failover is shown.",
-            "1:The agent remembers none.",
-            "3:No agent answers."
-        },
+        exitCodeList = {"0:A failover is shown.", "1:The agent remembers none.", "3:No agent answers."},
         footer = {"  flip why", "  flip why --datum 10.0.0.50"})
 final class WhyCommand implements Callable<Integer> {
     private static final int COLUMNS = 80;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Option(
-            names = "--id",
-            paramLabel = "NUMBER",
-            description = "Show this failover. Each server has its own numbers.")
+    @Option(names = "--id", paramLabel = "NUMBER", description = "Show this failover. Each server has its own numbers.")
     private Optional<Long> id = Optional.empty();
 
-    @Mixin private EventFilter filter = new EventFilter();
+    @Mixin
+    private EventFilter filter = new EventFilter();
 
     @Option(names = "--json", description = "Print the failover as JSON.")
     private boolean json;
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     static List<Failover> failovers(AdminClient client) throws CliException {
-        return List.of(
-                client.get("/v1/failovers")
-                        .<Failover[]>as(text -> ApiJson.read(text, Failover[].class)));
+        return List.of(client.get("/v1/failovers").<Failover[]>as(text -> ApiJson.read(text, Failover[].class)));
     }
 
     @Override
@@ -67,17 +61,18 @@ final class WhyCommand implements Callable<Integer> {
         if (!json) {
             printPresentOutage(status);
         }
-        List<Failover> matching =
-                all.stream()
-                        .filter(it -> filter.matches(it) && id.orElse(it.id()) == it.id())
-                        .toList();
+        List<Failover> matching = all.stream()
+                .filter(it -> filter.matches(it) && id.orElse(it.id()) == it.id())
+                .toList();
         if (matching.isEmpty()) {
             throw new CliException(
                     ExitCode.FAILED,
                     all.isEmpty()
                             ? "this agent has seen no failover yet"
                             : "no failover matches; this agent remembers the numbers %d to %d"
-                                    .formatted(all.get(0).id(), all.get(all.size() - 1).id()));
+                                    .formatted(
+                                            all.get(0).id(),
+                                            all.get(all.size() - 1).id()));
         }
         Failover last = matching.get(matching.size() - 1);
         PrintWriter out = spec.commandLine().getOut();
@@ -89,11 +84,7 @@ final class WhyCommand implements Callable<Integer> {
         // The failback often hides the failure that the reader looks for.
         Streams.findLast(matching.stream().filter(it -> it.cause().isFailure()))
                 .filter(it -> it.id() != last.id())
-                .ifPresent(
-                        it ->
-                                lines.add(
-                                        "The last failure (%s): flip why --id %d"
-                                                .formatted(it.reason(), it.id())));
+                .ifPresent(it -> lines.add("The last failure (%s): flip why --id %d".formatted(it.reason(), it.id())));
         lines.forEach(line -> out.println(Terminal.wrapped(line, COLUMNS)));
         return 0;
     }
@@ -103,12 +94,7 @@ final class WhyCommand implements Callable<Integer> {
         status.problems().stream()
                 .filter(it -> it.severity() == Severity.CRITICAL)
                 .findFirst()
-                .map(
-                        it ->
-                                Terminal.wrapped(
-                                                "Now: " + it.message() + ". See `flip status`.",
-                                                COLUMNS)
-                                        + "\n")
+                .map(it -> Terminal.wrapped("Now: " + it.message() + ". See `flip status`.", COLUMNS) + "\n")
                 .ifPresent(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
     }
@@ -126,13 +112,12 @@ final class WhyCommand implements Callable<Integer> {
             lines.add("~ marks an estimate: from the lease, or from when a report came in.");
         }
         boolean isMeasured =
-                failover.steps().stream()
-                        .anyMatch(it -> it.step() == Failover.Stage.ACQUIRED && !it.estimated());
+                failover.steps().stream().anyMatch(it -> it.step() == Failover.Stage.ACQUIRED && !it.estimated());
         if (failover.endedAt() == null) {
             lines.add("`flip status` tells what the data wait for.");
         } else if (!isMeasured && !failover.to().isEmpty() && !failover.to().contains(self)) {
-            lines.add(
-                    "The new owner may know more: run `flip why` on " + failover.to().get(0) + ".");
+            lines.add("The new owner may know more: run `flip why` on "
+                    + failover.to().get(0) + ".");
         }
         if (!failover.advice().isEmpty()) {
             lines.add(failover.advice());
@@ -141,20 +126,15 @@ final class WhyCommand implements Callable<Integer> {
     }
 
     private static String line(Failover failover, Failover.Step step) {
-        Duration offset =
-                Duration.between(Instant.parse(failover.startedAt()), Instant.parse(step.time()));
-        String what =
-                switch (step.step()) {
-                    case LAST_HEARD -> step.server() + " was last heard";
-                    case SUSPECTED -> step.server() + " was suspected";
-                    case AGREED -> "a quorum agreed";
-                    case RELEASED ->
-                            step.server()
-                                    + (failover.cause() == Failover.Cause.SERVER_DOWN
-                                            ? " had to release"
-                                            : " released");
-                    case ACQUIRED -> step.server() + " acquired";
-                };
+        Duration offset = Duration.between(Instant.parse(failover.startedAt()), Instant.parse(step.time()));
+        String what = switch (step.step()) {
+            case LAST_HEARD -> step.server() + " was last heard";
+            case SUSPECTED -> step.server() + " was suspected";
+            case AGREED -> "a quorum agreed";
+            case RELEASED ->
+                step.server() + (failover.cause() == Failover.Cause.SERVER_DOWN ? " had to release" : " released");
+            case ACQUIRED -> step.server() + " acquired";
+        };
         return String.format(
                 Locale.ROOT,
                 "%s %s %+9.3f s  %s",

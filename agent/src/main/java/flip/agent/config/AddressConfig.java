@@ -17,26 +17,24 @@ import java.util.function.Predicate;
 
 /** Check of a config for ip_up and ip_driver. */
 final class AddressConfig {
-    private static final ConfigKeys CONFIG =
-            new ConfigKeys(
-                    "the config for ip_up and ip_driver",
-                    ImmutableSortedSet.of(
-                            "interface",
-                            "prefix",
-                            "mac",
-                            "routes",
-                            "rules",
-                            "label",
-                            "scope",
-                            "noprefixroute",
-                            "source",
-                            "announce",
-                            "connections",
-                            "kernel_lease"),
-                    ImmutableSortedSet.of());
+    private static final ConfigKeys CONFIG = new ConfigKeys(
+            "the config for ip_up and ip_driver",
+            ImmutableSortedSet.of(
+                    "interface",
+                    "prefix",
+                    "mac",
+                    "routes",
+                    "rules",
+                    "label",
+                    "scope",
+                    "noprefixroute",
+                    "source",
+                    "announce",
+                    "connections",
+                    "kernel_lease"),
+            ImmutableSortedSet.of());
 
-    private static final ConfigKeys ANNOUNCE =
-            ConfigKeys.keys("announce", "per_second", "refresh", "to");
+    private static final ConfigKeys ANNOUNCE = ConfigKeys.keys("announce", "per_second", "refresh", "to");
 
     private AddressConfig() {}
 
@@ -50,16 +48,12 @@ final class AddressConfig {
                 .ifPresent(AddressConfig::checkOptions);
         config.find("interface")
                 .filter(name -> !AddressOptions.isInterfaceName(name.scalar().orElse("")))
-                .ifPresent(
-                        name ->
-                                problems.error(
-                                        name.position(),
-                                        ProblemText.shown(name)
-                                                + " cannot be the name of an interface",
-                                        "Write at most 15 characters, without blanks, quotes, backslashes, asterisks and slashes."));
+                .ifPresent(name -> problems.error(
+                        name.position(),
+                        ProblemText.shown(name) + " cannot be the name of an interface",
+                        "Write at most 15 characters, without blanks, quotes, backslashes, asterisks and slashes."));
         Optional<Json> routes = config.find("routes");
-        if (routes.isPresent()
-                && !(routes.get() instanceof Json.TextNode text && Route.isList(text.value()))) {
+        if (routes.isPresent() && !(routes.get() instanceof Json.TextNode text && Route.isList(text.value()))) {
             problems.error(
                     routes.get().position(),
                     ProblemText.shown(routes.get()) + " is no list of routes",
@@ -71,14 +65,10 @@ final class AddressConfig {
 
     /** Checks the keys that a system takes from {@code cluster.config}. */
     static void checkInherited(
-            Json.ObjectNode shared,
-            Json.ObjectNode own,
-            boolean allowsOtherKeys,
-            Problems problems) {
-        ImmutableList<Json.Member> read =
-                shared.members().stream()
-                        .filter(it -> own.find(it.key()).isEmpty())
-                        .collect(ImmutableList.toImmutableList());
+            Json.ObjectNode shared, Json.ObjectNode own, boolean allowsOtherKeys, Problems problems) {
+        ImmutableList<Json.Member> read = shared.members().stream()
+                .filter(it -> own.find(it.key()).isEmpty())
+                .collect(ImmutableList.toImmutableList());
         check(new Json.ObjectNode(shared.position(), read), allowsOtherKeys, problems);
     }
 
@@ -112,11 +102,7 @@ final class AddressConfig {
                 "label",
                 AddressOptions::isLabel,
                 "Write the interface, a colon and a name, such as \"eth0:web\", in 15 characters at most.");
-        match(
-                config,
-                "scope",
-                it -> AddressOptions.Scope.parse(it).isPresent(),
-                "Write global, site, link or host.");
+        match(config, "scope", it -> AddressOptions.Scope.parse(it).isPresent(), "Write global, site, link or host.");
         match(config, "connections", Set.of("reset", "tickle")::contains, "Write reset or tickle.");
         match(
                 config,
@@ -133,8 +119,7 @@ final class AddressConfig {
                 .ifPresent(AddressConfig::checkAnnounce);
     }
 
-    private static void match(
-            JsonFields config, String key, Predicate<String> isValid, String remedy) {
+    private static void match(JsonFields config, String key, Predicate<String> isValid, String remedy) {
         Optional<String> text = config.text(key, remedy);
         if (text.isPresent() && !isValid.test(text.get())) {
             config.refuse(key, ProblemText.quoted(text.get()) + " is no value for " + key, remedy);
@@ -148,10 +133,7 @@ final class AddressConfig {
         for (Json item : announce.items("to", remedy)) {
             if (item.scalar().flatMap(AnnounceOptions.Target::parse).isEmpty()) {
                 announce.problems()
-                        .error(
-                                item.position(),
-                                "nothing can be announced to " + ProblemText.shown(item),
-                                remedy);
+                        .error(item.position(), "nothing can be announced to " + ProblemText.shown(item), remedy);
             }
         }
     }

@@ -36,21 +36,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Check of the systems whose data are addresses, because {@code ip_up} or {@code ip_driver} holds
- * them. Addresses are compared by value: two spellings of one address would get two owners.
+ * Check of the systems whose data are addresses, because {@code ip_up} or {@code ip_driver} holds them. Addresses are
+ * compared by value: two spellings of one address would get two owners.
  *
- * <p>Only the file of this server is checked. A configuration that is in force already stays
- * readable.
+ * <p>Only the file of this server is checked. A configuration that is in force already stays readable.
  */
 final class AddressSystems {
     private static final Pattern TOOL = Pattern.compile("(.*/)?ip_(up|driver)(\\.sh)?");
 
     private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
 
-    /**
-     * Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and
-     * 1,000 in minutes.
-     */
+    /** Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and 1,000 in minutes. */
     private static final int MAX_BY_SCRIPT = 200;
 
     /** Processor time of one {@code ip_down}. On a busy host, 50 of them took 0.9 s. */
@@ -95,20 +91,11 @@ final class AddressSystems {
         // An agent would remove its server's own address at the start, and lose its network.
         for (Json.Member server : root.object("servers").members()) {
             server.value().as(Json.ObjectNode.class).flatMap(keys -> keys.find("ip")).stream()
-                    .flatMap(
-                            ip ->
-                                    ip instanceof Json.ArrayNode list
-                                            ? list.items().stream()
-                                            : Stream.of(ip))
+                    .flatMap(ip -> ip instanceof Json.ArrayNode list ? list.items().stream() : Stream.of(ip))
                     .flatMap(ip -> ip.scalar().flatMap(IpAddress::parse).stream())
-                    .forEach(
-                            ip ->
-                                    uses.put(
-                                            ip.inetAddress(),
-                                            new Use(
-                                                    "the ip of server " + server.key(),
-                                                    server.position(),
-                                                    ImmutableSet.of())));
+                    .forEach(ip -> uses.put(
+                            ip.inetAddress(),
+                            new Use("the ip of server " + server.key(), server.position(), ImmutableSet.of())));
         }
         Json.ObjectNode cluster = root.object("cluster");
         for (Json.Member system : cluster.object("system").members()) {
@@ -128,11 +115,7 @@ final class AddressSystems {
                 int count = uses.size() - before;
                 spec.find("alive")
                         .filter(alive -> spec.find("driver").isEmpty())
-                        .ifPresent(
-                                alive ->
-                                        checkCount(
-                                                new Scripted(
-                                                        system.key(), count, alive.position())));
+                        .ifPresent(alive -> checkCount(new Scripted(system.key(), count, alive.position())));
             }
         }
     }
@@ -169,10 +152,7 @@ final class AddressSystems {
         }
         ImmutableMap<ServerId, Json.ObjectNode> byServer = configs.buildOrThrow();
         for (Json item : spec.items("data")) {
-            checkData(
-                    new VirtualMacCheck.Item(system, spec, item.position()),
-                    ImmutableList.of(item),
-                    byServer);
+            checkData(new VirtualMacCheck.Item(system, spec, item.position()), ImmutableList.of(item), byServer);
         }
     }
 
@@ -181,10 +161,7 @@ final class AddressSystems {
         if (it.addresses() > MAX_BY_SCRIPT) {
             problems.warning(
                     it.position(),
-                    it.addresses()
-                            + " addresses of system "
-                            + it.system()
-                            + " are too many for scripts",
+                    it.addresses() + " addresses of system " + it.system() + " are too many for scripts",
                     USE_THE_DRIVER);
         } else if (servers.size() > 1) {
             scripted.add(it);
@@ -217,22 +194,17 @@ final class AddressSystems {
      * @param configs config of these data on each server that carries the system
      */
     private void checkData(
-            VirtualMacCheck.Item item,
-            ImmutableList<Json> data,
-            Map<ServerId, Json.ObjectNode> configs) {
+            VirtualMacCheck.Item item, ImmutableList<Json> data, Map<ServerId, Json.ObjectNode> configs) {
         for (Json datum : data) {
             if (datum instanceof Json.TextNode text) {
                 checkDatum(item, text, configs);
             } else if (datum instanceof Json.ObjectNode members) {
                 Json.ObjectNode own = members.object("config");
                 AddressConfig.check(own, withUserPrograms.contains(item.system()), problems);
-                Map<ServerId, Json.ObjectNode> merged =
-                        own.members().isEmpty()
-                                ? configs
-                                : ImmutableMap.copyOf(
-                                        Maps.transformValues(
-                                                configs,
-                                                config -> CanonicalJson.merged(config, own)));
+                Map<ServerId, Json.ObjectNode> merged = own.members().isEmpty()
+                        ? configs
+                        : ImmutableMap.copyOf(
+                                Maps.transformValues(configs, config -> CanonicalJson.merged(config, own)));
                 checkData(item, members.items("group"), merged);
                 if (members.find("group").isEmpty()
                         && members.find("id").orElse(members) instanceof Json.TextNode text) {
@@ -242,10 +214,7 @@ final class AddressSystems {
         }
     }
 
-    private void checkDatum(
-            VirtualMacCheck.Item item,
-            Json.TextNode datum,
-            Map<ServerId, Json.ObjectNode> configs) {
+    private void checkDatum(VirtualMacCheck.Item item, Json.TextNode datum, Map<ServerId, Json.ObjectNode> configs) {
         String system = item.system();
         if (!NameSyntax.fault(datum.value()).isEmpty()) {
             return; // It was reported already.
@@ -254,22 +223,16 @@ final class AddressSystems {
         String written = parts.get(0);
         Optional<IpAddress> parsed = IpAddress.parseVirtual(written);
         Optional<String> fault =
-                parsed.isPresent()
-                        ? HostSyntax.fault(written)
-                        : Optional.of("is not an IPv4 or IPv6 address");
+                parsed.isPresent() ? HostSyntax.fault(written) : Optional.of("is not an IPv4 or IPv6 address");
         if (fault.isPresent()) {
             problems.error(
                     datum.position(),
                     ProblemText.quoted(datum.value()) + " " + fault.get(),
-                    "Write an address, such as \"192.168.0.1\": ip_up and ip_driver take nothing"
-                            + " else.");
+                    "Write an address, such as \"192.168.0.1\": ip_up and ip_driver take nothing" + " else.");
             return;
         }
         InetAddress address = parsed.orElseThrow().inetAddress();
-        checkPrefix(
-                datum,
-                address,
-                parts.size() == 2 ? ImmutableSet.of(parts.get(1)) : values(configs, "prefix"));
+        checkPrefix(datum, address, parts.size() == 2 ? ImmutableSet.of(parts.get(1)) : values(configs, "prefix"));
         for (Map.Entry<ServerId, Json.ObjectNode> config : configs.entrySet()) {
             if (config.getValue().find("interface").isEmpty() && withoutInterface.add(system)) {
                 problems.error(
@@ -282,12 +245,8 @@ final class AddressSystems {
             }
         }
         macs.check(item, datum.value(), configs);
-        String by =
-                "the same address as " + ProblemText.quoted(datum.value()) + " of system " + system;
-        checkOnlyUse(
-                datum,
-                address,
-                new Use(by, datum.position(), links(address, values(configs, "interface"))));
+        String by = "the same address as " + ProblemText.quoted(datum.value()) + " of system " + system;
+        checkOnlyUse(datum, address, new Use(by, datum.position(), links(address, values(configs, "interface"))));
     }
 
     private void checkPrefix(Json.TextNode datum, InetAddress address, Set<String> prefixes) {
@@ -349,27 +308,23 @@ final class AddressSystems {
                 .filter(other -> !other.by.equals(use.by))
                 .findFirst()
                 .ifPresent(
-                        other ->
-                                problems.warning(
-                                        datum.position(),
-                                        ProblemText.quoted(datum.value())
-                                                + " is "
-                                                + other.by
-                                                + ": two servers may answer for it on one network",
-                                        "Linux answers for an IPv4 address on every interface. Write another address, or set arp_ignore to 1 on each server."));
+                        other -> problems.warning(
+                                datum.position(),
+                                ProblemText.quoted(datum.value())
+                                        + " is "
+                                        + other.by
+                                        + ": two servers may answer for it on one network",
+                                "Linux answers for an IPv4 address on every interface. Write another address, or set arp_ignore to 1 on each server."));
     }
 
     /**
-     * Networks on which an address is there. A link-local address may be on each interface, and any
-     * address may be on a loopback beside the real one, as for a load balancer.
+     * Networks on which an address is there. A link-local address may be on each interface, and any address may be on a
+     * loopback beside the real one, as for a load balancer.
      */
     private static ImmutableSet<String> links(InetAddress address, Set<String> interfaces) {
         ImmutableSet.Builder<String> links = ImmutableSet.builder();
         for (String place : interfaces) {
-            links.add(
-                    address.isLinkLocalAddress() || WatchedAddresses.isLoopback(place)
-                            ? place
-                            : "");
+            links.add(address.isLinkLocalAddress() || WatchedAddresses.isLoopback(place) ? place : "");
         }
         return interfaces.isEmpty() ? ImmutableSet.of("") : links.build();
     }

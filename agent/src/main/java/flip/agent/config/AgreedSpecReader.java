@@ -11,8 +11,8 @@ import flip.systems.catalog.Document;
 import java.util.Optional;
 
 /**
- * Reads the cluster's part of a configuration, as it is for one server: a text that a quorum agreed
- * on, or that another server proposes. This server may be missing in it.
+ * Reads the cluster's part of a configuration, as it is for one server: a text that a quorum agreed on, or that another
+ * server proposes. This server may be missing in it.
  *
  * @param self server whose overrides apply
  */
@@ -20,16 +20,12 @@ public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
     @Override
     public ClusterSpec read(String text) {
         return Document.read(
-                text,
-                part ->
-                        read(
-                                Problems.ignoringUnknownKeys("the cluster's configuration", part),
-                                false));
+                text, part -> read(Problems.ignoringUnknownKeys("the cluster's configuration", part), false));
     }
 
     /**
-     * Reads a configuration that is about to be proposed, with all checks of the cluster's part of
-     * a file. Keys of one server may be there, or not.
+     * Reads a configuration that is about to be proposed, with all checks of the cluster's part of a file. Keys of one
+     * server may be there, or not.
      *
      * @param problems has the text, and gets all problems
      * @throws IllegalArgumentException with each error on a line of its own
@@ -41,16 +37,13 @@ public record AgreedSpecReader(ServerId self) implements ClusterSpecReader {
     private ClusterSpec read(Problems problems, boolean isNew) {
         return JsonParser.parse(problems)
                 .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems))
-                .flatMap(
-                        fields -> {
-                            ClusterConfigReader cluster = new ClusterConfigReader(fields);
-                            ImmutableList<ServerEntry> servers = cluster.servers();
-                            Optional<ClusterSpec> clusterSpec =
-                                    isNew
-                                            ? cluster.checkedClusterSpec(servers, self)
-                                            : cluster.clusterSpec(servers, self);
-                            return clusterSpec.filter(it -> !problems.hasErrors());
-                        })
+                .flatMap(fields -> {
+                    ClusterConfigReader cluster = new ClusterConfigReader(fields);
+                    ImmutableList<ServerEntry> servers = cluster.servers();
+                    Optional<ClusterSpec> clusterSpec =
+                            isNew ? cluster.checkedClusterSpec(servers, self) : cluster.clusterSpec(servers, self);
+                    return clusterSpec.filter(it -> !problems.hasErrors());
+                })
                 .orElseThrow(() -> new IllegalArgumentException(Problem.errors(problems.all())));
     }
 }

@@ -31,34 +31,28 @@ final class ClusterConfigReader {
         Optional<Timing> timing = TimingReader.read(file);
         Optional<Long> version = file.whole("version", 0, ClusterConfig.MAX_VERSION);
         Optional<Boolean> unused = file.flag("managed_by_file"); // Commands read it from the text.
-        ImmutableSortedMap<String, SystemSpec> systems =
-                file.object()
-                        .find("cluster")
-                        .flatMap(value -> JsonFields.of(value, ConfigKeys.CLUSTER, problems))
-                        .map(cluster -> new SystemsReader(cluster, servers, self).read())
-                        .orElse(ImmutableSortedMap.of());
+        ImmutableSortedMap<String, SystemSpec> systems = file.object()
+                .find("cluster")
+                .flatMap(value -> JsonFields.of(value, ConfigKeys.CLUSTER, problems))
+                .map(cluster -> new SystemsReader(cluster, servers, self).read())
+                .orElse(ImmutableSortedMap.of());
         Optional<Long> quorum = quorum(servers);
         if (problems.hasErrors() || timing.isEmpty() || quorum.isEmpty()) {
             return Optional.empty();
         }
         String text = ClusterConfigText.of(file.object());
         try {
-            ClusterConfig configuration =
-                    new ClusterConfig(
-                            version.orElse(0L),
-                            ClusterConfigText.digest(text),
-                            quorum.get().intValue(),
-                            Roster.of(servers.stream().map(ServerEntry::server).toList()),
-                            timing.get(),
-                            text);
-            ImmutableSortedMap<ServerId, Integer> weights =
-                    servers.stream()
-                            .filter(entry -> entry.weight() != 1)
-                            .collect(
-                                    ImmutableSortedMap.toImmutableSortedMap(
-                                            ServerId::compareTo,
-                                            ServerEntry::id,
-                                            ServerEntry::weight));
+            ClusterConfig configuration = new ClusterConfig(
+                    version.orElse(0L),
+                    ClusterConfigText.digest(text),
+                    quorum.get().intValue(),
+                    Roster.of(servers.stream().map(ServerEntry::server).toList()),
+                    timing.get(),
+                    text);
+            ImmutableSortedMap<ServerId, Integer> weights = servers.stream()
+                    .filter(entry -> entry.weight() != 1)
+                    .collect(ImmutableSortedMap.toImmutableSortedMap(
+                            ServerId::compareTo, ServerEntry::id, ServerEntry::weight));
             return Optional.of(new ClusterSpec(configuration, systems, weights, Revision.FIRST));
         } catch (IllegalArgumentException e) {
             problems.error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
@@ -85,8 +79,7 @@ final class ClusterConfigReader {
             file.refuse(
                     "servers",
                     "no server is a voter",
-                    "Without voters nothing can be agreed: remove \"voter\": false from some"
-                            + " servers.");
+                    "Without voters nothing can be agreed: remove \"voter\": false from some" + " servers.");
             return Optional.empty();
         }
         long majority = voters / 2 + 1;

@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Canonical text of the cluster's part of a configuration. Servers agree on this text, send it to
- * each other, and compute the digest from it. Keys of a single server are not in it. Keys that this
- * version does not know are not in it, either: a version that acts on them must get another digest.
+ * Canonical text of the cluster's part of a configuration. Servers agree on this text, send it to each other, and
+ * compute the digest from it. Keys of a single server are not in it. Keys that this version does not know are not in
+ * it, either: a version that acts on them must get another digest.
  */
 final class ClusterConfigText {
     /** Known keys by the path of their object. A star stands for any name, and for any item. */
@@ -44,9 +44,7 @@ final class ClusterConfigText {
         if (value instanceof Json.ArrayNode list) {
             return new Json.ArrayNode(
                     list.position(),
-                    list.items().stream()
-                            .map(item -> known(item, path + "/*"))
-                            .collect(toImmutableList()));
+                    list.items().stream().map(item -> known(item, path + "/*")).collect(toImmutableList()));
         }
         if (!(value instanceof Json.ObjectNode object)) {
             return value;

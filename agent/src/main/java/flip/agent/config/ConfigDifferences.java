@@ -61,8 +61,7 @@ public final class ConfigDifferences {
     public static String sentence(List<String> items) {
         int named = Math.min(items.size(), MAX_NAMED);
         int more = items.size() - named;
-        return String.join(", ", items.subList(0, named))
-                + (more == 0 ? "" : " and " + more + " more");
+        return String.join(", ", items.subList(0, named)) + (more == 0 ? "" : " and " + more + " more");
     }
 
     private static Set<String> differing(Map<String, String> one, Map<String, String> other) {
@@ -73,8 +72,7 @@ public final class ConfigDifferences {
     /** Each value by its path. An item that is only a name has an empty value. */
     private static Map<String, String> values(String text) {
         Map<String, String> values = new TreeMap<>();
-        JsonParser.parse(
-                        new Problems("the cluster's configuration", Document.filePart(text), false))
+        JsonParser.parse(new Problems("the cluster's configuration", Document.filePart(text), false))
                 .ifPresent(root -> add("", root, values));
         return values;
     }

@@ -15,12 +15,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A valid configuration that a command changes. The result has to be checked like a file. A refusal
- * is an {@link IllegalArgumentException} with a sentence for the operator.
+ * A valid configuration that a command changes. The result has to be checked like a file. A refusal is an
+ * {@link IllegalArgumentException} with a sentence for the operator.
  */
 public final class ConfigEdit {
-    private static final Gson GSON =
-            new GsonBuilder().disableHtmlEscaping().serializeNulls().setPrettyPrinting().create();
+    private static final Gson GSON = new GsonBuilder()
+            .disableHtmlEscaping()
+            .serializeNulls()
+            .setPrettyPrinting()
+            .create();
 
     private static final int DEFAULT_PORT = 2200;
 
@@ -67,15 +70,16 @@ public final class ConfigEdit {
             throw new IllegalArgumentException("there is a server " + id + " already");
         }
         followMajority();
-        List<HostAndPort> all =
-                Splitter.on(',').splitToStream(address).map(ConfigEdit::hostAndPort).toList();
+        List<HostAndPort> all = Splitter.on(',')
+                .splitToStream(address)
+                .map(ConfigEdit::hostAndPort)
+                .toList();
         List<String> hosts = all.stream().map(HostAndPort::getHost).toList();
-        List<Integer> ports =
-                all.stream()
-                        .filter(HostAndPort::hasPort)
-                        .map(HostAndPort::getPort)
-                        .distinct()
-                        .toList();
+        List<Integer> ports = all.stream()
+                .filter(HostAndPort::hasPort)
+                .map(HostAndPort::getPort)
+                .distinct()
+                .toList();
         if (ports.size() > 1) {
             throw new IllegalArgumentException(
                     address + " has several ports: a server uses one port on all its addresses");
@@ -98,26 +102,23 @@ public final class ConfigEdit {
             return HostAndPort.fromString(address);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    address
-                            + " is no address: write 10.0.0.4, 10.0.0.4:2200, [2001:db8::4]:2200 or a name",
-                    e);
+                    address + " is no address: write 10.0.0.4, 10.0.0.4:2200, [2001:db8::4]:2200 or a name", e);
         }
     }
 
     private int commonPort() {
-        List<Integer> ports =
-                servers().asMap().values().stream()
-                        .map(server -> server.getAsJsonObject().get("port").getAsInt())
-                        .distinct()
-                        .toList();
+        List<Integer> ports = servers().asMap().values().stream()
+                .map(server -> server.getAsJsonObject().get("port").getAsInt())
+                .distinct()
+                .toList();
         return ports.size() == 1 ? ports.get(0) : DEFAULT_PORT;
     }
 
     /** Removes a server, also from each {@code prefer}. */
     public ConfigEdit removeServer(String id) {
         if (!servers().has(id)) {
-            throw new IllegalArgumentException(
-                    "there is no server " + id + "; the servers are " + servers().keySet());
+            throw new IllegalArgumentException("there is no server " + id + "; the servers are "
+                    + servers().keySet());
         }
         followMajority();
         servers().remove(id);
@@ -139,10 +140,9 @@ public final class ConfigEdit {
     /** A {@code quorum} that only spells the majority out stays a majority. */
     private void followMajority() {
         JsonPrimitive no = new JsonPrimitive(false);
-        long voters =
-                servers().asMap().values().stream()
-                        .filter(it -> !no.equals(it.getAsJsonObject().get("voter")))
-                        .count();
+        long voters = servers().asMap().values().stream()
+                .filter(it -> !no.equals(it.getAsJsonObject().get("voter")))
+                .count();
         if (root.has("quorum") && root.get("quorum").getAsLong() == voters / 2 + 1) {
             root.remove("quorum");
         }
@@ -159,35 +159,27 @@ public final class ConfigEdit {
         JsonArray data = data(system);
         for (String id : ids) {
             Predicate<JsonElement> isIt =
-                    item ->
-                            new JsonPrimitive(id)
-                                    .equals(
-                                            item instanceof JsonObject object
-                                                    ? object.get("id")
-                                                    : item);
+                    item -> new JsonPrimitive(id).equals(item instanceof JsonObject object ? object.get("id") : item);
             boolean found = false;
             for (JsonElement item : data) {
-                found |=
-                        item instanceof JsonObject object
-                                && list(object, "group").asList().removeIf(isIt);
+                found |= item instanceof JsonObject object
+                        && list(object, "group").asList().removeIf(isIt);
             }
             if (!found && !data.asList().removeIf(isIt)) {
                 throw new IllegalArgumentException("system " + system + " has no datum " + id);
             }
         }
         data.asList()
-                .removeIf(
-                        it ->
-                                it instanceof JsonObject group
-                                        && group.has("group")
-                                        && list(group, "group").isEmpty());
+                .removeIf(it -> it instanceof JsonObject group
+                        && group.has("group")
+                        && list(group, "group").isEmpty());
         return this;
     }
 
     private JsonArray data(String name) {
         if (!systems().has(name)) {
-            throw new IllegalArgumentException(
-                    "there is no system " + name + "; the systems are " + systems().keySet());
+            throw new IllegalArgumentException("there is no system " + name + "; the systems are "
+                    + systems().keySet());
         }
         JsonObject system = systems().getAsJsonObject(name);
         if (!system.has("data")) {
@@ -202,8 +194,7 @@ public final class ConfigEdit {
     }
 
     private JsonObject systems() {
-        return root.get("cluster") instanceof JsonObject cluster
-                        && cluster.get("system") instanceof JsonObject all
+        return root.get("cluster") instanceof JsonObject cluster && cluster.get("system") instanceof JsonObject all
                 ? all
                 : new JsonObject();
     }

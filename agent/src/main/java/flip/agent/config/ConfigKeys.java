@@ -15,117 +15,105 @@ import flip.agent.config.json.Problems;
  */
 record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSet<String> later) {
     /** Keys of one server. They may differ between servers, and are never sent to others. */
-    static final ImmutableSortedSet<String> OWN =
-            ImmutableSortedSet.of(
-                    "$schema",
-                    "id",
-                    "key",
-                    "key_file",
-                    "keys",
-                    "log_level",
-                    "log",
-                    "data_dir",
-                    "scripts_dir",
-                    "programs",
-                    "plugins_dir",
-                    "bind",
-                    "admin",
-                    "elections");
+    static final ImmutableSortedSet<String> OWN = ImmutableSortedSet.of(
+            "$schema",
+            "id",
+            "key",
+            "key_file",
+            "keys",
+            "log_level",
+            "log",
+            "data_dir",
+            "scripts_dir",
+            "programs",
+            "plugins_dir",
+            "bind",
+            "admin",
+            "elections");
 
     /** Keys of the whole cluster, the same on every server. */
-    static final ImmutableSortedSet<String> SHARED =
-            ImmutableSortedSet.of(
-                    "profile",
-                    "version",
-                    "managed_by_file",
-                    "quorum",
-                    "gossip_interval",
-                    "ping_per_interval",
-                    "ping_timeout",
-                    "guard",
-                    "mature",
-                    "servers",
-                    "cluster");
+    static final ImmutableSortedSet<String> SHARED = ImmutableSortedSet.of(
+            "profile",
+            "version",
+            "managed_by_file",
+            "quorum",
+            "gossip_interval",
+            "ping_per_interval",
+            "ping_timeout",
+            "guard",
+            "mature",
+            "servers",
+            "cluster");
 
-    static final ConfigKeys FILE =
-            new ConfigKeys(
-                    "the configuration",
-                    ImmutableSortedSet.copyOf(Sets.union(OWN, SHARED)),
-                    ImmutableSortedSet.of());
+    static final ConfigKeys FILE = new ConfigKeys(
+            "the configuration", ImmutableSortedSet.copyOf(Sets.union(OWN, SHARED)), ImmutableSortedSet.of());
 
-    static final ConfigKeys SERVER =
-            keys("a server", "ip", "port", "systems", "priority", "voter", "weight", "config");
+    static final ConfigKeys SERVER = keys("a server", "ip", "port", "systems", "priority", "voter", "weight", "config");
 
     static final ConfigKeys CLUSTER = keys("cluster", "config", "system");
 
-    static final ConfigKeys SYSTEM =
-            keys(
-                    "a system",
-                    "type",
-                    "data",
-                    "alive",
-                    "down",
-                    "driver",
-                    "kernel_lease",
-                    "config",
-                    "no_quorum_policy",
-                    "conflict",
-                    "timeout",
-                    "script_timeout",
-                    "retries",
-                    "retry_delay",
-                    "failure_timeout",
-                    "handover_timeout",
-                    "parallel",
-                    "health",
-                    "when_all_fail",
-                    "follow",
-                    "failback",
-                    "check",
-                    "check_interval",
-                    "run",
-                    "restart",
-                    "user",
-                    "change",
-                    "fence",
-                    "fence_timeout");
+    static final ConfigKeys SYSTEM = keys(
+            "a system",
+            "type",
+            "data",
+            "alive",
+            "down",
+            "driver",
+            "kernel_lease",
+            "config",
+            "no_quorum_policy",
+            "conflict",
+            "timeout",
+            "script_timeout",
+            "retries",
+            "retry_delay",
+            "failure_timeout",
+            "handover_timeout",
+            "parallel",
+            "health",
+            "when_all_fail",
+            "follow",
+            "failback",
+            "check",
+            "check_interval",
+            "run",
+            "restart",
+            "user",
+            "change",
+            "fence",
+            "fence_timeout");
 
-    static final ConfigKeys HEALTH_CHECK =
-            keys(
-                    "a health check",
-                    "http",
-                    "tcp",
-                    "process",
-                    "ping",
-                    "file",
-                    "command",
-                    "interface",
-                    "plugin",
-                    "user",
-                    "exists",
-                    "interval",
-                    "timeout",
-                    "rise",
-                    "fall",
-                    "then",
-                    "role",
-                    "penalty",
-                    "status",
-                    "ca_file",
-                    "insecure");
+    static final ConfigKeys HEALTH_CHECK = keys(
+            "a health check",
+            "http",
+            "tcp",
+            "process",
+            "ping",
+            "file",
+            "command",
+            "interface",
+            "plugin",
+            "user",
+            "exists",
+            "interval",
+            "timeout",
+            "rise",
+            "fall",
+            "then",
+            "role",
+            "penalty",
+            "status",
+            "ca_file",
+            "insecure");
 
     static final ConfigKeys DATUM = keys("a datum", "id", "prefer", "config", "group");
 
     static final ConfigKeys GROUP_MEMBER = keys("a datum of a group", "id", "config");
 
     static final ConfigKeys ADMIN =
-            new ConfigKeys(
-                    "admin",
-                    ImmutableSortedSet.of("socket", "http"),
-                    ImmutableSortedSet.of("group"));
+            new ConfigKeys("admin", ImmutableSortedSet.of("socket", "http"), ImmutableSortedSet.of("group"));
     static final ConfigKeys ELECTIONS = keys("elections", "socket");
-    static final ConfigKeys HTTP =
-            keys("admin.http", "ip", "port", "token_file", "read_token_file", "tls");
+    static final ConfigKeys HTTP = keys("admin.http", "ip", "port", "token_file", "read_token_file", "tls");
     static final ConfigKeys TLS = keys("admin.http.tls", "cert_file", "key_file");
 
     /** Reports the keys of an object that this version does not know. */
@@ -136,16 +124,12 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
                 continue;
             }
             if (later.contains(key)) {
-                problems.error(
-                        member.position(),
-                        "this version does not support \"" + key + "\"",
-                        "Remove it.");
+                problems.error(member.position(), "this version does not support \"" + key + "\"", "Remove it.");
             } else {
                 problems.unknownKey(
                         member.position(),
                         ProblemText.quoted(key) + " is not a key of " + of,
-                        ProblemText.didYouMean(
-                                key, known, "Its keys are " + ProblemText.list(known) + "."));
+                        ProblemText.didYouMean(key, known, "Its keys are " + ProblemText.list(known) + "."));
             }
         }
     }

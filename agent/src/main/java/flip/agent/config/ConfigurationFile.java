@@ -81,33 +81,30 @@ public final class ConfigurationFile {
             if (bytes.length > MAX_BYTES) {
                 throw new UnreadableFileException(TOO_LARGE, "");
             }
-            String text =
-                    StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
             return text.startsWith("\ufeff") ? text.substring(1) : text;
         } catch (NoSuchFileException e) {
             throw new UnreadableFileException(
-                    "there is no such file",
-                    "Correct its path, or write the file with `flip init`.");
+                    "there is no such file", "Correct its path, or write the file with `flip init`.");
         } catch (AccessDeniedException e) {
             throw new UnreadableFileException(
-                    "user "
-                            + System.getProperty("user.name")
-                            + " is not permitted to read the file",
+                    "user " + System.getProperty("user.name") + " is not permitted to read the file",
                     "Run this as root, or as the user of the agent.");
         } catch (CharacterCodingException e) {
             throw new UnreadableFileException("the file is not UTF-8 text", "Save it as UTF-8.");
         } catch (IOException e) {
             throw new UnreadableFileException(
-                    "the file cannot be read: " + e.getMessage(),
-                    "Correct the cause, or the path.");
+                    "the file cannot be read: " + e.getMessage(), "Correct the cause, or the path.");
         }
     }
 
     /**
      * Reads the text of a file.
      *
-     * @param file its path, even if it does not exist. Relative paths in the text start at its
-     *     folder
+     * @param file its path, even if it does not exist. Relative paths in the text start at its folder
      * @param strict true if keys without an effect are errors
      */
     public static ReadResult read(String text, Path file, LocalIdSource self, boolean strict) {
@@ -117,8 +114,7 @@ public final class ConfigurationFile {
         String withoutMark = text.startsWith("\ufeff") ? text.substring(1) : text;
         Problems problems = new Problems(file.toString(), withoutMark, strict);
         Optional<JsonFields> fields =
-                JsonParser.parse(problems)
-                        .flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems));
+                JsonParser.parse(problems).flatMap(root -> JsonFields.of(root, ConfigKeys.FILE, problems));
         if (fields.isEmpty()) {
             return new ReadResult.Refused(problems.all(), FallbackPaths.usual(file));
         }
@@ -130,8 +126,8 @@ public final class ConfigurationFile {
     }
 
     /**
-     * Checks all that the text of a file can tell by itself. It needs no key, and nothing of this
-     * host. Paths count as if the file were at {@link #DEFAULT_PATH}.
+     * Checks all that the text of a file can tell by itself. It needs no key, and nothing of this host. Paths count as
+     * if the file were at {@link #DEFAULT_PATH}.
      *
      * @param problems has the text, and gets all problems
      * @return the cluster's part; empty if the file has errors
@@ -150,8 +146,7 @@ public final class ConfigurationFile {
         ImmutableList<ServerEntry> entries = cluster.servers();
         List<Server> servers = entries.stream().map(ServerEntry::server).toList();
         ServerId self =
-                LocalIdReader.read(new LocalIdSource.Anyone(), servers, file)
-                        .orElse(new ServerId("nobody"));
+                LocalIdReader.read(new LocalIdSource.Anyone(), servers, file).orElse(new ServerId("nobody"));
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (clusterSpec.isPresent() && !HostSecurityCheck.isTrial(servers, own.bind())) {
@@ -161,13 +156,11 @@ public final class ConfigurationFile {
     }
 
     /**
-     * Reads the file of an agent that starts. If the file has errors, a member of a cluster takes
-     * only its own keys from it, and keeps the configuration in force. So a typing error costs
-     * neither a server nor its protection.
+     * Reads the file of an agent that starts. If the file has errors, a member of a cluster takes only its own keys
+     * from it, and keeps the configuration in force. So a typing error costs neither a server nor its protection.
      *
      * @param inForce finds the document in force in a data_dir; empty if that has no cluster
-     * @param formerTexts finds earlier texts of the file, for when not even its own keys can be
-     *     read
+     * @param formerTexts finds earlier texts of the file, for when not even its own keys can be read
      */
     public static ReadResult readAtStart(
             Path file,
@@ -184,15 +177,12 @@ public final class ConfigurationFile {
         if (!(result instanceof ReadResult.Refused refused)) {
             return result;
         }
-        Function<String, Optional<Settings>> withOwnKeysOf =
-                it -> settingsInForce(it, file, self, refused, inForce);
+        Function<String, Optional<Settings>> withOwnKeysOf = it -> settingsInForce(it, file, self, refused, inForce);
         return withOwnKeysOf
                 .apply(text)
-                .or(
-                        () ->
-                                formerTexts.get().stream()
-                                        .flatMap(it -> withOwnKeysOf.apply(it).stream())
-                                        .findFirst())
+                .or(() -> formerTexts.get().stream()
+                        .flatMap(it -> withOwnKeysOf.apply(it).stream())
+                        .findFirst())
                 .<ReadResult>map(ReadResult.Accepted::new)
                 .orElse(refused);
     }
@@ -216,32 +206,22 @@ public final class ConfigurationFile {
             ReadResult.Refused refused,
             Function<Path, Optional<String>> inForce) {
         LocalSettingsReader.Own own = new LocalSettingsReader(file, path).read();
-        List<Problem> errors = refused.problems().stream().filter(Problem::isError).toList();
-        Optional<String> id =
-                source instanceof LocalIdSource.Named named
-                        ? Optional.of(named.id())
-                        : file.object().find("id").flatMap(Json::scalar);
+        List<Problem> errors =
+                refused.problems().stream().filter(Problem::isError).toList();
+        Optional<String> id = source instanceof LocalIdSource.Named named
+                ? Optional.of(named.id())
+                : file.object().find("id").flatMap(Json::scalar);
         for (Path dataDir : FallbackPaths.of(own, path).dataDirs(Optional.empty(), id)) {
             Optional<String> text = inForce.apply(dataDir).map(Document::filePart);
             if (text.isEmpty()) {
                 continue;
             }
-            ClusterSpec forAnyServer =
-                    new AgreedSpecReader(new ServerId("nobody")).read(text.get());
-            Optional<Settings> settings =
-                    LocalIdReader.read(
-                                    source, forAnyServer.configuration().roster().servers(), file)
-                            .filter(self -> !file.problems().hasErrors())
-                            .map(
-                                    self ->
-                                            settings(
-                                                    file,
-                                                    own,
-                                                    path,
-                                                    self,
-                                                    new AgreedSpecReader(self).read(text.get()),
-                                                    errors))
-                            .filter(it -> it.dataDir().equals(dataDir));
+            ClusterSpec forAnyServer = new AgreedSpecReader(new ServerId("nobody")).read(text.get());
+            Optional<Settings> settings = LocalIdReader.read(
+                            source, forAnyServer.configuration().roster().servers(), file)
+                    .filter(self -> !file.problems().hasErrors())
+                    .map(self -> settings(file, own, path, self, new AgreedSpecReader(self).read(text.get()), errors))
+                    .filter(it -> it.dataDir().equals(dataDir));
             if (settings.isPresent()) {
                 return settings;
             }
@@ -258,8 +238,8 @@ public final class ConfigurationFile {
         Optional<ServerId> found = LocalIdReader.read(source, servers, file);
         // Without an id, the cluster spec is read for any server, so that all its errors are
         // reported.
-        ServerId self =
-                found.orElse(servers.isEmpty() ? new ServerId("nobody") : servers.get(0).id());
+        ServerId self = found.orElse(
+                servers.isEmpty() ? new ServerId("nobody") : servers.get(0).id());
         Optional<ClusterSpec> clusterSpec = cluster.checkedClusterSpec(entries, self);
         own.http().ifPresent(it -> it.checkPort(file, servers));
         if (problems.hasErrors()
@@ -289,15 +269,13 @@ public final class ConfigurationFile {
         Path dataDir = own.dataDir().orElse(usual);
         HostSecurityCheck safety = new HostSecurityCheck(file, path);
         safety.checkDataDir(dataDir);
-        Path socket =
-                own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
+        Path socket = own.adminSocket().orElseGet(() -> DefaultPaths.adminSocket(dataDir, self, alone));
         if (!dataDir.equals(socket.getParent())) {
             safety.checkSocket(socket, "admin", "management", "/run/flip");
         }
         own.electionSocket()
                 .filter(it -> !dataDir.equals(it.getParent()))
-                .ifPresent(
-                        it -> safety.checkSocket(it, "elections", "election", "/run/flip-elect"));
+                .ifPresent(it -> safety.checkSocket(it, "elections", "election", "/run/flip-elect"));
         file.path("key_file", FileAccess.folderOf(path)).ifPresent(safety::checkKeyFile);
         if (errors.isEmpty()) {
             safety.checkPrograms(own.scriptsDirs());
@@ -314,8 +292,7 @@ public final class ConfigurationFile {
                 socket,
                 own.http(),
                 new ElectionSettings(
-                        own.electionSocket()
-                                .orElseGet(() -> DefaultPaths.electionSocket(dataDir, self, alone)),
+                        own.electionSocket().orElseGet(() -> DefaultPaths.electionSocket(dataDir, self, alone)),
                         own.electionSocket().isPresent()),
                 DocumentDraft.first(clusterSpec),
                 safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),

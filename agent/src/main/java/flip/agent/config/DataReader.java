@@ -21,8 +21,7 @@ import java.util.stream.Stream;
 
 /** Reads {@code data} of one system. */
 final class DataReader {
-    private static final String EXAMPLE =
-            "Write \"192.168.0.1\", or {\"id\": \"192.168.0.1\", \"prefer\": \"flip1\"}.";
+    private static final String EXAMPLE = "Write \"192.168.0.1\", or {\"id\": \"192.168.0.1\", \"prefer\": \"flip1\"}.";
 
     private final Problems problems;
     private final String system;
@@ -71,10 +70,7 @@ final class DataReader {
                         .flatMap(this::dataGroup)
                         .ifPresent(groups::add);
             } else {
-                problems.error(
-                        item.position(),
-                        "a datum must be a string or an object, not " + item.kind(),
-                        EXAMPLE);
+                problems.error(item.position(), "a datum must be a string or an object, not " + item.kind(), EXAMPLE);
             }
         }
         return kind == SystemSpec.Kind.SINGLETON ? asOne(groups.build()) : groups.build();
@@ -84,8 +80,7 @@ final class DataReader {
         ImmutableList<ServerId> preferred = preferred(fields);
         return fields.has("group")
                 ? group(fields, preferred)
-                : datum(fields, EXAMPLE, config)
-                        .flatMap(datum -> single(datum, fields.place("id"), preferred));
+                : datum(fields, EXAMPLE, config).flatMap(datum -> single(datum, fields.place("id"), preferred));
     }
 
     private Optional<DataGroup> group(JsonFields fields, ImmutableList<ServerId> preferred) {
@@ -106,12 +101,7 @@ final class DataReader {
                 datum(text.value(), text.position(), shared).ifPresent(data::add);
             } else {
                 JsonFields.of(item, ConfigKeys.GROUP_MEMBER, problems)
-                        .flatMap(
-                                member ->
-                                        datum(
-                                                member,
-                                                "Write its id, such as \"192.168.0.1\".",
-                                                shared))
+                        .flatMap(member -> datum(member, "Write its id, such as \"192.168.0.1\".", shared))
                         .ifPresent(data::add);
             }
         }
@@ -151,15 +141,11 @@ final class DataReader {
                                     .toList(),
                     "They move together: prefer one server only.");
         }
-        return ImmutableList.of(
-                new DataGroup(
-                        system,
-                        data.build(),
-                        preferred.stream().findFirst().orElse(ImmutableList.of())));
+        return ImmutableList.of(new DataGroup(
+                system, data.build(), preferred.stream().findFirst().orElse(ImmutableList.of())));
     }
 
-    private Optional<DataGroup> single(
-            Datum datum, SourcePosition position, ImmutableList<ServerId> preferred) {
+    private Optional<DataGroup> single(Datum datum, SourcePosition position, ImmutableList<ServerId> preferred) {
         return isNewGroupName(datum.id(), position)
                 ? Optional.of(new DataGroup(datum.id(), ImmutableList.of(datum), preferred))
                 : Optional.empty();
@@ -170,8 +156,7 @@ final class DataReader {
         if (first != null) {
             problems.error(
                     position,
-                    ProblemText.quoted(name)
-                            + " is the name of two groups, or of a group and a datum",
+                    ProblemText.quoted(name) + " is the name of two groups, or of a group and a datum",
                     "The other one is in line " + first.line() + ".");
         }
         return first == null;
@@ -188,11 +173,7 @@ final class DataReader {
             return ImmutableList.of();
         }
         return written.stream()
-                .flatMap(
-                        it ->
-                                it instanceof Json.ArrayNode list
-                                        ? list.items().stream()
-                                        : Stream.of(it))
+                .flatMap(it -> it instanceof Json.ArrayNode list ? list.items().stream() : Stream.of(it))
                 .flatMap(it -> carrier(it).stream())
                 .distinct()
                 .collect(ImmutableList.toImmutableList());
@@ -203,22 +184,18 @@ final class DataReader {
         if (name.isEmpty()) {
             problems.error(
                     value.position(),
-                    "prefer must be the id of a server, or a list of ids, not "
-                            + ProblemText.shown(value),
+                    "prefer must be the id of a server, or a list of ids, not " + ProblemText.shown(value),
                     "Write \"flip1\", or [\"flip1\", \"flip2\"].");
         } else if (!servers.contains(name)) {
             problems.error(
                     value.position(),
                     "there is no server " + ProblemText.quoted(name),
-                    ProblemText.didYouMean(
-                            name, servers, "The servers are " + ProblemText.list(servers) + "."));
+                    ProblemText.didYouMean(name, servers, "The servers are " + ProblemText.list(servers) + "."));
         } else if (!carriers.contains(name)) {
             problems.error(
                     value.position(),
                     "server " + name + " does not carry system " + system,
-                    "Add "
-                            + ProblemText.quoted(system)
-                            + " to its systems, or prefer another one.");
+                    "Add " + ProblemText.quoted(system) + " to its systems, or prefer another one.");
         } else {
             return Optional.of(new ServerId(name));
         }
@@ -227,8 +204,7 @@ final class DataReader {
 
     private Optional<Datum> datum(JsonFields fields, String example, ScriptConfig above) {
         fields.require("id", example);
-        return fields.text("id", example)
-                .flatMap(id -> datum(id, fields.place("id"), within(above, fields)));
+        return fields.text("id", example).flatMap(id -> datum(id, fields.place("id"), within(above, fields)));
     }
 
     private Optional<Datum> datum(String id, SourcePosition position, ScriptConfig handed) {
@@ -249,18 +225,14 @@ final class DataReader {
     private boolean isName(String name, SourcePosition position) {
         String fault = NameSyntax.fault(name);
         if (!fault.isEmpty()) {
-            problems.error(
-                    position, "a datum's name " + fault, "Scripts get it as their first argument.");
+            problems.error(position, "a datum's name " + fault, "Scripts get it as their first argument.");
         }
         return fault.isEmpty();
     }
 
     /** The config above, unless the datum or group has more. */
     private ScriptConfig within(ScriptConfig above, JsonFields fields) {
-        Json.ObjectNode own =
-                fields.object("config", "Write an object, such as {\"interface\": \"eth1\"}.");
-        return own.members().isEmpty()
-                ? above
-                : configs.apply(CanonicalJson.merged(above.merged(), own));
+        Json.ObjectNode own = fields.object("config", "Write an object, such as {\"interface\": \"eth1\"}.");
+        return own.members().isEmpty() ? above : configs.apply(CanonicalJson.merged(above.merged(), own));
     }
 }

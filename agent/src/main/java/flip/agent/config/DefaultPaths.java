@@ -37,16 +37,15 @@ public final class DefaultPaths {
     }
 
     /**
-     * Tells whether no other server has the address of this one. Only then can the server use the
-     * default paths. Otherwise each server gets paths of its own.
+     * Tells whether no other server has the address of this one. Only then can the server use the default paths.
+     * Otherwise each server gets paths of its own.
      */
     static boolean isAlone(ClusterSpec clusterSpec, ServerId self) {
         Roster roster = clusterSpec.configuration().roster();
-        List<String> own =
-                roster.find(self).stream()
-                        .flatMap(server -> server.hosts().stream())
-                        .map(HostSyntax::canonical)
-                        .toList();
+        List<String> own = roster.find(self).stream()
+                .flatMap(server -> server.hosts().stream())
+                .map(HostSyntax::canonical)
+                .toList();
         return roster.servers().stream()
                 .filter(server -> !server.id().equals(self))
                 .flatMap(server -> server.hosts().stream())
@@ -82,9 +81,7 @@ public final class DefaultPaths {
 
     static Path adminSocket(Path dataDir, ServerId self, boolean alone) {
         String name = (alone ? "flip" : fileName(self.value())) + ".sock";
-        return canBeWritten(SYSTEM_SOCKETS)
-                ? SYSTEM_SOCKETS.resolve(name)
-                : dataDir.resolve("flip.sock");
+        return canBeWritten(SYSTEM_SOCKETS) ? SYSTEM_SOCKETS.resolve(name) : dataDir.resolve("flip.sock");
     }
 
     static Path electionSocket(Path dataDir, ServerId self, boolean alone) {
@@ -95,9 +92,9 @@ public final class DefaultPaths {
     }
 
     /**
-     * Default folders of scripts, in this order: beside the file, as in {@code /etc/flip}; beside
-     * its folder, as in a source tree; then those of the system. Folders of any third user are not
-     * trusted, because the scripts in them run as the user of the agent.
+     * Default folders of scripts, in this order: beside the file, as in {@code /etc/flip}; beside its folder, as in a
+     * source tree; then those of the system. Folders of any third user are not trusted, because the scripts in them run
+     * as the user of the agent.
      */
     static ScriptsDirs scriptsDirs(Path file) {
         Path folder = FileAccess.folderOf(file);
@@ -119,9 +116,7 @@ public final class DefaultPaths {
                 owners.build());
     }
 
-    /**
-     * An installed flip has them in its home, too, so that it also runs outside of {@code /usr}.
-     */
+    /** An installed flip has them in its home, too, so that it also runs outside of {@code /usr}. */
     private static Path shippedScripts() {
         return Optional.ofNullable(System.getProperty("flip.home"))
                 .map(home -> Path.of(home, "scripts"))

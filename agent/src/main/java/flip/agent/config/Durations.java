@@ -10,8 +10,7 @@ import java.util.Optional;
 public final class Durations {
 
     static final String REMEDY =
-            "Write a number of milliseconds, or a text with a unit: 1500, \"500 ms\", \"1.5 s\","
-                    + " \"1m\", \"2 h\".";
+            "Write a number of milliseconds, or a text with a unit: 1500, \"500 ms\", \"1.5 s\"," + " \"1m\", \"2 h\".";
 
     private Durations() {}
 

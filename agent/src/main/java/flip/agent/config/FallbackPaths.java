@@ -12,8 +12,7 @@ import java.util.Optional;
  * @param dataDir if the file names one
  * @param scriptsDirs of the file, or the default ones
  */
-public record FallbackPaths(
-        Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs, Path pluginsDir) {
+public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs, Path pluginsDir) {
 
     /** Default paths of this file. */
     static FallbackPaths usual(Path file) {

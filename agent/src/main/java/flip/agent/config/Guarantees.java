@@ -29,15 +29,12 @@ public record Guarantees(ImmutableList<String> sentences) {
     public static Guarantees of(ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
         if (configuration.roster().servers().size() == 1) {
-            return new Guarantees(
-                    ImmutableList.of("There is only one server, so no other can take over."));
+            return new Guarantees(ImmutableList.of("There is only one server, so no other can take over."));
         }
         List<String> sentences = new ArrayList<>();
         sentences.add(agreement(configuration));
         sentences.add(failover(configuration.timing()));
-        sentences.add(
-                "Planned stop of an agent: no wait, only the down script and then the alive"
-                        + " script.");
+        sentences.add("Planned stop of an agent: no wait, only the down script and then the alive" + " script.");
         Multimap<ImmutableList<String>, String> systems = LinkedHashMultimap.create();
         for (SystemSpec spec : clusterSpec.systems().values()) {
             if (spec.kind() != SystemSpec.Kind.REPLICATE) { // All its servers hold the data.
@@ -49,18 +46,10 @@ public record Guarantees(ImmutableList<String> sentences) {
                         spec.name());
             }
         }
-        systems.asMap()
-                .forEach(
-                        (owners, names) -> {
-                            sentences.add(
-                                    "How long two servers may hold one datum of "
-                                            + ProblemText.list(names)
-                                            + owners.get(0));
-                            owners.stream()
-                                    .skip(1)
-                                    .map(line -> "  " + line)
-                                    .forEach(sentences::add);
-                        });
+        systems.asMap().forEach((owners, names) -> {
+            sentences.add("How long two servers may hold one datum of " + ProblemText.list(names) + owners.get(0));
+            owners.stream().skip(1).map(line -> "  " + line).forEach(sentences::add);
+        });
         sentences.addAll(traffic(configuration));
         return new Guarantees(ImmutableList.copyOf(sentences));
     }
@@ -88,55 +77,44 @@ public record Guarantees(ImmutableList<String> sentences) {
                 + ", then two round trips and the alive script.";
     }
 
-    /**
-     * How long each fault may leave a datum of a system with two owners. The policy comes first.
-     */
+    /** How long each fault may leave a datum of a system with two owners. The policy comes first. */
     private static ImmutableList<String> owners(SystemSpec spec, ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
         boolean driver = spec.firstStep() instanceof ResourceAgent.Driver;
-        String byDriver =
-                "never, if its driver releases everything within "
-                        + Durations.spelled(configuration.timing().guard());
-        String killed =
-                "the owner's agent is killed or hangs, but its host runs on: "
-                        + (driver
-                                ? byDriver
-                                        + ". If the driver is killed,"
-                                        + " too: until `flip release` is run there. If the driver"
-                                        + " hangs: until it is killed and `flip release` is run"
-                                : "until `flip release` is run there, or its agent is started"
-                                        + " again");
+        String byDriver = "never, if its driver releases everything within "
+                + Durations.spelled(configuration.timing().guard());
+        String killed = "the owner's agent is killed or hangs, but its host runs on: "
+                + (driver
+                        ? byDriver
+                                + ". If the driver is killed,"
+                                + " too: until `flip release` is run there. If the driver"
+                                + " hangs: until it is killed and `flip release` is run"
+                        : "until `flip release` is run there, or its agent is started" + " again");
         if (spec.firstStep().step() == Step.JOB) {
             killed =
                     "the owner's agent is killed or hangs: never. If its whole host is paused: for a moment when it wakes, so check FLIP_EPOCH";
         } else if (hasKernelLease(spec)) {
-            killed =
-                    "the owner's agent or driver is killed or hangs: never, the kernel lease stops the address";
+            killed = "the owner's agent or driver is killed or hangs: never, the kernel lease stops the address";
         }
         String cutOff = "the owner is cut off from the others: ";
         if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE) {
-            boolean yields =
-                    spec.conflict() == SystemSpec.Conflict.YIELD && WatchedAddresses.isAll(spec);
+            boolean yields = spec.conflict() == SystemSpec.Conflict.YIELD && WatchedAddresses.isAll(spec);
             return ImmutableList.of(
                     " (freeze):",
                     "the owner's host is lost, or no server reaches another: never",
                     cutOff
                             + "for the length of the partition"
-                            + (yields
-                                    ? "; if ARP still passes, until it hears the other server"
-                                            + " announce"
-                                    : ""),
+                            + (yields ? "; if ARP still passes, until it hears the other server" + " announce" : ""),
                     killed + (hasKernelLease(spec) ? ", except in a partition" : ""),
                     "the owner's down script fails: from "
                             + Durations.spelled(spec.handoverTimeout())
                             + " after the move until the script succeeds");
         }
         // A lone voter has a lease only where the others have no quorum without it.
-        String isolated =
-                "no server reaches another: never, "
-                        + (configuration.roster().voters().size() == configuration.quorum()
-                                ? "each voter keeps what it has"
-                                : "everything is released");
+        String isolated = "no server reaches another: never, "
+                + (configuration.roster().voters().size() == configuration.quorum()
+                        ? "each voter keeps what it has"
+                        : "everything is released");
         if (hasKernelLease(spec)) {
             return ImmutableList.of(
                     " (stop):",
@@ -171,13 +149,12 @@ public record Guarantees(ImmutableList<String> sentences) {
                             + Durations.spelled(spec.timeout(Step.SCRIPTS))
                             + ". A move waits for down. After a killed agent, down runs only at `flip release` or the next start.");
             if (stops) {
-                lines.add(
-                        "Scripts: if the owner is cut off, a down longer than the guard of "
-                                + Durations.spelled(timing.guard())
-                                + " overlaps with the next owner's alive"
-                                + (spec.supervision().fence().isPresent()
-                                        ? ", unless the fence succeeds."
-                                        : ". A \"fence\" prevents that."));
+                lines.add("Scripts: if the owner is cut off, a down longer than the guard of "
+                        + Durations.spelled(timing.guard())
+                        + " overlaps with the next owner's alive"
+                        + (spec.supervision().fence().isPresent()
+                                ? ", unless the fence succeeds."
+                                : ". A \"fence\" prevents that."));
             }
         }
         if (spec.isLaterStep(Step.JOB)) {
@@ -211,12 +188,11 @@ public record Guarantees(ImmutableList<String> sentences) {
                     + afterAlive
                     + ". An alive that hangs must end at the interrupt: flip cannot kill it";
         }
-        long data =
-                clusterSpec.systems().values().stream()
-                        .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
-                        .flatMap(spec -> spec.groups().stream())
-                        .mapToLong(group -> group.data().size())
-                        .sum();
+        long data = clusterSpec.systems().values().stream()
+                .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
+                .flatMap(spec -> spec.groups().stream())
+                .mapToLong(group -> group.data().size())
+                .sum();
         return "never, if all its down scripts"
                 + (data > MAX_PARALLEL_RELEASES ? ", " + MAX_PARALLEL_RELEASES + " at a time," : "")
                 + " end within "

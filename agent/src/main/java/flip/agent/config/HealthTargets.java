@@ -16,13 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds health checks that aim at an address of their own system. Every server would then test the
- * owner. All would fail together, and nothing would move.
+ * Finds health checks that aim at an address of their own system. Every server would then test the owner. All would
+ * fail together, and nothing would move.
  */
 final class HealthTargets {
     /** A URL, or a host with a port. The group is the host. */
-    private static final Pattern HOST =
-            Pattern.compile("(?:\\w+://)?(\\[[^]]+]|[^:/?#]+)(?::\\d+)?(?:[/?#].*)?");
+    private static final Pattern HOST = Pattern.compile("(?:\\w+://)?(\\[[^]]+]|[^:/?#]+)(?::\\d+)?(?:[/?#].*)?");
 
     private static final String REMEDY =
             "Each server must check its own service: aim at 127.0.0.1. To test the address on its owner, use \"check\".";
@@ -40,27 +39,21 @@ final class HealthTargets {
     }
 
     private static void check(Json.ObjectNode written, SystemSpec spec, Problems problems) {
-        Set<IpAddress> moving =
-                spec.groups().stream()
-                        .flatMap(group -> group.data().stream())
-                        .flatMap(datum -> IpAddress.ofDatum(datum.id()).stream())
-                        .collect(ImmutableSet.toImmutableSet());
+        Set<IpAddress> moving = spec.groups().stream()
+                .flatMap(group -> group.data().stream())
+                .flatMap(datum -> IpAddress.ofDatum(datum.id()).stream())
+                .collect(ImmutableSet.toImmutableSet());
         for (Kind kind : List.of(Kind.HTTP, Kind.TCP, Kind.PING, Kind.COMMAND)) {
             for (Json target : SupervisionReader.checks(written, kind)) {
-                Optional<IpAddress> found =
-                        SupervisionReader.program(target).words().stream()
-                                .flatMap(Splitter.on(' ')::splitToStream)
-                                .flatMap(word -> addressIn(word).stream())
-                                .filter(moving::contains)
-                                .findFirst();
+                Optional<IpAddress> found = SupervisionReader.program(target).words().stream()
+                        .flatMap(Splitter.on(' ')::splitToStream)
+                        .flatMap(word -> addressIn(word).stream())
+                        .filter(moving::contains)
+                        .findFirst();
                 if (found.isEmpty()) {
                     continue;
                 }
-                String what =
-                        "this health check names "
-                                + found.get()
-                                + ", which moves with system "
-                                + spec.name();
+                String what = "this health check names " + found.get() + ", which moves with system " + spec.name();
                 if (kind == Kind.COMMAND) {
                     // A command may have another use for the address.
                     problems.warning(target.position(), what, REMEDY);

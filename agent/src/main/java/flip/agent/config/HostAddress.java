@@ -9,10 +9,7 @@ import java.util.Optional;
 public final class HostAddress {
     private HostAddress() {}
 
-    /**
-     * Whether an interface of this host has the address. A name is never looked up, and never is
-     * one.
-     */
+    /** Whether an interface of this host has the address. A name is never looked up, and never is one. */
     public static boolean isOfThisHost(String address) {
         Optional<IpAddress> literal = IpAddress.parse(address);
         if (literal.isEmpty()) {

@@ -18,21 +18,20 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * Finds the checks, jobs and hooks that cannot work on this host. Only commands ask: an agent
- * starts all the same, and is unfit.
+ * Finds the checks, jobs and hooks that cannot work on this host. Only commands ask: an agent starts all the same, and
+ * is unfit.
  */
 public final class HostRequirements {
     private HostRequirements() {}
 
     /**
-     * Returns an error for each missing thing, and a warning for a user with too much access.
-     * Systems count unless this host is known not to carry them.
+     * Returns an error for each missing thing, and a warning for a user with too much access. Systems count unless this
+     * host is known not to carry them.
      *
      * @param file a file that was accepted with these settings
      * @param whyNot tells why the program, interface or plugin of that name is of no use here
      */
-    public static List<Problem> of(
-            Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
+    public static List<Problem> of(Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
             throws IOException {
         return inspect(file, settings, (system, problems) -> check(system, whyNot, problems));
     }
@@ -42,23 +41,16 @@ public final class HostRequirements {
         return inspect(file, settings, (system, problems) -> {});
     }
 
-    private static List<Problem> inspect(
-            Path file, Settings settings, BiConsumer<Json.ObjectNode, Problems> moreChecks)
+    private static List<Problem> inspect(Path file, Settings settings, BiConsumer<Json.ObjectNode, Problems> moreChecks)
             throws IOException {
-        Problems problems =
-                new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
-        List<ServerId> here =
-                settings.clusterSpec().configuration().roster().servers().stream()
-                        .filter(
-                                server ->
-                                        server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
-                        .map(Server::id)
-                        .toList();
-        Optional<Json.ObjectNode> root =
-                JsonParser.parse(problems).flatMap(it -> it.as(Json.ObjectNode.class));
+        Problems problems = new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
+        List<ServerId> here = settings.clusterSpec().configuration().roster().servers().stream()
+                .filter(server -> server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
+                .map(Server::id)
+                .toList();
+        Optional<Json.ObjectNode> root = JsonParser.parse(problems).flatMap(it -> it.as(Json.ObjectNode.class));
         for (SystemSpec spec : settings.clusterSpec().systems().values()) {
-            if (root.isPresent()
-                    && (here.isEmpty() || !Collections.disjoint(here, spec.servers()))) {
+            if (root.isPresent() && (here.isEmpty() || !Collections.disjoint(here, spec.servers()))) {
                 Json.ObjectNode system =
                         root.get().object("cluster").object("system").object(spec.name());
                 moreChecks.accept(system, problems);
@@ -69,9 +61,7 @@ public final class HostRequirements {
     }
 
     private static void check(
-            Json.ObjectNode system,
-            BiFunction<Kind, String, Optional<String>> whyNot,
-            Problems problems) {
+            Json.ObjectNode system, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
         for (Json value : SupervisionReader.programs(system)) {
             whyNot.apply(Kind.COMMAND, SupervisionReader.program(value).name())
                     .ifPresent(why -> problems.error(value.position(), why, ""));

@@ -13,10 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Finds settings that open this host to attackers (docs/background/threat-model.md). Keys have
- * their own reader.
- */
+/** Finds settings that open this host to attackers (docs/background/threat-model.md). Keys have their own reader. */
 final class HostSecurityCheck {
     private final JsonFields file;
     private final Path path;
@@ -45,48 +42,34 @@ final class HostSecurityCheck {
     /** Reports a way for other users to change the file or folder that a key names. */
     private void checkPath(String key, Path named, String advice) {
         FileAccess.openPart(named, path)
-                .ifPresent(
-                        open ->
-                                file.problems()
-                                        .unsafe(
-                                                place(key),
-                                                "other users can change "
-                                                        + named
-                                                        + " through "
-                                                        + open,
-                                                "Run `" + open.remedy() + "`." + advice));
+                .ifPresent(open -> file.problems()
+                        .unsafe(
+                                place(key),
+                                "other users can change " + named + " through " + open,
+                                "Run `" + open.remedy() + "`." + advice));
     }
 
-    /**
-     * Even in a sticky folder, another user could make the socket first, and answer for the agent.
-     */
+    /** Even in a sticky folder, another user could make the socket first, and answer for the agent. */
     void checkSocket(Path socket, String key, String kind, String usualFolder) {
         FileAccess.openPart(FileAccess.folderOf(socket), path)
-                .ifPresent(
-                        open ->
-                                file.problems()
-                                        .unsafe(
-                                                place(key),
-                                                "other users can replace the "
-                                                        + kind
-                                                        + " socket through "
-                                                        + open,
-                                                "Use a folder that only the agent may write, such as "
-                                                        + usualFolder
-                                                        + " with mode 750."));
+                .ifPresent(open -> file.problems()
+                        .unsafe(
+                                place(key),
+                                "other users can replace the " + kind + " socket through " + open,
+                                "Use a folder that only the agent may write, such as "
+                                        + usualFolder
+                                        + " with mode 750."));
     }
 
     void checkPrograms(ScriptsDirs offered) {
-        for (Json.Member system : file.object().object("cluster").object("system").members()) {
+        for (Json.Member system :
+                file.object().object("cluster").object("system").members()) {
             for (String key : List.of("alive", "down", "driver")) {
                 system.value()
                         .as(Json.ObjectNode.class)
                         .flatMap(spec -> spec.find(key))
                         .flatMap(value -> value.as(Json.TextNode.class))
-                        .filter(
-                                name ->
-                                        name.value().startsWith("/")
-                                                && !offered.offers(name.value()))
+                        .filter(name -> name.value().startsWith("/") && !offered.offers(name.value()))
                         .ifPresent(this::unlisted);
             }
             for (Json value : SupervisionReader.programs((Json.ObjectNode) system.value())) {
@@ -115,14 +98,11 @@ final class HostSecurityCheck {
     }
 
     static boolean isTrial(List<Server> servers, Optional<String> bind) {
-        return servers.stream()
-                        .flatMap(server -> server.hosts().stream())
-                        .allMatch(HostSecurityCheck::isLoopback)
+        return servers.stream().flatMap(server -> server.hosts().stream()).allMatch(HostSecurityCheck::isLoopback)
                 && bind.stream().allMatch(HostSecurityCheck::isLoopback);
     }
 
     private static boolean isLoopback(String host) {
-        return IpAddress.parse(host).filter(IpAddress::isLoopback).isPresent()
-                || host.equals("localhost");
+        return IpAddress.parse(host).filter(IpAddress::isLoopback).isPresent() || host.equals("localhost");
     }
 }

@@ -28,10 +28,7 @@ final class HttpOptionsReader {
                     "Remove one of them.");
         }
         ImmutableList<Integer> statuses =
-                check.object()
-                        .find("status")
-                        .map(it -> statuses(check, it))
-                        .orElse(ImmutableList.of());
+                check.object().find("status").map(it -> statuses(check, it)).orElse(ImmutableList.of());
         return new HttpOptions(statuses, caFile(check), insecure);
     }
 
@@ -39,30 +36,23 @@ final class HttpOptionsReader {
         String remedy = "Write \"/etc/flip/ca.pem\", for instance.";
         String path = check.text("ca_file", remedy).orElse("");
         if (!path.isEmpty() && !path.matches("/\\P{Cntrl}+")) {
-            check.refuse(
-                    "ca_file",
-                    "ca_file must be an absolute path, not " + ProblemText.quoted(path),
-                    remedy);
+            check.refuse("ca_file", "ca_file must be an absolute path, not " + ProblemText.quoted(path), remedy);
         }
         return path;
     }
 
     private static ImmutableList<Integer> statuses(JsonFields check, Json value) {
         List<Json> items =
-                value instanceof Json.ArrayNode list && !list.items().isEmpty()
-                        ? list.items()
-                        : List.of(value);
+                value instanceof Json.ArrayNode list && !list.items().isEmpty() ? list.items() : List.of(value);
         ImmutableList.Builder<Integer> statuses = ImmutableList.builder();
         for (Json item : items) {
-            if (item instanceof Json.NumberNode number
-                    && number.spelling().matches("[1-5]\\d\\d")) {
+            if (item instanceof Json.NumberNode number && number.spelling().matches("[1-5]\\d\\d")) {
                 statuses.add(Integer.parseInt(number.spelling()));
             } else {
                 check.problems()
                         .error(
                                 item.position(),
-                                "a status must be a number from 100 to 599, not "
-                                        + ProblemText.shown(item),
+                                "a status must be a number from 100 to 599, not " + ProblemText.shown(item),
                                 "Write 200, or a list such as [200, 429].");
             }
         }

@@ -15,11 +15,7 @@ import java.util.Optional;
  * @param readTokenFile has the read token; empty if the agent makes one
  */
 public record HttpSettings(
-        IpAddress ip,
-        int port,
-        Optional<Path> tokenFile,
-        Optional<Path> readTokenFile,
-        Optional<Tls> tls) {
+        IpAddress ip, int port, Optional<Path> tokenFile, Optional<Path> readTokenFile, Optional<Tls> tls) {
     public static final String DEFAULT_IP = "127.0.0.1";
     public static final int DEFAULT_PORT = 2280;
 
@@ -28,8 +24,7 @@ public record HttpSettings(
 
     /** Address of the listener, such as {@code http://127.0.0.1:2280}. */
     public String url() {
-        return (tls.isPresent() ? "https://" : "http://")
-                + HostAndPort.fromParts(ip.toString(), port);
+        return (tls.isPresent() ? "https://" : "http://") + HostAndPort.fromParts(ip.toString(), port);
     }
 
     /** Opens none of the files. A missing certificate must not keep the agent from starting. */
@@ -38,10 +33,7 @@ public record HttpSettings(
         String text = http.text("ip", remedy).orElse(DEFAULT_IP);
         Optional<IpAddress> ip = IpAddress.parseVirtual(text);
         if (ip.isEmpty()) {
-            http.refuse(
-                    "ip",
-                    "ip must be an address without port or zone, not " + ProblemText.quoted(text),
-                    remedy);
+            http.refuse("ip", "ip must be an address without port or zone, not " + ProblemText.quoted(text), remedy);
         }
         Optional<Path> tokenFile = http.path("token_file", folder);
         Optional<Path> readTokenFile = http.path("read_token_file", folder);
@@ -66,24 +58,18 @@ public record HttpSettings(
         tls.require("cert_file", "Name the PEM file with the certificate and its chain.");
         tls.require("key_file", "Name the PEM file with the private key.");
         Optional<Path> keyFile = tls.path("key_file", folder);
-        return tls.path("cert_file", folder)
-                .flatMap(cert -> keyFile.map(key -> new Tls(cert, key)));
+        return tls.path("cert_file", folder).flatMap(cert -> keyFile.map(key -> new Tls(cert, key)));
     }
 
     /** Reports a port that the servers need for each other. */
     void checkPort(JsonFields file, List<Server> servers) {
         if (servers.stream()
-                .anyMatch(
-                        it ->
-                                it.port() == port
-                                        && (ip.inetAddress().isAnyLocalAddress()
-                                                || it.hosts().contains(ip.toString())))) {
+                .anyMatch(it -> it.port() == port
+                        && (ip.inetAddress().isAnyLocalAddress() || it.hosts().contains(ip.toString())))) {
             file.problems()
                     .ineffective(
                             file.place("admin"),
-                            "admin.http has the port "
-                                    + port
-                                    + ", on which the servers talk to each other",
+                            "admin.http has the port " + port + ", on which the servers talk to each other",
                             "Take another one, such as " + DEFAULT_PORT + ".");
         }
     }

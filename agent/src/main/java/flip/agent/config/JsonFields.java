@@ -13,10 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * Typed access to the members of one object. A value of the wrong type is a problem, and counts as
- * missing.
- */
+/** Typed access to the members of one object. A value of the wrong type is a problem, and counts as missing. */
 final class JsonFields {
     /** Longest spelling of a whole number: enough for any limit here, with a sign. */
     private static final int MAX_INTEGER_LENGTH = 20;
@@ -29,16 +26,11 @@ final class JsonFields {
         this.problems = problems;
     }
 
-    /**
-     * Makes the fields of an object. Empty, with a problem, for any other value. Unknown keys
-     * become problems, too.
-     */
+    /** Makes the fields of an object. Empty, with a problem, for any other value. Unknown keys become problems, too. */
     static Optional<JsonFields> of(Json value, ConfigKeys configKeys, Problems problems) {
         if (!(value instanceof Json.ObjectNode object)) {
             problems.error(
-                    value.position(),
-                    configKeys.of() + " must be an object, not " + value.kind(),
-                    "Write { ... }.");
+                    value.position(), configKeys.of() + " must be an object, not " + value.kind(), "Write { ... }.");
             return Optional.empty();
         }
         configKeys.check(object, problems);
@@ -78,10 +70,7 @@ final class JsonFields {
     Optional<String> text(String key, String remedy) {
         return read(
                 key,
-                value ->
-                        value.as(Json.TextNode.class)
-                                .map(Json.TextNode::value)
-                                .filter(text -> !text.isEmpty()),
+                value -> value.as(Json.TextNode.class).map(Json.TextNode::value).filter(text -> !text.isEmpty()),
                 "a string of at least one character",
                 remedy);
     }
@@ -92,20 +81,15 @@ final class JsonFields {
     }
 
     Optional<Boolean> flag(String key) {
-        return read(
-                key,
-                value -> value.as(Json.BooleanNode.class).map(Json.BooleanNode::value),
-                "true or false",
-                "");
+        return read(key, value -> value.as(Json.BooleanNode.class).map(Json.BooleanNode::value), "true or false", "");
     }
 
     Optional<Long> whole(String key, long least, long most) {
         return read(
                 key,
-                value ->
-                        value.as(Json.NumberNode.class)
-                                .flatMap(number -> whole(number.spelling()))
-                                .filter(found -> found >= least && found <= most),
+                value -> value.as(Json.NumberNode.class)
+                        .flatMap(number -> whole(number.spelling()))
+                        .filter(found -> found >= least && found <= most),
                 "a whole number from " + least + " to " + most,
                 "");
     }
@@ -119,14 +103,11 @@ final class JsonFields {
     }
 
     Optional<Duration> duration(String key, Duration least) {
-        Optional<Duration> duration =
-                read(
-                        key,
-                        Durations::of,
-                        "a duration of whole milliseconds, at most "
-                                + DurationSyntax.MAX_DURATION.toDays()
-                                + " days",
-                        Durations.REMEDY);
+        Optional<Duration> duration = read(
+                key,
+                Durations::of,
+                "a duration of whole milliseconds, at most " + DurationSyntax.MAX_DURATION.toDays() + " days",
+                Durations.REMEDY);
         if (duration.isPresent() && duration.get().compareTo(least) < 0) {
             return read(key, value -> Optional.empty(), "at least " + Durations.spelled(least), "");
         }
@@ -147,19 +128,17 @@ final class JsonFields {
     /** One of these words. */
     <T> Optional<T> choice(String key, ImmutableMap<String, T> words) {
         Optional<String> written =
-                object.find(key)
-                        .flatMap(value -> value.as(Json.TextNode.class))
-                        .map(Json.TextNode::value);
+                object.find(key).flatMap(value -> value.as(Json.TextNode.class)).map(Json.TextNode::value);
         return read(
                 key,
                 value -> written.flatMap(word -> Optional.ofNullable(words.get(word))),
                 ProblemText.choice(words.keySet()),
-                written.map(word -> ProblemText.didYouMean(word, words.keySet(), "")).orElse(""));
+                written.map(word -> ProblemText.didYouMean(word, words.keySet(), ""))
+                        .orElse(""));
     }
 
     /** Value of a key, as a function reads it. Reports what is right if that finds nothing. */
-    private <T> Optional<T> read(
-            String key, Function<Json, Optional<T>> type, String right, String remedy) {
+    private <T> Optional<T> read(String key, Function<Json, Optional<T>> type, String right, String remedy) {
         Optional<Json> value = object.find(key);
         Optional<T> read = value.flatMap(type);
         if (value.isPresent() && read.isEmpty()) {

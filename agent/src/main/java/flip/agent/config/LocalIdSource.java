@@ -9,8 +9,7 @@ import java.util.Optional;
 public sealed interface LocalIdSource {
     /** The id that an operator named, as an option or else in the variable FLIP_ID. */
     static Optional<String> named(Optional<String> option) {
-        return option.or(() -> Optional.ofNullable(System.getenv("FLIP_ID")))
-                .filter(id -> !id.isEmpty());
+        return option.or(() -> Optional.ofNullable(System.getenv("FLIP_ID"))).filter(id -> !id.isEmpty());
     }
 
     /** Usual source for agent and commands: an operator, or else the file or the host. */
@@ -19,8 +18,8 @@ public sealed interface LocalIdSource {
     }
 
     /**
-     * Name of this host, without a name server, which may hang. Empty when the host does not tell
-     * it: then it matches no server, which the caller reports.
+     * Name of this host, without a name server, which may hang. Empty when the host does not tell it: then it matches
+     * no server, which the caller reports.
      */
     static String hostName() {
         try {

@@ -15,13 +15,12 @@ import org.slf4j.event.Level;
 
 /** Reads the keys that concern one server only. */
 final class LocalSettingsReader {
-    private static final ImmutableMap<String, Level> LEVELS =
-            ImmutableMap.of(
-                    "debug", Level.DEBUG,
-                    "info", Level.INFO,
-                    "warning", Level.WARN,
-                    "error", Level.ERROR,
-                    "fatal", Level.ERROR);
+    private static final ImmutableMap<String, Level> LEVELS = ImmutableMap.of(
+            "debug", Level.DEBUG,
+            "info", Level.INFO,
+            "warning", Level.WARN,
+            "error", Level.ERROR,
+            "fatal", Level.ERROR);
 
     private final JsonFields file;
     private final Path path;
@@ -63,9 +62,7 @@ final class LocalSettingsReader {
     private Own read(Optional<SharedSecrets> keys) {
         ScriptsDirs dirs = scriptsDirs();
         Optional<JsonFields> admin =
-                file.object()
-                        .find("admin")
-                        .flatMap(it -> JsonFields.of(it, ConfigKeys.ADMIN, file.problems()));
+                file.object().find("admin").flatMap(it -> JsonFields.of(it, ConfigKeys.ADMIN, file.problems()));
         return new Own(
                 keys,
                 file.choice("log_level", LEVELS).orElse(Level.INFO),
@@ -84,13 +81,8 @@ final class LocalSettingsReader {
 
     private Optional<String> bind() {
         Optional<String> bind = file.text("bind", "Write an address, such as \"0.0.0.0\".");
-        Optional<String> fault =
-                bind.filter(host -> !host.equals("0.0.0.0") && !host.equals("::"))
-                        .flatMap(
-                                host ->
-                                        IpAddress.isLiteral(host)
-                                                ? HostSyntax.fault(host)
-                                                : Optional.of("is not an address"));
+        Optional<String> fault = bind.filter(host -> !host.equals("0.0.0.0") && !host.equals("::"))
+                .flatMap(host -> IpAddress.isLiteral(host) ? HostSyntax.fault(host) : Optional.of("is not an address"));
         if (fault.isPresent()) {
             file.refuse(
                     "bind",
@@ -113,8 +105,7 @@ final class LocalSettingsReader {
                 file.problems()
                         .error(
                                 item.position(),
-                                "scripts_dir must be a path or a list of paths, not "
-                                        + ProblemText.shown(item),
+                                "scripts_dir must be a path or a list of paths, not " + ProblemText.shown(item),
                                 "Write [\"/etc/flip/scripts\"].");
             }
             dir.ifPresent(dirs::add);
@@ -133,8 +124,7 @@ final class LocalSettingsReader {
                 file.problems()
                         .error(
                                 item.position(),
-                                "a program must be the absolute path of a file, not "
-                                        + ProblemText.shown(item),
+                                "a program must be the absolute path of a file, not " + ProblemText.shown(item),
                                 remedy);
             }
         }
@@ -151,8 +141,7 @@ final class LocalSettingsReader {
     private Optional<Path> socket(JsonFields section, String key, String kind) {
         Optional<Path> socket = section.path("socket", folder);
         if (socket.isPresent()
-                && socket.get().toString().getBytes(StandardCharsets.UTF_8).length
-                        > Settings.MAX_SOCKET_BYTES) {
+                && socket.get().toString().getBytes(StandardCharsets.UTF_8).length > Settings.MAX_SOCKET_BYTES) {
             file.refuse(
                     key,
                     "the path of the "

@@ -12,11 +12,7 @@ import java.util.Optional;
  * @param facility number of the syslog facility (RFC 5424, section 6.2.1)
  * @param syslog empty for the console
  */
-public record LogSettings(
-        Format format,
-        Optional<ImmutableSet<Severity>> mask,
-        int facility,
-        Optional<Target> syslog) {
+public record LogSettings(Format format, Optional<ImmutableSet<Severity>> mask, int facility, Optional<Target> syslog) {
     /** Socket of the syslog server of this host. */
     public static final LocalSocket DEV_LOG = new LocalSocket(Path.of("/dev/log"));
 

@@ -4,9 +4,7 @@ import flip.agent.config.json.ProblemText;
 import flip.membership.wire.Wire;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Checks names of systems and data, because they become arguments of scripts and words in the log.
- */
+/** Checks names of systems and data, because they become arguments of scripts and words in the log. */
 final class NameSyntax {
     private NameSyntax() {}
 

@@ -33,6 +33,5 @@ public sealed interface ReadResult {
      *
      * @param fallbackPaths where the files of the server may be nevertheless
      */
-    record Refused(ImmutableList<Problem> problems, FallbackPaths fallbackPaths)
-            implements ReadResult {}
+    record Refused(ImmutableList<Problem> problems, FallbackPaths fallbackPaths) implements ReadResult {}
 }

@@ -44,8 +44,8 @@ public final class ResourceAgentReader {
     }
 
     /**
-     * Tells whether the system sets {@code kernel_lease}, and no config turns it off for any datum
-     * or server. The answer is the same on all servers.
+     * Tells whether the system sets {@code kernel_lease}, and no config turns it off for any datum or server. The
+     * answer is the same on all servers.
      *
      * @param outside configs that the system gets from the cluster and from its servers
      */
@@ -82,23 +82,18 @@ public final class ResourceAgentReader {
                 .isPresent();
     }
 
-    /**
-     * Adds the default of {@code kernel_lease} to the merged config of a datum. A loopback can have
-     * none.
-     */
+    /** Adds the default of {@code kernel_lease} to the merged config of a datum. A loopback can have none. */
     Json.ObjectNode withDefaults(Json.ObjectNode config) {
         boolean written = fields.has(KERNEL_LEASE) || config.find(KERNEL_LEASE).isPresent();
-        boolean loopback =
-                config.find("interface")
-                        .flatMap(Json::scalar)
-                        .filter(WatchedAddresses::isLoopback)
-                        .isPresent();
+        boolean loopback = config.find("interface")
+                .flatMap(Json::scalar)
+                .filter(WatchedAddresses::isLoopback)
+                .isPresent();
         if (!isIpDriver() || written || loopback) {
             return config;
         }
         SourcePosition position = config.position();
-        Json.Member lease =
-                new Json.Member(KERNEL_LEASE, position, new Json.BooleanNode(position, true));
+        Json.Member lease = new Json.Member(KERNEL_LEASE, position, new Json.BooleanNode(position, true));
         return CanonicalJson.merged(new Json.ObjectNode(position, ImmutableList.of(lease)), config);
     }
 
@@ -109,9 +104,7 @@ public final class ResourceAgentReader {
             steps.add(driver());
         }
         if (hasScripts() || !(isDriver() || fields.has("run"))) {
-            steps.add(
-                    new ResourceAgent.Scripts(
-                            script("alive", "acquires"), script("down", "releases")));
+            steps.add(new ResourceAgent.Scripts(script("alive", "acquires"), script("down", "releases")));
         }
         if (fields.has("run")) {
             steps.add(new ResourceAgent.Driver(ResourceAgent.JOBS));
@@ -124,8 +117,7 @@ public final class ResourceAgentReader {
         if (plugin.matches(ResourceAgent.PLUGIN + "[\\w-]+")) {
             return new ResourceAgent.Scripts(plugin, plugin);
         }
-        return new ResourceAgent.Driver(
-                name(DRIVER, "Write the name of a driver, such as \"ip_driver\"."));
+        return new ResourceAgent.Driver(name(DRIVER, "Write the name of a driver, such as \"ip_driver\"."));
     }
 
     /** Entries that a driver gets in the config of each datum, beside those in the file. */
@@ -135,8 +127,7 @@ public final class ResourceAgentReader {
             fields.refuse(
                     KERNEL_LEASE,
                     "\"kernel_lease\" needs a \"driver\"",
-                    "Remove it, or write \"driver\": \"ip_driver\" in place of \"alive\" and"
-                            + " \"down\".");
+                    "Remove it, or write \"driver\": \"ip_driver\" in place of \"alive\" and" + " \"down\".");
         }
         return new Json.ObjectNode(
                 fields.object().position(),
@@ -146,12 +137,10 @@ public final class ResourceAgentReader {
     }
 
     private String script(String key, String verb) {
-        String alternative =
-                isDriver() || fields.has("run")
-                        ? "\"/bin/true\" if there is nothing to do."
-                        : "a \"driver\" in place of \"alive\" and \"down\".";
-        fields.require(
-                key, "Write the name of the script that " + verb + " a datum, or " + alternative);
+        String alternative = isDriver() || fields.has("run")
+                ? "\"/bin/true\" if there is nothing to do."
+                : "a \"driver\" in place of \"alive\" and \"down\".";
+        fields.require(key, "Write the name of the script that " + verb + " a datum, or " + alternative);
         String name = name(key, "Write the name of a script.");
         if (isDriver() && AddressSystems.isShipped(name)) {
             fields.refuse(
@@ -167,9 +156,7 @@ public final class ResourceAgentReader {
         if (!isScript(name)) {
             fields.refuse(
                     key,
-                    key
-                            + " must be the name of a script or an absolute path, not "
-                            + ProblemText.quoted(name),
+                    key + " must be the name of a script or an absolute path, not " + ProblemText.quoted(name),
                     "A name is looked up in scripts_dir, with and without .sh.");
         }
         return name;

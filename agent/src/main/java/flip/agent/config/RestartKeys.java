@@ -32,12 +32,17 @@ public final class RestartKeys {
         }
         keys.put(server + "port", settings -> server(settings).port());
         return keys.entrySet().stream()
-                .filter(key -> !key.getValue().apply(running).equals(key.getValue().apply(read)))
+                .filter(key ->
+                        !key.getValue().apply(running).equals(key.getValue().apply(read)))
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());
     }
 
     private static Server server(Settings settings) {
-        return settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
+        return settings.clusterSpec()
+                .configuration()
+                .roster()
+                .find(settings.self())
+                .orElseThrow();
     }
 }

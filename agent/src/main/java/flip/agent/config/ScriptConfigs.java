@@ -15,16 +15,13 @@ final class ScriptConfigs {
     static final String PREFIX = "FLIP_CONFIG_";
 
     /**
-     * Limit for the merged configs of all systems, and of all data that have their own. The agent's
-     * heap of 128 MB holds three configurations: the one in force, the one before, and one that is
-     * proposed. Each config is there twice, as text and as variables.
+     * Limit for the merged configs of all systems, and of all data that have their own. The agent's heap of 128 MB
+     * holds three configurations: the one in force, the one before, and one that is proposed. Each config is there
+     * twice, as text and as variables.
      */
     static final int MAX_CHARACTERS = 2 * 1024 * 1024;
 
-    /**
-     * Longest config. Linux takes 128 KiB for each argument, but each datum may have a config in
-     * memory.
-     */
+    /** Longest config. Linux takes 128 KiB for each argument, but each datum may have a config in memory. */
     private static final int MAX_LENGTH = 32 * 1024;
 
     /** Characters that a shell does not allow in the name of a variable. */
@@ -44,8 +41,7 @@ final class ScriptConfigs {
      * @param json the same with its defaults, as text
      * @param environment a variable for each member, except objects, lists and nulls
      */
-    record ScriptConfig(
-            Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment) {}
+    record ScriptConfig(Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment) {}
 
     ScriptConfig of(Json.ObjectNode merged, UnaryOperator<Json.ObjectNode> defaults) {
         if (characters > MAX_CHARACTERS) { // The problem was reported before.
@@ -57,17 +53,12 @@ final class ScriptConfigs {
         if (json.length() > MAX_LENGTH) {
             problems.error(
                     merged.position(),
-                    "a merged config may have at most "
-                            + MAX_LENGTH
-                            + " characters, not "
-                            + json.length(),
+                    "a merged config may have at most " + MAX_LENGTH + " characters, not " + json.length(),
                     "A script gets it as an argument: put long values into a file.");
         } else if (characters > MAX_CHARACTERS) {
             problems.error(
                     merged.position(),
-                    "with this one, all merged configs together have more than "
-                            + MAX_CHARACTERS
-                            + " characters",
+                    "with this one, all merged configs together have more than " + MAX_CHARACTERS + " characters",
                     "Each includes the configs above it: put long values into a file.");
         }
         return new ScriptConfig(merged, json, environment(complete));
@@ -81,8 +72,7 @@ final class ScriptConfigs {
             if (value.isPresent() && value.get().indexOf('\0') >= 0) {
                 problems.error(
                         member.value().position(),
-                        "a value in a config must not have the character 0, because scripts cannot"
-                                + " get it",
+                        "a value in a config must not have the character 0, because scripts cannot" + " get it",
                         "");
             } else if (value.isPresent() && environment.putIfAbsent(name, value.get()) != null) {
                 problems.error(

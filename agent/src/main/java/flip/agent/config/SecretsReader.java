@@ -34,7 +34,8 @@ final class SecretsReader {
     }
 
     Optional<SharedSecrets> read() {
-        List<String> found = Stream.of("key", "key_file", "keys").filter(file::has).toList();
+        List<String> found =
+                Stream.of("key", "key_file", "keys").filter(file::has).toList();
         if (found.isEmpty()) {
             file.require("key", "All servers need the same one. " + REMEDY);
             return Optional.empty();
@@ -51,68 +52,43 @@ final class SecretsReader {
         if (key.equals("key_file")) {
             return file.path(key, FileAccess.folderOf(path)).flatMap(this::fromFile);
         }
-        return key.equals("key")
-                ? file.text(key, REMEDY).map(text -> checked(text, file.place(key)))
-                : several();
+        return key.equals("key") ? file.text(key, REMEDY).map(text -> checked(text, file.place(key))) : several();
     }
 
     /** Reports a file through which other users could learn the key, or choose it. */
     private void checkAccess(Path which, String key, boolean hasKey) {
         FileAccess.of(which)
                 .filter(it -> it.isWrittenByOthers() || (hasKey && it.isReadByOthers()))
-                .ifPresent(
-                        open ->
-                                file.problems()
-                                        .unsafe(
-                                                file.place(key),
-                                                "other users can "
-                                                        + (open.isWrittenByOthers()
-                                                                ? "change "
-                                                                : "read the key in ")
-                                                        + open,
-                                                "Run `chmod 600 "
-                                                        + ShellQuoting.quoted(which)
-                                                        + "`."));
+                .ifPresent(open -> file.problems()
+                        .unsafe(
+                                file.place(key),
+                                "other users can " + (open.isWrittenByOthers() ? "change " : "read the key in ") + open,
+                                "Run `chmod 600 " + ShellQuoting.quoted(which) + "`."));
     }
 
     private Optional<SharedSecrets> several() {
         ImmutableList<Json> items = file.items("keys", ORDER);
         boolean isList = file.object().find("keys").orElseThrow() instanceof Json.ArrayNode;
         if (isList && (items.isEmpty() || items.size() > SharedSecrets.MAX_KEYS)) {
-            file.refuse(
-                    "keys",
-                    "keys must list 1 to " + SharedSecrets.MAX_KEYS + " keys, not " + items.size(),
-                    ORDER);
+            file.refuse("keys", "keys must list 1 to " + SharedSecrets.MAX_KEYS + " keys, not " + items.size(), ORDER);
             return Optional.empty();
         }
         Set<String> keys = new LinkedHashSet<>();
         for (Json item : items) {
             if (!(item instanceof Json.TextNode text) || text.value().isEmpty()) {
-                file.problems()
-                        .error(
-                                item.position(),
-                                "a key must be a string of at least one character",
-                                REMEDY);
+                file.problems().error(item.position(), "a key must be a string of at least one character", REMEDY);
             } else if (!keys.add(text.value())) {
                 file.problems().error(item.position(), "this key is listed twice", "Remove it.");
             } else {
                 checked(text.value(), item.position());
             }
         }
-        return keys.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new SharedSecrets(ImmutableList.copyOf(keys)));
+        return keys.isEmpty() ? Optional.empty() : Optional.of(new SharedSecrets(ImmutableList.copyOf(keys)));
     }
 
     private SharedSecrets checked(String key, SourcePosition position) {
         SharedSecrets.weakness(key)
-                .ifPresent(
-                        why ->
-                                file.problems()
-                                        .unsafe(
-                                                position,
-                                                "this key " + why + ", and can be guessed",
-                                                REMEDY));
+                .ifPresent(why -> file.problems().unsafe(position, "this key " + why + ", and can be guessed", REMEDY));
         return new SharedSecrets(ImmutableList.of(key));
     }
 

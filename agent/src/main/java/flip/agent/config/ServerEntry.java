@@ -13,8 +13,7 @@ import flip.membership.protocol.ServerId;
  * @param systems that the server carries
  * @param overrides of the systems' configs on this server, by system
  */
-record ServerEntry(
-        Server server, int weight, ImmutableList<String> systems, Json.ObjectNode overrides) {
+record ServerEntry(Server server, int weight, ImmutableList<String> systems, Json.ObjectNode overrides) {
     ServerId id() {
         return server.id();
     }

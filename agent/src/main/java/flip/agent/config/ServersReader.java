@@ -27,8 +27,7 @@ final class ServersReader {
     private static final String EXAMPLE =
             "Write \"flip1\": {\"ip\": \"192.168.0.11\", \"port\": 2200, \"systems\": [\"ip\"]}.";
 
-    private static final String BY_SYSTEM =
-            "Write it by system: {\"ip\": {\"interface\": \"eth1\"}}.";
+    private static final String BY_SYSTEM = "Write it by system: {\"ip\": {\"interface\": \"eth1\"}}.";
 
     /** Port that stands in for a wrong one, so that the rest can still be checked. */
     private static final long ANY_PORT = 1;
@@ -49,10 +48,9 @@ final class ServersReader {
     ServersReader(JsonFields file) {
         this.file = file;
         this.problems = file.problems();
-        this.systems =
-                file.object().object("cluster").object("system").members().stream()
-                        .map(Json.Member::key)
-                        .collect(toImmutableSet());
+        this.systems = file.object().object("cluster").object("system").members().stream()
+                .map(Json.Member::key)
+                .collect(toImmutableSet());
     }
 
     /** Reads all servers with a valid id. Other errors in them become problems. */
@@ -84,10 +82,7 @@ final class ServersReader {
 
     private Optional<ServerId> id(Json.Member member) {
         if (member.key().startsWith("-")) { // A fence would take its argument for an option.
-            problems.error(
-                    member.position(),
-                    "a server's id " + NameSyntax.fault(member.key()),
-                    "Rename it.");
+            problems.error(member.position(), "a server's id " + NameSyntax.fault(member.key()), "Rename it.");
             return Optional.empty();
         }
         try {
@@ -100,22 +95,20 @@ final class ServersReader {
 
     private ServerEntry entry(ServerId id, JsonFields fields) {
         fields.require("ip", "Write the address or name at which the others reach this server.");
-        fields.require(
-                "port", "Write its UDP and TCP port, 1 to 65535. flip's usual port is 2200.");
+        fields.require("port", "Write its UDP and TCP port, 1 to 65535. flip's usual port is 2200.");
         ImmutableList<String> hosts = hosts(fields);
         Optional<Long> port = fields.whole("port", 1, 65535);
         if (port.isPresent()) {
             hosts.forEach(host -> checkOnlyOne(id, host, port.get(), fields.place("port")));
         }
-        Server server =
-                new Server(
-                        id,
-                        hosts.isEmpty() ? ImmutableList.of("") : hosts,
-                        port.orElse(ANY_PORT).intValue(),
-                        fields.whole("priority", 0, Server.LAST - 1L)
-                                .orElse((long) Server.LAST)
-                                .intValue(),
-                        fields.flag("voter").orElse(true));
+        Server server = new Server(
+                id,
+                hosts.isEmpty() ? ImmutableList.of("") : hosts,
+                port.orElse(ANY_PORT).intValue(),
+                fields.whole("priority", 0, Server.LAST - 1L)
+                        .orElse((long) Server.LAST)
+                        .intValue(),
+                fields.flag("voter").orElse(true));
         int weight = fields.whole("weight", 1, MAX_WEIGHT).orElse(1L).intValue();
         return new ServerEntry(server, weight, systems(fields), overrides(fields));
     }
@@ -141,17 +134,13 @@ final class ServersReader {
         String remedy = "Write one address for each network: [\"10.0.0.1\", \"10.1.0.1\"].";
         List<Json> items = fields.items("ip", remedy);
         if (items.isEmpty() || items.size() > MAX_ADDRESSES) {
-            fields.refuse(
-                    "ip",
-                    "a server has 1 to " + MAX_ADDRESSES + " addresses, not " + items.size(),
-                    remedy);
+            fields.refuse("ip", "a server has 1 to " + MAX_ADDRESSES + " addresses, not " + items.size(), remedy);
         }
         Map<InetAddress, String> addresses = new LinkedHashMap<>();
         for (Json item : items) {
             String text = item.scalar().orElse("");
-            Optional<IpAddress> address =
-                    IpAddress.parse(text)
-                            .filter(it -> it.zone().isEmpty() && HostSyntax.fault(text).isEmpty());
+            Optional<IpAddress> address = IpAddress.parse(text)
+                    .filter(it -> it.zone().isEmpty() && HostSyntax.fault(text).isEmpty());
             if (address.isEmpty()) {
                 problems.error(
                         item.position(),
@@ -162,7 +151,10 @@ final class ServersReader {
                 problems.error(item.position(), "ip " + text + " is listed twice", remedy);
             }
         }
-        if (addresses.keySet().stream().map(Inet4Address.class::isInstance).distinct().count()
+        if (addresses.keySet().stream()
+                        .map(Inet4Address.class::isInstance)
+                        .distinct()
+                        .count()
                 > 1) {
             fields.refuse("ip", "ip mixes IPv4 and IPv6", "Use one version on all networks.");
         }
@@ -185,17 +177,11 @@ final class ServersReader {
         TreeSet<String> seen = new TreeSet<>();
         for (Json item : fields.items("systems", "Write [\"ip\"].")) {
             if (!(item instanceof Json.TextNode name)) {
-                problems.error(
-                        item.position(),
-                        "a system's name must be a string, not " + item.kind(),
-                        "");
+                problems.error(item.position(), "a system's name must be a string, not " + item.kind(), "");
             } else if (!systems.contains(name.value())) {
                 problems.error(item.position(), noSystem(name.value()), remedy(name.value()));
             } else if (!seen.add(name.value())) {
-                problems.error(
-                        item.position(),
-                        "system " + name.value() + " is listed twice",
-                        "Remove it.");
+                problems.error(item.position(), "system " + name.value() + " is listed twice", "Remove it.");
             } else {
                 carried.add(name.value());
             }

@@ -28,8 +28,8 @@ import org.slf4j.event.Level;
  * @param elections where programs take part in elections
  * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
- * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the
- *     file: it is the configuration that was in force at the start
+ * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the file: it is the
+ *     configuration that was in force at the start
  * @param programsInFile checks, jobs and hooks that the file names, even if it is refused
  */
 public record Settings(
@@ -51,15 +51,9 @@ public record Settings(
     /** Longest path of a socket. */
     public static final int MAX_SOCKET_BYTES = SocketFile.MAX_PATH_BYTES;
 
-    /**
-     * The first of {@code bindHosts} that this host has now, or else the first. One path is enough
-     * for a start.
-     */
+    /** The first of {@code bindHosts} that this host has now, or else the first. One path is enough for a start. */
     public String bindHost() {
-        return bindHosts.stream()
-                .filter(HostAddress::isOfThisHost)
-                .findFirst()
-                .orElse(bindHosts.get(0));
+        return bindHosts.stream().filter(HostAddress::isOfThisHost).findFirst().orElse(bindHosts.get(0));
     }
 
     /** The cluster's part of the file; empty if the file is refused. */
@@ -74,7 +68,6 @@ public record Settings(
 
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */
     public boolean isTrial() {
-        return HostSecurityCheck.isTrial(
-                clusterSpec.configuration().roster().servers(), Optional.of(bindHosts.get(0)));
+        return HostSecurityCheck.isTrial(clusterSpec.configuration().roster().servers(), Optional.of(bindHosts.get(0)));
     }
 }

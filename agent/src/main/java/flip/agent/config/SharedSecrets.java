@@ -89,20 +89,15 @@ public record SharedSecrets(ImmutableList<String> values) {
         return lines.get(0);
     }
 
-    /**
-     * Tells why a key can be guessed. One recorded packet is enough to try keys, by the billion.
-     */
+    /** Tells why a key can be guessed. One recorded packet is enough to try keys, by the billion. */
     public static Optional<String> weakness(String key) {
         if (key.codePointCount(0, key.length()) < MIN_LENGTH) {
             return Optional.of("has fewer than " + MIN_LENGTH + " characters");
         }
         if (key.codePoints().distinct().count() < MIN_DISTINCT_CHARACTERS) {
-            return Optional.of(
-                    "has fewer than " + MIN_DISTINCT_CHARACTERS + " different characters");
+            return Optional.of("has fewer than " + MIN_DISTINCT_CHARACTERS + " different characters");
         }
-        return key.matches("\\(.* .*\\)")
-                ? Optional.of("is a placeholder from the documentation")
-                : Optional.empty();
+        return key.matches("\\(.* .*\\)") ? Optional.of("is a placeholder from the documentation") : Optional.empty();
     }
 
     @Override

@@ -43,38 +43,27 @@ final class SupervisionReader {
      */
     Supervision read(SystemSpec.Kind kind, boolean fencesItself) {
         if (kind == SystemSpec.Kind.REPLICATE && !failback().isZero()) {
-            fields.refuse(
-                    "failback", "replicated data do not move, and so do not return", "Remove it.");
+            fields.refuse("failback", "replicated data do not move, and so do not return", "Remove it.");
         }
         Supervision usual = Supervision.NONE;
-        Supervision written =
-                new Supervision(
-                        health(),
-                        fields.choice(
-                                        "when_all_fail",
-                                        ImmutableMap.of("keep", false, "release", true))
-                                .orElse(false),
-                        failback(),
-                        program(fields, "check"),
-                        fields.duration("check_interval", MIN_DURATION)
-                                .orElse(usual.checkInterval()),
-                        program(fields, "run"),
-                        fields.choice(
-                                        "restart",
-                                        ImmutableMap.of(
-                                                "always",
-                                                "always",
-                                                "on-failure",
-                                                "on-failure",
-                                                "never",
-                                                "never"))
-                                .orElse(usual.restart()),
-                        program(fields, "change"),
-                        fence(fencesItself),
-                        fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
-                        Optional.empty(),
-                        scriptTimeout(),
-                        user(fields, List.of("alive", "check", "run")));
+        Supervision written = new Supervision(
+                health(),
+                fields.choice("when_all_fail", ImmutableMap.of("keep", false, "release", true))
+                        .orElse(false),
+                failback(),
+                program(fields, "check"),
+                fields.duration("check_interval", MIN_DURATION).orElse(usual.checkInterval()),
+                program(fields, "run"),
+                fields.choice(
+                                "restart",
+                                ImmutableMap.of("always", "always", "on-failure", "on-failure", "never", "never"))
+                        .orElse(usual.restart()),
+                program(fields, "change"),
+                fence(fencesItself),
+                fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
+                Optional.empty(),
+                scriptTimeout(),
+                user(fields, List.of("alive", "check", "run")));
         return follow(kind).map(written::following).orElse(written);
     }
 
@@ -99,8 +88,7 @@ final class SupervisionReader {
             fields.refuse(
                     "follow",
                     "follow must have 1 to %d visible ASCII characters, unlike %s"
-                            .formatted(
-                                    ElectionLimits.MAX_PATH_LENGTH, ProblemText.quoted(path.get())),
+                            .formatted(ElectionLimits.MAX_PATH_LENGTH, ProblemText.quoted(path.get())),
                     remedy);
         }
         if (kind == SystemSpec.Kind.REPLICATE) {
@@ -134,13 +122,11 @@ final class SupervisionReader {
         if (value.isEmpty() || word.equals("auto")) {
             return Duration.ZERO;
         }
-        Optional<Duration> wait =
-                word.equals("manual") ? Optional.of(Supervision.MANUAL) : Durations.of(value.get());
+        Optional<Duration> wait = word.equals("manual") ? Optional.of(Supervision.MANUAL) : Durations.of(value.get());
         if (wait.isEmpty()) {
             fields.refuse(
                     "failback",
-                    "failback must be auto, manual or a duration, not "
-                            + ProblemText.shown(value.get()),
+                    "failback must be auto, manual or a duration, not " + ProblemText.shown(value.get()),
                     "Write \"5 min\", for instance.");
         }
         if (value.get() instanceof Json.NumberNode && word.matches("[1-9]\\d{0,2}")) {
@@ -169,9 +155,7 @@ final class SupervisionReader {
         ImmutableList<Json> items = fields.items("health", "Write [{\"tcp\": \"127.0.0.1:80\"}].");
         if (items.size() > MAX_CHECKS) {
             fields.refuse(
-                    "health",
-                    "a system has at most " + MAX_CHECKS + " health checks",
-                    "Join some in one command.");
+                    "health", "a system has at most " + MAX_CHECKS + " health checks", "Join some in one command.");
         }
         ImmutableList.Builder<HealthCheck> checks = ImmutableList.builder();
         for (Json item : items) {
@@ -183,15 +167,17 @@ final class SupervisionReader {
     }
 
     private Optional<HealthCheck> check(JsonFields check) {
-        List<Kind> kinds = Arrays.stream(Kind.values()).filter(it -> check.has(it.key())).toList();
+        List<Kind> kinds =
+                Arrays.stream(Kind.values()).filter(it -> check.has(it.key())).toList();
         if (kinds.size() != 1) {
             check.problems()
                     .error(
                             check.object().position(),
                             "a health check needs exactly one kind, not " + kinds.size(),
                             "The kinds are "
-                                    + ProblemText.list(
-                                            Arrays.stream(Kind.values()).map(Kind::key).toList())
+                                    + ProblemText.list(Arrays.stream(Kind.values())
+                                            .map(Kind::key)
+                                            .toList())
                                     + ".");
             return Optional.empty();
         }
@@ -201,29 +187,25 @@ final class SupervisionReader {
         if (timeout.compareTo(interval) > 0) {
             check.refuse(
                     "timeout",
-                    "the timeout of a check is longer than its interval, "
-                            + Durations.spelled(interval),
+                    "the timeout of a check is longer than its interval, " + Durations.spelled(interval),
                     "Shorten it, or write a longer \"interval\".");
         }
         if (check.has("exists") && kind != Kind.FILE) {
             check.refuse("exists", "\"exists\" is for a \"file\" only", "Remove it.");
         }
-        return Optional.of(
-                new HealthCheck(
-                        kind,
-                        kind == Kind.COMMAND
-                                ? program(check, "command").words()
-                                : ImmutableList.of(target(check, kind)),
-                        check.flag("exists").orElse(true),
-                        interval,
-                        timeout,
-                        check.whole("rise", 1, 1000).orElse(2L).intValue(),
-                        check.whole("fall", 1, 1000).orElse(3L).intValue(),
-                        failure(check),
-                        role(check),
-                        check.whole("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
-                        HttpOptionsReader.read(check),
-                        user(check, List.of("command"))));
+        return Optional.of(new HealthCheck(
+                kind,
+                kind == Kind.COMMAND ? program(check, "command").words() : ImmutableList.of(target(check, kind)),
+                check.flag("exists").orElse(true),
+                interval,
+                timeout,
+                check.whole("rise", 1, 1000).orElse(2L).intValue(),
+                check.whole("fall", 1, 1000).orElse(3L).intValue(),
+                failure(check),
+                role(check),
+                check.whole("penalty", 1, HealthCheck.MAX_PENALTY).orElse(0L).intValue(),
+                HttpOptionsReader.read(check),
+                user(check, List.of("command"))));
     }
 
     /** Reads "user", which needs one of the keys that name a program. */
@@ -243,11 +225,8 @@ final class SupervisionReader {
     }
 
     private static Fitness failure(JsonFields check) {
-        Fitness failure =
-                check.choice(
-                                "then",
-                                ImmutableMap.of("release", Fitness.UNFIT, "avoid", Fitness.AVOIDED))
-                        .orElse(check.has("penalty") ? Fitness.AVOIDED : Fitness.UNFIT);
+        Fitness failure = check.choice("then", ImmutableMap.of("release", Fitness.UNFIT, "avoid", Fitness.AVOIDED))
+                .orElse(check.has("penalty") ? Fitness.AVOIDED : Fitness.UNFIT);
         if (check.has("penalty") && failure == Fitness.UNFIT) {
             check.refuse(
                     "then",
@@ -271,32 +250,24 @@ final class SupervisionReader {
         }
         if (fields.has("follow")) {
             check.refuse(
-                    "role",
-                    "data cannot follow both an election and a role check",
-                    "Remove \"follow\" or \"role\".");
+                    "role", "data cannot follow both an election and a role check", "Remove \"follow\" or \"role\".");
         }
         return true;
     }
 
     private static String target(JsonFields check, Kind kind) {
-        String remedy =
-                switch (kind) {
-                    case HTTP ->
-                            "Write a URL without a user, such as \"http://127.0.0.1/healthz\".";
-                    case TCP ->
-                            "Write a host and a port, such as \"127.0.0.1:443\" or \"[::1]:443\".";
-                    case PING -> "Write an address, such as \"10.0.0.1\".";
-                    case FILE -> "Write an absolute path.";
-                    default -> "Write its name, without a folder.";
-                };
+        String remedy = switch (kind) {
+            case HTTP -> "Write a URL without a user, such as \"http://127.0.0.1/healthz\".";
+            case TCP -> "Write a host and a port, such as \"127.0.0.1:443\" or \"[::1]:443\".";
+            case PING -> "Write an address, such as \"10.0.0.1\".";
+            case FILE -> "Write an absolute path.";
+            default -> "Write its name, without a folder.";
+        };
         Optional<String> target = check.text(kind.key(), remedy);
         if (target.isPresent() && !isTarget(kind, target.get())) {
             check.refuse(
                     kind.key(),
-                    ProblemText.quoted(target.get())
-                            + " cannot be checked by \""
-                            + kind.key()
-                            + "\"",
+                    ProblemText.quoted(target.get()) + " cannot be checked by \"" + kind.key() + "\"",
                     remedy);
         }
         return target.orElse("");
@@ -315,10 +286,7 @@ final class SupervisionReader {
     private static boolean isUrl(String text) {
         try {
             URI url = new URI(text);
-            return url.getHost() != null
-                    && url.getUserInfo() == null
-                    && url.getPort() != 0
-                    && url.getPort() <= 65_535;
+            return url.getHost() != null && url.getUserInfo() == null && url.getPort() != 0 && url.getPort() <= 65_535;
         } catch (URISyntaxException e) {
             return false;
         }
@@ -338,7 +306,8 @@ final class SupervisionReader {
                     key,
                     key + " must begin with the name of a script or an absolute path",
                     "Write a string, or a list of strings.");
-        } else if (CharMatcher.anyOf("\"'|&;<>$`").matchesAnyOf(value.get().scalar().orElse(""))) {
+        } else if (CharMatcher.anyOf("\"'|&;<>$`")
+                .matchesAnyOf(value.get().scalar().orElse(""))) {
             of.refuse(
                     key,
                     "no shell reads " + key + ", so quotes and | & ; < > $ would mean nothing",
@@ -353,12 +322,10 @@ final class SupervisionReader {
             return new Program(
                     ImmutableList.copyOf(Splitter.on(' ').omitEmptyStrings().split(text.value())));
         }
-        return value instanceof Json.ArrayNode list
-                        && list.items().stream().allMatch(Json.TextNode.class::isInstance)
-                ? new Program(
-                        list.items().stream()
-                                .flatMap(it -> it.scalar().stream())
-                                .collect(ImmutableList.toImmutableList()))
+        return value instanceof Json.ArrayNode list && list.items().stream().allMatch(Json.TextNode.class::isInstance)
+                ? new Program(list.items().stream()
+                        .flatMap(it -> it.scalar().stream())
+                        .collect(ImmutableList.toImmutableList()))
                 : Program.NONE;
     }
 

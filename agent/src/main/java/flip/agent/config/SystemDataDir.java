@@ -31,19 +31,16 @@ record SystemDataDir(Path path, FileSystemProbe system) {
     }
 
     /**
-     * Tells whether this server uses the folder. That is also so while the folder cannot be
-     * written, for instance on a file system that became read-only after an error. The server then
-     * does not start. With another folder it would be another server, and would find that out after
-     * the repair.
+     * Tells whether this server uses the folder. That is also so while the folder cannot be written, for instance on a
+     * file system that became read-only after an error. The server then does not start. With another folder it would be
+     * another server, and would find that out after the repair.
      */
     boolean isTaken() {
         Path there = path;
         while (!system.isThere(there) && there.getParent() != null) {
             there = there.getParent();
         }
-        return system.isWritable(there)
-                || system.isReadOnly(there)
-                || (there.equals(path) && system.isOurs(there));
+        return system.isWritable(there) || system.isReadOnly(there) || (there.equals(path) && system.isOurs(there));
     }
 
     private record OfHost() implements FileSystemProbe {

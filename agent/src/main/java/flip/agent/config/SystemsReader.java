@@ -23,32 +23,29 @@ import java.util.stream.Stream;
 
 /** Reads {@code cluster.system}, as it is for one server. */
 final class SystemsReader {
-    static final ImmutableMap<String, SystemSpec.Kind> KINDS =
-            ImmutableMap.of(
-                    "shard", SystemSpec.Kind.SHARD,
-                    "sharded", SystemSpec.Kind.SHARD,
-                    "replicate", SystemSpec.Kind.REPLICATE,
-                    "replicated", SystemSpec.Kind.REPLICATE,
-                    "singleton", SystemSpec.Kind.SINGLETON);
+    static final ImmutableMap<String, SystemSpec.Kind> KINDS = ImmutableMap.of(
+            "shard", SystemSpec.Kind.SHARD,
+            "sharded", SystemSpec.Kind.SHARD,
+            "replicate", SystemSpec.Kind.REPLICATE,
+            "replicated", SystemSpec.Kind.REPLICATE,
+            "singleton", SystemSpec.Kind.SINGLETON);
 
-    private static final ImmutableMap<String, SystemSpec.NoQuorumPolicy> POLICIES =
-            ImmutableMap.of(
-                    "freeze", SystemSpec.NoQuorumPolicy.FREEZE,
-                    "stop", SystemSpec.NoQuorumPolicy.STOP);
+    private static final ImmutableMap<String, SystemSpec.NoQuorumPolicy> POLICIES = ImmutableMap.of(
+            "freeze", SystemSpec.NoQuorumPolicy.FREEZE,
+            "stop", SystemSpec.NoQuorumPolicy.STOP);
 
-    private static final ImmutableMap<String, SystemSpec.Conflict> CONFLICTS =
-            ImmutableMap.of(
-                    "yield", SystemSpec.Conflict.YIELD,
-                    "defend", SystemSpec.Conflict.DEFEND,
-                    "report", SystemSpec.Conflict.REPORT);
+    private static final ImmutableMap<String, SystemSpec.Conflict> CONFLICTS = ImmutableMap.of(
+            "yield", SystemSpec.Conflict.YIELD,
+            "defend", SystemSpec.Conflict.DEFEND,
+            "report", SystemSpec.Conflict.REPORT);
 
     private static final Duration MIN_DURATION = Duration.ofMillis(1);
 
     private static final long MAX_PARALLEL = 1024;
 
     /**
-     * Default of {@code parallel} for a driver. That carries out all requests of a moment together.
-     * But to make them takes the agent time, in which it answers no ping.
+     * Default of {@code parallel} for a driver. That carries out all requests of a moment together. But to make them
+     * takes the agent time, in which it answers no ping.
      */
     private static final long PARALLEL_REQUESTS = 128;
 
@@ -70,8 +67,7 @@ final class SystemsReader {
 
     ImmutableSortedMap<String, SystemSpec> read() {
         Json.ObjectNode shared = cluster.object("config", OBJECT);
-        Json.ObjectNode named =
-                cluster.object("system", "Write the systems by name: {\"ip\": { ... }}.");
+        Json.ObjectNode named = cluster.object("system", "Write the systems by name: {\"ip\": { ... }}.");
         ImmutableSortedMap.Builder<String, SystemSpec> systems = ImmutableSortedMap.naturalOrder();
         for (Json.Member member : named.members()) {
             if (isName(member)) {
@@ -91,9 +87,8 @@ final class SystemsReader {
         long needed = 0;
         for (SystemSpec spec : systems) {
             for (ServerId server : spec.servers()) {
-                needed +=
-                        ConditionCodec.maxBytes(
-                                server, spec.name(), spec.supervision().fence().isPresent());
+                needed += ConditionCodec.maxBytes(
+                        server, spec.name(), spec.supervision().fence().isPresent());
             }
         }
         if (needed > room) {
@@ -124,52 +119,47 @@ final class SystemsReader {
         }
         ResourceAgentReader agentReader = new ResourceAgentReader(fields);
         SystemSpec.Kind kind = fields.choice("type", KINDS).orElse(SystemSpec.Kind.SHARD);
-        Json.ObjectNode common =
-                Stream.of(agentReader.config(), shared, fields.object("config", OBJECT))
-                        .reduce(CanonicalJson::merged)
-                        .orElseThrow();
-        Json.ObjectNode config =
-                servers.stream()
-                        .filter(entry -> entry.id().equals(self))
-                        .map(entry -> CanonicalJson.merged(common, entry.overrides().object(name)))
-                        .findFirst()
-                        .orElse(common);
-        DataReader data =
-                new DataReader(
-                        problems,
-                        name,
-                        kind,
-                        carriers.stream().map(ServerId::value).toList(),
-                        servers.stream().map(entry -> entry.id().value()).toList(),
-                        config,
-                        merged -> configs.of(merged, agentReader::withDefaults));
+        Json.ObjectNode common = Stream.of(agentReader.config(), shared, fields.object("config", OBJECT))
+                .reduce(CanonicalJson::merged)
+                .orElseThrow();
+        Json.ObjectNode config = servers.stream()
+                .filter(entry -> entry.id().equals(self))
+                .map(entry -> CanonicalJson.merged(common, entry.overrides().object(name)))
+                .findFirst()
+                .orElse(common);
+        DataReader data = new DataReader(
+                problems,
+                name,
+                kind,
+                carriers.stream().map(ServerId::value).toList(),
+                servers.stream().map(entry -> entry.id().value()).toList(),
+                config,
+                merged -> configs.of(merged, agentReader::withDefaults));
         boolean job = fields.has("run");
-        ImmutableList<DataGroup> groups =
-                data.read(
-                        job && !fields.has("data") && !agentReader.isDriver()
-                                ? ImmutableList.of(new Json.TextNode(member.position(), name))
-                                : fields.items("data", "Write a list."));
-        if (fields.has("follow") && groups.stream().anyMatch(it -> !it.preferred().isEmpty())) {
+        ImmutableList<DataGroup> groups = data.read(
+                job && !fields.has("data") && !agentReader.isDriver()
+                        ? ImmutableList.of(new Json.TextNode(member.position(), name))
+                        : fields.items("data", "Write a list."));
+        if (fields.has("follow")
+                && groups.stream().anyMatch(it -> !it.preferred().isEmpty())) {
             fields.refuse(
                     "follow",
                     "data that follow a leader cannot prefer a server",
                     "Remove \"prefer\" from the data of system " + name + ".");
         }
-        SystemSpec.NoQuorumPolicy policy =
-                fields.choice("no_quorum_policy", POLICIES)
-                        .orElse(
-                                job || fields.has("follow") || agentReader.isIpDriver()
-                                        ? SystemSpec.NoQuorumPolicy.STOP
-                                        : SystemSpec.NoQuorumPolicy.FREEZE);
+        SystemSpec.NoQuorumPolicy policy = fields.choice("no_quorum_policy", POLICIES)
+                .orElse(
+                        job || fields.has("follow") || agentReader.isIpDriver()
+                                ? SystemSpec.NoQuorumPolicy.STOP
+                                : SystemSpec.NoQuorumPolicy.FREEZE);
         Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
         // Only written values count: a default must not switch off a fence.
         // The kernel stops only the address, not what a script or a job has begun.
-        boolean fencesItself =
-                fields.has("no_quorum_policy")
-                        && policy == SystemSpec.NoQuorumPolicy.STOP
-                        && !job
-                        && !agentReader.hasScripts()
-                        && agentReader.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
+        boolean fencesItself = fields.has("no_quorum_policy")
+                && policy == SystemSpec.NoQuorumPolicy.STOP
+                && !job
+                && !agentReader.hasScripts()
+                && agentReader.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
         Supervision supervision = new SupervisionReader(fields).read(kind, fencesItself);
         Duration handoverTimeout =
                 supervision.scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
@@ -187,22 +177,18 @@ final class SystemsReader {
                 fields.duration("failure_timeout", Duration.ZERO).orElse(Duration.ofSeconds(60)),
                 fields.duration("handover_timeout", Duration.ZERO).orElse(handoverTimeout),
                 fields.whole("parallel", 1, MAX_PARALLEL)
-                        .orElse(
-                                agentReader.isDriver() && !agentReader.hasScripts()
-                                        ? PARALLEL_REQUESTS
-                                        : 8L)
+                        .orElse(agentReader.isDriver() && !agentReader.hasScripts() ? PARALLEL_REQUESTS : 8L)
                         .intValue(),
                 supervision);
     }
 
     /** Servers that carry the system, in the order of the roster. */
     private ImmutableList<ServerId> carriers(String name) {
-        ImmutableList<Server> carriers =
-                servers.stream()
-                        .filter(entry -> entry.systems().contains(name))
-                        .map(ServerEntry::server)
-                        .limit(Roster.MAX_SERVERS)
-                        .collect(toImmutableList());
+        ImmutableList<Server> carriers = servers.stream()
+                .filter(entry -> entry.systems().contains(name))
+                .map(ServerEntry::server)
+                .limit(Roster.MAX_SERVERS)
+                .collect(toImmutableList());
         return carriers.isEmpty()
                 ? ImmutableList.of()
                 : Roster.of(carriers).servers().stream().map(Server::id).collect(toImmutableList());

@@ -17,11 +17,10 @@ final class TimingReader {
 
     private static final Timing LAN = profile(1000, 1500, 375);
 
-    private static final ImmutableMap<String, Timing> PROFILES =
-            ImmutableMap.of(
-                    "lan", LAN,
-                    "fast", profile(100, 250, 60),
-                    "wan", profile(5000, 15000, 3000));
+    private static final ImmutableMap<String, Timing> PROFILES = ImmutableMap.of(
+            "lan", LAN,
+            "fast", profile(100, 250, 60),
+            "wan", profile(5000, 15000, 3000));
 
     private TimingReader() {}
 
@@ -29,32 +28,19 @@ final class TimingReader {
     static Optional<Timing> read(JsonFields file) {
         Timing profile = file.choice("profile", PROFILES).orElse(LAN);
         Optional<Duration> timeout = file.duration("ping_timeout", Duration.ZERO);
-        Duration guard =
-                file.duration("guard", Duration.ZERO)
-                        .orElseGet(
-                                () ->
-                                        timeout.map(
-                                                        it ->
-                                                                Comparators.max(
-                                                                        it.dividedBy(4), MIN_GUARD))
-                                                .orElse(profile.guard()));
-        Duration interval =
-                file.duration("gossip_interval", Duration.ZERO).orElse(profile.gossipInterval());
+        Duration guard = file.duration("guard", Duration.ZERO)
+                .orElseGet(() -> timeout.map(it -> Comparators.max(it.dividedBy(4), MIN_GUARD))
+                        .orElse(profile.guard()));
+        Duration interval = file.duration("gossip_interval", Duration.ZERO).orElse(profile.gossipInterval());
         Duration mature = file.duration("mature", Duration.ZERO).orElse(profile.mature());
-        int pings =
-                file.whole("ping_per_interval", 0, Roster.MAX_SERVERS)
-                        .orElse((long) profile.pingPerInterval())
-                        .intValue();
+        int pings = file.whole("ping_per_interval", 0, Roster.MAX_SERVERS)
+                .orElse((long) profile.pingPerInterval())
+                .intValue();
         return checked(interval, timeout.orElse(profile.pingTimeout()), guard, mature, pings, file);
     }
 
     private static Optional<Timing> checked(
-            Duration interval,
-            Duration timeout,
-            Duration guard,
-            Duration mature,
-            int pings,
-            JsonFields file) {
+            Duration interval, Duration timeout, Duration guard, Duration mature, int pings, JsonFields file) {
         try {
             return Optional.of(new Timing(interval, timeout, guard, mature, pings));
         } catch (IllegalArgumentException e) {
@@ -73,20 +59,15 @@ final class TimingReader {
     private static void report(String sentence, JsonFields file) {
         String key = sentence.substring(0, Math.max(0, sentence.indexOf(' ')));
         if (file.has(key)) {
-            file.refuse(
-                    key,
-                    sentence,
-                    key.equals("guard") ? "Leave it out for a quarter of ping_timeout." : "");
+            file.refuse(key, sentence, key.equals("guard") ? "Leave it out for a quarter of ping_timeout." : "");
             return;
         }
         // Another key makes the default value unfit.
-        String cause =
-                Stream.of("gossip_interval", "ping_timeout", "profile")
-                        .filter(file::has)
-                        .findFirst()
-                        .orElse(key);
-        file.refuse(
-                cause, sentence, key + " is not in the file, so its default applies: set it, too.");
+        String cause = Stream.of("gossip_interval", "ping_timeout", "profile")
+                .filter(file::has)
+                .findFirst()
+                .orElse(key);
+        file.refuse(cause, sentence, key + " is not in the file, so its default applies: set it, too.");
     }
 
     private static Timing profile(long interval, long timeout, long guard) {

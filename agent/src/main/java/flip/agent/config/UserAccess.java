@@ -18,11 +18,10 @@ final class UserAccess {
     private final Problems problems;
 
     UserAccess(Path file, Json.ObjectNode root, Path adminSocket, Problems problems) {
-        this.keyFile =
-                root.find("key_file")
-                        .flatMap(Json::scalar)
-                        .map(FileAccess.folderOf(file)::resolve)
-                        .orElse(file.toAbsolutePath());
+        this.keyFile = root.find("key_file")
+                .flatMap(Json::scalar)
+                .map(FileAccess.folderOf(file)::resolve)
+                .orElse(file.toAbsolutePath());
         this.adminSocket = adminSocket.toAbsolutePath();
         this.problems = problems;
     }
@@ -49,12 +48,12 @@ final class UserAccess {
 
     /** Tries the access, so that groups, folders and ACLs count. Only root can do that. */
     private void warnIfAllowed(Json value, Account account, String test, Path path, String action) {
-        if (ProcessLauncher.run(account.command(List.of("test", test, path.toString()))).isOk()) {
+        if (ProcessLauncher.run(account.command(List.of("test", test, path.toString())))
+                .isOk()) {
             problems.warning(
                     value.position(),
                     "user %s can %s %s".formatted(account.name(), action, path),
-                    "Run `chown root %1$s && chmod 600 %1$s`."
-                            .formatted(ShellQuoting.quoted(path)));
+                    "Run `chown root %1$s && chmod 600 %1$s`.".formatted(ShellQuoting.quoted(path)));
         }
     }
 }

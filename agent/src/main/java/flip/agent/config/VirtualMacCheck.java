@@ -34,8 +34,7 @@ final class VirtualMacCheck {
         }
 
         private boolean movesWith(Item other) {
-            return system.equals(other.system)
-                    && (position.equals(other.position) || is(SystemSpec.Kind.SINGLETON));
+            return system.equals(other.system) && (position.equals(other.position) || is(SystemSpec.Kind.SINGLETON));
         }
     }
 
@@ -65,14 +64,12 @@ final class VirtualMacCheck {
         if (withMac.isEmpty()) {
             return;
         }
-        Use use =
-                new Use(
-                        mac(withMac.get()).orElseThrow(),
-                        withMac.get().find("mac").orElseThrow().position(),
-                        item,
-                        datum,
-                        ImmutableMap.copyOf(
-                                Maps.transformValues(configs, it -> text(it, "interface"))));
+        Use use = new Use(
+                mac(withMac.get()).orElseThrow(),
+                withMac.get().find("mac").orElseThrow().position(),
+                item,
+                datum,
+                ImmutableMap.copyOf(Maps.transformValues(configs, it -> text(it, "interface"))));
         if (item.spec().find("driver").isEmpty()) {
             refuse(
                     use,
@@ -98,10 +95,7 @@ final class VirtualMacCheck {
                     "would not move to server " + server + " with " + use.user(),
                     "Write \"mac\" in the config of the datum or group, and not in that of a server.");
         } else if (WatchedAddresses.isLoopback(text(config, "interface"))) {
-            refuse(
-                    use,
-                    "cannot be on a loopback",
-                    "Remove \"mac\", or choose an Ethernet interface.");
+            refuse(use, "cannot be on a loopback", "Remove \"mac\", or choose an Ethernet interface.");
         } else if (config.find("label").isPresent()) {
             refuse(
                     use,
@@ -122,10 +116,7 @@ final class VirtualMacCheck {
                     "could be on two servers at once, with " + both,
                     "Write another \"mac\" in the config of each datum, or put both into one \"group\".");
         } else if (!first.interfaces().equals(use.interfaces())) {
-            refuse(
-                    use,
-                    "would be on two interfaces, with " + both,
-                    "Write another \"mac\" for each interface.");
+            refuse(use, "would be on two interfaces, with " + both, "Write another \"mac\" for each interface.");
         }
     }
 

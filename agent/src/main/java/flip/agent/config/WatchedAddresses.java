@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the data that the address watch observes: addresses on an interface with other hosts,
- * which only one server may hold at a time.
+ * Selects the data that the address watch observes: addresses on an interface with other hosts, which only one server
+ * may hold at a time.
  */
 public final class WatchedAddresses {
     private static final String INTERFACE = ScriptConfigs.PREFIX + "interface";
@@ -35,8 +35,7 @@ public final class WatchedAddresses {
     private WatchedAddresses() {}
 
     /** Tells whether a datum is such an address. */
-    public static boolean isWatched(
-            SystemSpec.Kind kind, String datum, Map<String, String> environment) {
+    public static boolean isWatched(SystemSpec.Kind kind, String datum, Map<String, String> environment) {
         @Nullable String place = environment.get(INTERFACE);
         return kind != SystemSpec.Kind.REPLICATE
                 && place != null
@@ -54,12 +53,7 @@ public final class WatchedAddresses {
      * @param mac the virtual MAC, on whose link the address is held
      */
     public record Watched(
-            DatumName name,
-            String place,
-            InetAddress address,
-            boolean ours,
-            boolean routed,
-            Optional<VirtualMac> mac) {
+            DatumName name, String place, InetAddress address, boolean ours, boolean routed, Optional<VirtualMac> mac) {
         /** Returns the name of the link of its virtual MAC. */
         public Optional<String> macLink() {
             return mac.map(VirtualMac::linkName);
@@ -67,9 +61,8 @@ public final class WatchedAddresses {
     }
 
     /**
-     * All such addresses that the tools of flip hold. A script of the user's own may make the
-     * interface itself. There are none if several servers share a host: each would take the
-     * addresses of the others for misplaced.
+     * All such addresses that the tools of flip hold. A script of the user's own may make the interface itself. There
+     * are none if several servers share a host: each would take the addresses of the others for misplaced.
      */
     public static ImmutableSet<Watched> all(ClusterSpec clusterSpec, ServerId self) {
         ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
@@ -85,8 +78,7 @@ public final class WatchedAddresses {
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.environment().containsKey(ROUTES);
                     Optional<VirtualMac> mac =
-                            Optional.ofNullable(datum.environment().get(MAC))
-                                    .flatMap(VirtualMac::parse);
+                            Optional.ofNullable(datum.environment().get(MAC)).flatMap(VirtualMac::parse);
                     all.add(new Watched(name, place, address, ours, routed, mac));
                 }
             }
@@ -99,9 +91,7 @@ public final class WatchedAddresses {
         return AddressSystems.isTool(spec.firstStep().name(Verb.ALIVE));
     }
 
-    /**
-     * Returns a config for the watch. For a program of the user, {@code mac} names no link of flip.
-     */
+    /** Returns a config for the watch. For a program of the user, {@code mac} names no link of flip. */
     public static String configForWatch(SystemSpec spec, String configJson) {
         if (!configJson.contains("\"mac\"") || isBuiltIn(spec)) {
             return configJson;
@@ -115,11 +105,9 @@ public final class WatchedAddresses {
     public static ImmutableSet<DatumName> yielding(ClusterSpec clusterSpec) {
         return clusterSpec.systems().values().stream()
                 .filter(spec -> spec.conflict() == SystemSpec.Conflict.YIELD)
-                .flatMap(
-                        spec ->
-                                data(spec).stream()
-                                        .filter(datum -> isWatched(spec, datum))
-                                        .map(datum -> new DatumName(spec.name(), datum.id())))
+                .flatMap(spec -> data(spec).stream()
+                        .filter(datum -> isWatched(spec, datum))
+                        .map(datum -> new DatumName(spec.name(), datum.id())))
                 .collect(ImmutableSet.toImmutableSet());
     }
 

@@ -48,9 +48,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Turns one command into a change of the document in force. A wrong field is a {@link
- * BadRequestException}. Any other refusal is an {@link IllegalArgumentException} with a sentence
- * for the operator.
+ * Turns one command into a change of the document in force. A wrong field is a {@link BadRequestException}. Any other
+ * refusal is an {@link IllegalArgumentException} with a sentence for the operator.
  */
 final class ChangeFactory {
     private static final String SERVER = "server";
@@ -137,13 +136,11 @@ final class ChangeFactory {
             }
         }
         if (!decision.undone().isEmpty()) {
-            String warning =
-                    "the file undoes changes that were made by command: "
-                            + ConfigDifferences.sentence(decision.undone());
+            String warning = "the file undoes changes that were made by command: "
+                    + ConfigDifferences.sentence(decision.undone());
             if (!command.force()) {
-                throw new IllegalArgumentException(
-                        warning
-                                + ". Add them to the file; `flip config --diff FILE` shows them. To undo them, add --force");
+                throw new IllegalArgumentException(warning
+                        + ". Add them to the file; `flip config --diff FILE` shows them. To undo them, add --force");
             }
             warnings.add(warning);
         }
@@ -166,7 +163,8 @@ final class ChangeFactory {
                 ? Optional.of(
                         "this cluster has \"managed_by_file\": true. Change the file at its source, install it as %s, and run `%s`"
                                 .formatted(
-                                        ownFile.path(), flip("apply", ownFile.path().toString())))
+                                        ownFile.path(),
+                                        flip("apply", ownFile.path().toString())))
                 : Optional.empty();
     }
 
@@ -186,30 +184,21 @@ final class ChangeFactory {
                 .isPresent()) {
             throw new BadRequestException(SERVER, "there is a server " + id + " already");
         }
-        List<String> named =
-                inField(
-                        "systems",
-                        () ->
-                                command.systems().stream()
-                                        .map(
-                                                it ->
-                                                        Selection.system(agreed.clusterSpec(), it)
-                                                                .name())
-                                        .toList());
+        List<String> named = inField(
+                "systems",
+                () -> command.systems().stream()
+                        .map(it -> Selection.system(agreed.clusterSpec(), it).name())
+                        .toList());
         boolean votes = !command.noVote();
         if (command.arbiter() && !(named.isEmpty() && votes)) {
             throw new BadRequestException("arbiter", "an arbiter votes, and carries no system");
         }
-        List<String> systems =
-                named.isEmpty() && !command.arbiter()
-                        ? agreed.clusterSpec().systems().keySet().asList()
-                        : named;
-        String hint =
-                "It joins when its agent runs: `flip config --save`, then copy this server's file"
-                        + (agreed.clusterSpec().revision().keyIds().isEmpty()
-                                ? ""
-                                : " and " + keys.file())
-                        + " to it, without an `id` or a `bind`";
+        List<String> systems = named.isEmpty() && !command.arbiter()
+                ? agreed.clusterSpec().systems().keySet().asList()
+                : named;
+        String hint = "It joins when its agent runs: `flip config --save`, then copy this server's file"
+                + (agreed.clusterSpec().revision().keyIds().isEmpty() ? "" : " and " + keys.file())
+                + " to it, without an `id` or a `bind`";
         return configure(
                 inField("address", () -> edit().addServer(id, command.address(), systems, votes)),
                 id + " is added",
@@ -218,12 +207,11 @@ final class ChangeFactory {
     }
 
     private PlannedChange removeServer(String id) {
-        PlannedChange change =
-                configure(
-                        edit().removeServer(id),
-                        id + " is removed",
-                        host.undoByFile(agreed.revision()),
-                        "Stop its agent, if that runs");
+        PlannedChange change = configure(
+                edit().removeServer(id),
+                id + " is removed",
+                host.undoByFile(agreed.revision()),
+                "Stop its agent, if that runs");
         draft.requireSuccessors(draft.build(author, change.summary()));
         return change;
     }
@@ -238,10 +226,8 @@ final class ChangeFactory {
             refuseSecondGroup(spec, data);
         }
         String what = ConfigDifferences.sentence(data) + (data.size() == 1 ? " is " : " are ");
-        String undo =
-                flip(
-                        Stream.concat(Stream.of("data", "remove", system), data.stream())
-                                .toArray(String[]::new));
+        String undo = flip(Stream.concat(Stream.of("data", "remove", system), data.stream())
+                .toArray(String[]::new));
         return adds
                 ? configure(edit().addData(system, data), what + "added to " + system, undo, "")
                 : configure(
@@ -255,16 +241,12 @@ final class ChangeFactory {
     private static void refuseSecondGroup(SystemSpec spec, List<String> data) {
         int groups = spec.groups().size();
         long added = data.stream().filter(it -> spec.groupOf(it).isEmpty()).count();
-        if (spec.kind() == SystemSpec.Kind.SHARD
-                && spec.steps().size() > 1
-                && groups <= 1
-                && groups + added > 1) {
-            throw new IllegalArgumentException(
-                    "system "
-                            + spec.name()
-                            + " would run its scripts or job on two servers at once."
-                            + " To keep its data together, give it \"type\": \"singleton\", or put them into one \"group\"."
-                            + " To spread them, list them in \"data\". Edit the file, and run `flip apply`");
+        if (spec.kind() == SystemSpec.Kind.SHARD && spec.steps().size() > 1 && groups <= 1 && groups + added > 1) {
+            throw new IllegalArgumentException("system "
+                    + spec.name()
+                    + " would run its scripts or job on two servers at once."
+                    + " To keep its data together, give it \"type\": \"singleton\", or put them into one \"group\"."
+                    + " To spread them, list them in \"data\". Edit the file, and run `flip apply`");
         }
     }
 
@@ -287,13 +269,11 @@ final class ChangeFactory {
     /** Gives a configuration its version, and has all servers check it. */
     private ClusterSpec validated(ConfigEdit edit, long leastVersion) {
         long version = Math.max(agreed.fileVersion() + 1, leastVersion);
-        ClusterSpec next = checked("the new configuration", edit.version(version).text());
-        validator
-                .validate(agreed, next)
-                .ifPresent(
-                        why -> {
-                            throw new IllegalArgumentException("the new configuration " + why);
-                        });
+        ClusterSpec next =
+                checked("the new configuration", edit.version(version).text());
+        validator.validate(agreed, next).ifPresent(why -> {
+            throw new IllegalArgumentException("the new configuration " + why);
+        });
         return next;
     }
 
@@ -303,19 +283,14 @@ final class ChangeFactory {
         try {
             return new AgreedSpecReader(host.self()).check(problems);
         } catch (IllegalArgumentException e) {
-            List<String> errors =
-                    problems.all().stream()
-                            .filter(it -> it.isError())
-                            .map(
-                                    it ->
-                                            it.what()
-                                                    + " ("
-                                                    + it.position().path()
-                                                    + ")"
-                                                    + (it.remedy().contains(" line ")
-                                                            ? ""
-                                                            : ". " + it.remedy()))
-                            .toList();
+            List<String> errors = problems.all().stream()
+                    .filter(it -> it.isError())
+                    .map(it -> it.what()
+                            + " ("
+                            + it.position().path()
+                            + ")"
+                            + (it.remedy().contains(" line ") ? "" : ". " + it.remedy()))
+                    .toList();
             throw new BadRequestException(
                     fieldOf(problems), ConfigDifferences.sentence(errors).strip());
         }
@@ -331,12 +306,7 @@ final class ChangeFactory {
             return DATA;
         }
         return problems.all().stream()
-                        .anyMatch(
-                                it ->
-                                        it.isError()
-                                                && it.position()
-                                                        .path()
-                                                        .matches(".*\\.(ip|port)\\b.*"))
+                        .anyMatch(it -> it.isError() && it.position().path().matches(".*\\.(ip|port)\\b.*"))
                 ? "address"
                 : SERVER;
     }
@@ -354,12 +324,10 @@ final class ChangeFactory {
 
     private PlannedChange undrain(String id) {
         boolean wasDrained = draft.removeIf(it -> it.drains(id)).hasOtherConstraintsOrKeys();
-        String state =
-                agreed.view().isUp(new ServerId(id))
-                        ? " is back in service"
-                        : " is no longer drained, but it is not up";
-        return new PlannedChange(
-                draft, id + (wasDrained ? state : " is not drained"), flip("drain", id));
+        String state = agreed.view().isUp(new ServerId(id))
+                ? " is back in service"
+                : " is no longer drained, but it is not up";
+        return new PlannedChange(draft, id + (wasDrained ? state : " is not drained"), flip("drain", id));
     }
 
     private PlannedChange move(AdminCommand.Move command) {
@@ -367,11 +335,7 @@ final class ChangeFactory {
         Selection what = select(command.system(), command.datum());
         return give(
                 new Constraint(
-                        Kind.MOVE,
-                        id,
-                        what.systemName(),
-                        what.group(),
-                        note(command.duration(), command.reason())),
+                        Kind.MOVE, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
                 command.duration(),
                 moveInForce(what).orElse(flip("failback", what.systemName(), what.datum())));
     }
@@ -401,18 +365,12 @@ final class ChangeFactory {
         View view = agreed.view();
         Optional<ServerId> home = what.groups().get(0).preferenceList().stream().findFirst();
         if (!what.spec().isFollower()
-                && home.filter(
-                                it ->
-                                        view.fitness(it, system) == Fitness.WAITING
-                                                || view.isStandby(it, system)
-                                                || view.isExcluded(it, system, what.group()))
+                && home.filter(it -> view.fitness(it, system) == Fitness.WAITING
+                                || view.isStandby(it, system)
+                                || view.isExcluded(it, system, what.group()))
                         .isPresent()) {
-            throw new IllegalArgumentException(
-                    "its home %s cannot take %s back now: `%s` says why"
-                            .formatted(
-                                    home.get(),
-                                    what.label(),
-                                    flip("explain", system, what.datum())));
+            throw new IllegalArgumentException("its home %s cannot take %s back now: `%s` says why"
+                    .formatted(home.get(), what.label(), flip("explain", system, what.datum())));
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
         return new PlannedChange(
@@ -428,11 +386,7 @@ final class ChangeFactory {
         Selection what = select(command.system(), command.datum());
         return give(
                 new Constraint(
-                        Kind.BAN,
-                        id,
-                        what.systemName(),
-                        what.group(),
-                        note(command.duration(), command.reason())),
+                        Kind.BAN, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
                 command.duration(),
                 flip("unban", id, what.systemName(), what.datum()));
     }
@@ -442,18 +396,14 @@ final class ChangeFactory {
         Selection what = select(command.system(), command.datum());
         String system = what.systemName();
         String group = what.group();
-        List<Constraint> bans =
-                agreed.clusterSpec().revision().constraints().stream()
-                        .filter(
-                                it ->
-                                        it.kind() == Kind.BAN
-                                                && it.server().equals(id)
-                                                && it.system().equals(system))
-                        .toList();
+        List<Constraint> bans = agreed.clusterSpec().revision().constraints().stream()
+                .filter(it -> it.kind() == Kind.BAN
+                        && it.server().equals(id)
+                        && it.system().equals(system))
+                .toList();
         if (!group.isEmpty() && bans.stream().anyMatch(it -> it.group().isEmpty())) {
             throw new IllegalArgumentException(
-                    "%s is banned from all of %s: `%s` ends that"
-                            .formatted(id, system, flip("unban", id, system)));
+                    "%s is banned from all of %s: `%s` ends that".formatted(id, system, flip("unban", id, system)));
         }
         draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
         return new PlannedChange(
@@ -465,31 +415,25 @@ final class ChangeFactory {
     }
 
     private PlannedChange pause(Pause command) {
-        PlannedChange change =
-                give(
-                        new Constraint(
-                                Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
-                        command.duration(),
-                        flip("resume"));
-        return new PlannedChange(
-                draft, change.summary(), change.undo(), "Nothing fails over meanwhile", List.of());
+        PlannedChange change = give(
+                new Constraint(Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
+                command.duration(),
+                flip("resume"));
+        return new PlannedChange(draft, change.summary(), change.undo(), "Nothing fails over meanwhile", List.of());
     }
 
     private PlannedChange resume() {
         return new PlannedChange(
                 draft.removeIf(it -> it.kind() == Kind.PAUSE),
-                agreed.clusterSpec().revision().isPaused()
-                        ? "the pause has ended"
-                        : "flip is not paused",
+                agreed.clusterSpec().revision().isPaused() ? "the pause has ended" : "flip is not paused",
                 flip("pause"));
     }
 
     private PlannedChange give(Constraint order, String duration, String undo) {
         String reason = order.note().reason();
-        String summary =
-                order.sentence(agreed.clusterSpec().systems().values())
-                        + (duration.isEmpty() ? "" : " for " + duration)
-                        + (reason.isEmpty() ? "" : " (" + reason + ")");
+        String summary = order.sentence(agreed.clusterSpec().systems().values())
+                + (duration.isEmpty() ? "" : " for " + duration)
+                + (reason.isEmpty() ? "" : " (" + reason + ")");
         return new PlannedChange(draft.add(order), summary, undo);
     }
 
@@ -511,8 +455,7 @@ final class ChangeFactory {
     private String server(String id) {
         Set<ServerId> all = agreed.clusterSpec().configuration().roster().ids();
         if (all.stream().noneMatch(it -> it.value().equals(id))) {
-            throw new BadRequestException(
-                    SERVER, "there is no server " + id + "; the servers are " + all);
+            throw new BadRequestException(SERVER, "there is no server " + id + "; the servers are " + all);
         }
         return id;
     }

@@ -47,9 +47,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The keys of this server. The agreed document names the keys of the cluster by their ids. Each
- * server fetches the secrets from the others, and keeps them in {@code data_dir}. Until a command
- * has changed them, the keys of the file count.
+ * The keys of this server. The agreed document names the keys of the cluster by their ids. Each server fetches the
+ * secrets from the others, and keeps them in {@code data_dir}. Until a command has changed them, the keys of the file
+ * count.
  */
 public final class ClusterKeys implements KeyService {
     private static final String KEY = "key";
@@ -94,28 +94,21 @@ public final class ClusterKeys implements KeyService {
         if (file.makePrivate()) {
             Events.of(EventCode.KEYS_EXPOSED)
                     .with("file", file())
-                    .publish(
-                            "{} now has mode 600. If other users could read it before, replace the keys",
-                            file());
+                    .publish("{} now has mode 600. If other users could read it before, replace the keys", file());
         }
         isStored = true;
         // The parser's report of an error could quote a key, so it is not passed on.
-        List<Json> items =
-                JsonParser.parse(new Problems(file().toString(), text.get(), false))
-                        .flatMap(it -> it.as(Json.ArrayNode.class))
-                        .map(Json.ArrayNode::items)
-                        .orElse(ImmutableList.of());
-        List<String> read =
-                items.stream()
-                        .flatMap(it -> it.scalar().stream())
-                        .filter(it -> !it.isEmpty())
-                        .toList();
+        List<Json> items = JsonParser.parse(new Problems(file().toString(), text.get(), false))
+                .flatMap(it -> it.as(Json.ArrayNode.class))
+                .map(Json.ArrayNode::items)
+                .orElse(ImmutableList.of());
+        List<String> read = items.stream()
+                .flatMap(it -> it.scalar().stream())
+                .filter(it -> !it.isEmpty())
+                .toList();
         if (read.isEmpty() || read.size() != items.size() || read.size() > SharedSecrets.MAX_KEYS) {
             throw new IOException(
-                    file()
-                            + " is no list of 1 to "
-                            + SharedSecrets.MAX_KEYS
-                            + " keys: copy it from another server");
+                    file() + " is no list of 1 to " + SharedSecrets.MAX_KEYS + " keys: copy it from another server");
         }
         secrets = read;
     }
@@ -150,19 +143,14 @@ public final class ClusterKeys implements KeyService {
     private Optional<Problem> weakKey() {
         return secrets.stream()
                 .filter(it -> isStored && !isTrial)
-                .flatMap(
-                        it ->
-                                SharedSecrets.weakness(it)
-                                        .map(why -> weak(KeyRing.id(it), why))
-                                        .stream())
+                .flatMap(it -> SharedSecrets.weakness(it).map(why -> weak(KeyRing.id(it), why)).stream())
                 .findFirst();
     }
 
     private static Problem weak(String id, String why) {
         return Problem.of(
                         ProblemCode.KEY_WEAK,
-                        "the cluster accepts key %s, which %s, and can be guessed"
-                                .formatted(id, why))
+                        "the cluster accepts key %s, which %s, and can be guessed".formatted(id, why))
                 .withRemedy("Use another key, and run `" + flip(KEY, "remove", id) + "`.");
     }
 
@@ -171,9 +159,7 @@ public final class ClusterKeys implements KeyService {
         configured = keys.values();
     }
 
-    /**
-     * Returns whether a restart would use the keys in {@code data_dir}, and not those of the file.
-     */
+    /** Returns whether a restart would use the keys in {@code data_dir}, and not those of the file. */
     boolean isStored() {
         return isStored;
     }
@@ -181,14 +167,10 @@ public final class ClusterKeys implements KeyService {
     /** Says so if a server with this file alone would use other keys than the cluster. */
     Optional<Problem> warning() {
         boolean fits = secrets.containsAll(configured) && configured.contains(secrets.get(0));
-        return Optional.of(
-                        Problem.of(
-                                        ProblemCode.KEY_DRIFT,
-                                        "the configuration file has another key than the cluster. With an empty data_dir, this server could not join")
-                                .withRemedy(
-                                        "On this server, "
-                                                + remedy()
-                                                + ". Then run `flip reload`."))
+        return Optional.of(Problem.of(
+                                ProblemCode.KEY_DRIFT,
+                                "the configuration file has another key than the cluster. With an empty data_dir, this server could not join")
+                        .withRemedy("On this server, " + remedy() + ". Then run `flip reload`."))
                 .filter(it -> isStored && !fits);
     }
 
@@ -201,11 +183,8 @@ public final class ClusterKeys implements KeyService {
         return exchange.received(from, body);
     }
 
-    /**
-     * Returns those of the servers whose keys do not pass the test in time, each with the reason.
-     */
-    private List<String> lagging(
-            Set<ServerId> servers, Predicate<List<String>> test, String otherwise) {
+    /** Returns those of the servers whose keys do not pass the test in time, each with the reason. */
+    private List<String> lagging(Set<ServerId> servers, Predicate<List<String>> test, String otherwise) {
         Predicate<List<String>> passes = theirs -> theirs != null && test.test(ids(theirs));
         Map<ServerId, List<String>> answers =
                 exchange.ask(servers, all -> servers.stream().map(all::get).allMatch(passes));
@@ -239,31 +218,21 @@ public final class ClusterKeys implements KeyService {
         }
         Map<String, String> known = new TreeMap<>();
         fresh.forEach(secret -> known.put(KeyRing.id(secret), secret));
-        exchange.ask(
-                agreed.clusterSpec().configuration().roster().ids(),
-                answers -> {
-                    answers.values()
-                            .forEach(
-                                    theirs ->
-                                            theirs.forEach(
-                                                    secret ->
-                                                            known.putIfAbsent(
-                                                                    KeyRing.id(secret), secret)));
-                    return known.keySet().containsAll(wanted);
-                });
+        exchange.ask(agreed.clusterSpec().configuration().roster().ids(), answers -> {
+            answers.values().forEach(theirs -> theirs.forEach(secret -> known.putIfAbsent(KeyRing.id(secret), secret)));
+            return known.keySet().containsAll(wanted);
+        });
         known.remove(KeyRing.id(""));
-        List<String> found =
-                wanted.stream()
-                        .filter(known::containsKey)
-                        .map(known::get)
-                        .limit(SharedSecrets.MAX_KEYS)
-                        .toList();
-        trouble =
-                found.size() == wanted.size()
-                        ? ""
-                        : "this server lacks the key "
-                                + Sets.difference(Set.copyOf(wanted), known.keySet())
-                                + ", and no other one sends it";
+        List<String> found = wanted.stream()
+                .filter(known::containsKey)
+                .map(known::get)
+                .limit(SharedSecrets.MAX_KEYS)
+                .toList();
+        trouble = found.size() == wanted.size()
+                ? ""
+                : "this server lacks the key "
+                        + Sets.difference(Set.copyOf(wanted), known.keySet())
+                        + ", and no other one sends it";
         if (known.containsKey(wanted.get(0)) && !found.equals(secrets)) {
             store(found);
         }
@@ -282,10 +251,7 @@ public final class ClusterKeys implements KeyService {
         fresh.removeAll(found);
         cluster.useKeys(ring());
         Events.of(EventCode.KEYS_CHANGED)
-                .publish(
-                        "this server encrypts with key {}, and accepts {}",
-                        KeyRing.id(found.get(0)),
-                        ids(found));
+                .publish("this server encrypts with key {}, and accepts {}", KeyRing.id(found.get(0)), ids(found));
     }
 
     // The commands.
@@ -297,13 +263,11 @@ public final class ClusterKeys implements KeyService {
 
     PlannedChange add(AddKey request, boolean dryRun, Agreed agreed, DocumentDraft draft) {
         String secret = request.secret().isEmpty() ? SharedSecrets.random() : request.secret();
-        Optional<String> fault =
-                secret.length() > SharedSecrets.MAX_FILE_BYTES
-                        ? Optional.of("is too long")
-                        : SharedSecrets.weakness(secret).map(why -> why + ", and can be guessed");
+        Optional<String> fault = secret.length() > SharedSecrets.MAX_FILE_BYTES
+                ? Optional.of("is too long")
+                : SharedSecrets.weakness(secret).map(why -> why + ", and can be guessed");
         if (fault.isPresent()) {
-            throw new BadRequestException(
-                    "secret", "this key " + fault.get() + ": `flip keygen` makes a good one");
+            throw new BadRequestException("secret", "this key " + fault.get() + ": `flip keygen` makes a good one");
         }
         String id = KeyRing.id(secret);
         if (inForce(agreed).contains(id)) {
@@ -319,7 +283,8 @@ public final class ClusterKeys implements KeyService {
                 fresh.remove(0);
             }
         }
-        draft.keys(ImmutableList.<String>builder().addAll(inForce(agreed)).add(id).build());
+        draft.keys(
+                ImmutableList.<String>builder().addAll(inForce(agreed)).add(id).build());
         return new PlannedChange(
                 draft,
                 "key " + id + " is added",
@@ -345,35 +310,28 @@ public final class ClusterKeys implements KeyService {
             draft.keys(ImmutableList.<String>builder().add(id).addAll(others).build());
         }
         String hint = id.equals(former) ? "" : "Next: `" + flip(KEY, "remove", former) + "`";
-        return new PlannedChange(
-                draft, "key " + id + " is in use", flip(KEY, "use", former), hint, List.of());
+        return new PlannedChange(draft, "key " + id + " is in use", flip(KEY, "use", former), hint, List.of());
     }
 
     PlannedChange remove(RemoveKey request, Agreed agreed, DocumentDraft draft) {
         List<String> others = new ArrayList<>(inForce(agreed));
         String id = take(request.key(), others);
         if (id.equals(inForce(agreed).get(0))) {
-            throw new IllegalArgumentException(
-                    "key " + id + " is in use: first `flip key add`, and `flip key use`");
+            throw new IllegalArgumentException("key " + id + " is in use: first `flip key add`, and `flip key use`");
         }
         // No server can use a key that this one lacks. Such a key was lost with the one that made
         // it.
         if (ids(secrets).contains(id)) {
-            require(
-                    request,
-                    agreed,
-                    theirs -> !theirs.get(0).equals(id),
-                    "still encrypts with key " + id);
+            require(request, agreed, theirs -> !theirs.get(0).equals(id), "still encrypts with key " + id);
         }
         String without = String.join(", ", request.without());
-        String hint =
-                (without.isEmpty()
-                                ? ""
-                                : "The key still opens the cluster through a server that has it: copy "
-                                        + file()
-                                        + " there before its next start. ")
-                        + "Next, on each server: "
-                        + remedy();
+        String hint = (without.isEmpty()
+                        ? ""
+                        : "The key still opens the cluster through a server that has it: copy "
+                                + file()
+                                + " there before its next start. ")
+                + "Next, on each server: "
+                + remedy();
         return new PlannedChange(
                 draft.keys(ImmutableList.copyOf(others)),
                 "key " + id + " is removed" + (without.isEmpty() ? "" : ", except on " + without),
@@ -391,25 +349,19 @@ public final class ClusterKeys implements KeyService {
     }
 
     /** Refuses a step that would cut a server off, unless the operator leaves that out. */
-    private void require(
-            KeyChange request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
+    private void require(KeyChange request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
         Set<ServerId> servers = concerned(request, agreed);
         int voters = Sets.intersection(agreed.view().voters(), servers).size();
         if (voters < agreed.view().quorum()) {
-            throw new IllegalArgumentException(
-                    "no quorum would be left: %d of %d voters, %d needed"
-                            .formatted(
-                                    voters, agreed.view().countVoters(), agreed.view().quorum()));
+            throw new IllegalArgumentException("no quorum would be left: %d of %d voters, %d needed"
+                    .formatted(
+                            voters, agreed.view().countVoters(), agreed.view().quorum()));
         }
         List<String> lagging = lagging(servers, test, otherwise);
         if (!lagging.isEmpty()) {
             throw new IllegalArgumentException(
                     "%d of %d servers would be cut off: %s. Start or repair them, or leave each out with --without ID. It then needs a copy of %s"
-                            .formatted(
-                                    lagging.size(),
-                                    servers.size(),
-                                    String.join(", ", lagging),
-                                    file()));
+                            .formatted(lagging.size(), servers.size(), String.join(", ", lagging), file()));
         }
     }
 
@@ -418,8 +370,7 @@ public final class ClusterKeys implements KeyService {
         Set<ServerId> servers = new TreeSet<>(all);
         for (String id : request.without()) {
             if (!all.contains(new ServerId(id))) {
-                throw new BadRequestException(
-                        WITHOUT, "there is no server " + id + "; the servers are " + all);
+                throw new BadRequestException(WITHOUT, "there is no server " + id + "; the servers are " + all);
             }
             servers.remove(new ServerId(id));
         }
@@ -429,30 +380,21 @@ public final class ClusterKeys implements KeyService {
     /** Waits until all servers have the keys of the document. Returns those that do not. */
     List<String> awaitSpread(KeyChange request, Agreed agreed) {
         return lagging(
-                concerned(request, agreed),
-                agreed.clusterSpec().revision().keyIds()::equals,
-                "has other keys yet");
+                concerned(request, agreed), agreed.clusterSpec().revision().keyIds()::equals, "has other keys yet");
     }
 
     KeyReport report(Agreed agreed) {
         Set<ServerId> servers = agreed.clusterSpec().configuration().roster().ids();
-        Map<ServerId, List<String>> answers =
-                new TreeMap<>(
-                        Maps.transformValues(
-                                exchange.ask(servers, all -> all.keySet().containsAll(servers)),
-                                ClusterKeys::ids));
-        List<KeyReport.Key> keys =
-                Stream.concat(
-                                inForce(agreed).stream(),
-                                answers.values().stream().flatMap(List::stream))
-                        .distinct()
-                        .map(
-                                id ->
-                                        new KeyReport.Key(
-                                                id,
-                                                names(answers, it -> it.contains(id)),
-                                                names(answers, it -> it.get(0).equals(id))))
-                        .toList();
+        Map<ServerId, List<String>> answers = new TreeMap<>(Maps.transformValues(
+                exchange.ask(servers, all -> all.keySet().containsAll(servers)), ClusterKeys::ids));
+        List<KeyReport.Key> keys = Stream.concat(
+                        inForce(agreed).stream(), answers.values().stream().flatMap(List::stream))
+                .distinct()
+                .map(id -> new KeyReport.Key(
+                        id,
+                        names(answers, it -> it.contains(id)),
+                        names(answers, it -> it.get(0).equals(id))))
+                .toList();
         return new KeyReport(
                 keys,
                 servers.stream()
@@ -461,8 +403,7 @@ public final class ClusterKeys implements KeyService {
                         .toList());
     }
 
-    private static List<String> names(
-            Map<ServerId, List<String>> answers, Predicate<List<String>> test) {
+    private static List<String> names(Map<ServerId, List<String>> answers, Predicate<List<String>> test) {
         return Maps.filterValues(answers, test::test).keySet().stream()
                 .map(ServerId::value)
                 .toList();

@@ -32,14 +32,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has a new configuration checked on each server that is up and carries a system, before it is
- * proposed. The server on which it is typed may be an arbiter, which has none of the interfaces and
- * programs. Thread-safe.
+ * Has a new configuration checked on each server that is up and carries a system, before it is proposed. The server on
+ * which it is typed may be an arbiter, which has none of the interfaces and programs. Thread-safe.
  */
 public final class ClusterValidator {
-    /**
-     * Longest wait for the answers. A silent server must not block the change that would remove it.
-     */
+    /** Longest wait for the answers. A silent server must not block the change that would remove it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -67,8 +64,7 @@ public final class ClusterValidator {
     /**
      * Checks a configuration here and on the other servers. Blocks for a few seconds at most.
      *
-     * @return reason for a refusal, to follow the name of the configuration; empty if nobody
-     *     refuses it
+     * @return reason for a refusal, to follow the name of the configuration; empty if nobody refuses it
      */
     Optional<String> validate(Agreed agreed, ClusterSpec next) {
         return validate(agreed, next, false);
@@ -88,11 +84,9 @@ public final class ClusterValidator {
                 .filter(it -> !before.servers().contains(it))
                 .map(Server::id)
                 .forEach(asked::add);
-        asked.removeIf(
-                it ->
-                        it.equals(host.self())
-                                || before.find(it).isEmpty()
-                                || !(atStart || agreed.view().isUp(it)));
+        asked.removeIf(it -> it.equals(host.self())
+                || before.find(it).isEmpty()
+                || !(atStart || agreed.view().isUp(it)));
         return host.whyNotOffered(agreed.clusterSpec(), next)
                 .or(() -> askOthers(asked, next))
                 .or(() -> whyQuorumIsLost(agreed, servers))
@@ -100,29 +94,17 @@ public final class ClusterValidator {
     }
 
     /**
-     * An agent listens on a new address or port only after its restart. Without a quorum, nobody
-     * could undo the change.
+     * An agent listens on a new address or port only after its restart. Without a quorum, nobody could undo the change.
      */
     private static Optional<String> whyQuorumIsLost(Agreed agreed, List<Server> next) {
         Roster before = agreed.clusterSpec().configuration().roster();
-        List<String> moved =
-                next.stream()
-                        .filter(
-                                now ->
-                                        before.find(now.id())
-                                                .filter(
-                                                        was ->
-                                                                was.voter()
-                                                                        && (was.port() != now.port()
-                                                                                || Collections
-                                                                                        .disjoint(
-                                                                                                was
-                                                                                                        .hosts(),
-                                                                                                now
-                                                                                                        .hosts())))
-                                                .isPresent())
-                        .map(it -> it.id().value())
-                        .toList();
+        List<String> moved = next.stream()
+                .filter(now -> before.find(now.id())
+                        .filter(was -> was.voter()
+                                && (was.port() != now.port() || Collections.disjoint(was.hosts(), now.hosts())))
+                        .isPresent())
+                .map(it -> it.id().value())
+                .toList();
         int spare = agreed.view().countVoters() - agreed.view().quorum();
         return moved.size() <= Math.max(1, spare)
                 ? Optional.empty()
@@ -135,20 +117,14 @@ public final class ClusterValidator {
     private Optional<String> whyNoPathIsLeft(List<Server> next) {
         List<NetworkPaths.LostPath> lost = cluster.lostPaths();
         return next.stream()
-                .filter(
-                        server ->
-                                server.hosts().stream()
-                                        .allMatch(it -> isLost(server.id(), it, lost)))
+                .filter(server -> server.hosts().stream().allMatch(it -> isLost(server.id(), it, lost)))
                 .findFirst()
-                .map(
-                        server ->
-                                "leaves "
-                                        + server.id()
-                                        + " only network paths that are lost, and is refused: repair one first");
+                .map(server -> "leaves "
+                        + server.id()
+                        + " only network paths that are lost, and is refused: repair one first");
     }
 
-    private static boolean isLost(
-            ServerId server, String address, List<NetworkPaths.LostPath> lost) {
+    private static boolean isLost(ServerId server, String address, List<NetworkPaths.LostPath> lost) {
         return IpAddress.parse(address)
                 .filter(it -> lost.contains(new NetworkPaths.LostPath(server, it.inetAddress())))
                 .isPresent();
@@ -174,30 +150,21 @@ public final class ClusterValidator {
         } finally {
             requests.values().removeIf(answers::equals);
         }
-        silent.forEach(
-                server ->
-                        Events.of(EventCode.CONFIG_UNCHECKED)
-                                .with("server", server)
-                                .publish(
-                                        "{} has not said whether the new configuration works there",
-                                        server));
+        silent.forEach(server -> Events.of(EventCode.CONFIG_UNCHECKED)
+                .with("server", server)
+                .publish("{} has not said whether the new configuration works there", server));
         return Optional.empty();
     }
 
     private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {
         long nonce = new SecureRandom().nextLong();
         requests.put(nonce, answers);
-        servers.forEach(
-                server ->
-                        cluster.send(
-                                server,
-                                new Message.ValidationRequest(nonce, next.configuration().text())));
+        servers.forEach(server -> cluster.send(
+                server,
+                new Message.ValidationRequest(nonce, next.configuration().text())));
     }
 
-    /**
-     * Takes a request or a result, and ignores other messages. Only on the event loop. Does not
-     * block.
-     */
+    /** Takes a request or a result, and ignores other messages. Only on the event loop. Does not block. */
     public void received(ServerId from, Message.Body body) {
         if (body instanceof Message.ValidationResult result) {
             Optional.ofNullable(requests.get(result.nonce()))
@@ -206,25 +173,16 @@ public final class ClusterValidator {
                 && !answered.contains(request.nonce())
                 && checking.tryAcquire()) {
             answered.add(request.nonce());
-            Future<?> unused =
-                    Threads.supplyAsync(() -> check(request.text()))
-                            .whenComplete(
-                                    (refusal, fault) -> {
-                                        checking.release();
-                                        if (fault == null) {
-                                            cluster.send(
-                                                    from,
-                                                    new Message.ValidationResult(
-                                                            request.nonce(), refusal));
-                                        } else {
-                                            Events.of(EventCode.CONFIG_UNCHECKED)
-                                                    .with("server", from)
-                                                    .publish(
-                                                            "the new configuration of {} is not checked: {}",
-                                                            from,
-                                                            fault.toString());
-                                        }
-                                    });
+            Future<?> unused = Threads.supplyAsync(() -> check(request.text())).whenComplete((refusal, fault) -> {
+                checking.release();
+                if (fault == null) {
+                    cluster.send(from, new Message.ValidationResult(request.nonce(), refusal));
+                } else {
+                    Events.of(EventCode.CONFIG_UNCHECKED)
+                            .with("server", from)
+                            .publish("the new configuration of {} is not checked: {}", from, fault.toString());
+                }
+            });
         }
     }
 
@@ -237,24 +195,18 @@ public final class ClusterValidator {
             ClusterSpec next = new AgreedSpecReader(host.self()).read(text);
             // The reader leaves out what it does not know. Under such a configuration, this server
             // could hold nothing.
-            refusal =
-                    next.configuration().text().equals(text)
-                            ? host.whyNotOffered(before, next).orElse("")
-                            : "is refused by "
-                                    + host.self()
-                                    + ", whose version of flip does not know all that is in it: upgrade that server first";
-        } catch (IllegalArgumentException e) {
-            refusal =
-                    "is refused by "
+            refusal = next.configuration().text().equals(text)
+                    ? host.whyNotOffered(before, next).orElse("")
+                    : "is refused by "
                             + host.self()
-                            + ", which may run another version of flip: "
-                            + e.getMessage();
+                            + ", whose version of flip does not know all that is in it: upgrade that server first";
+        } catch (IllegalArgumentException e) {
+            refusal = "is refused by " + host.self() + ", which may run another version of flip: " + e.getMessage();
         }
         // A code point has at most four bytes.
-        int[] start =
-                refusal.codePoints()
-                        .limit(Message.ValidationResult.MAX_REFUSAL_BYTES / 4)
-                        .toArray();
+        int[] start = refusal.codePoints()
+                .limit(Message.ValidationResult.MAX_REFUSAL_BYTES / 4)
+                .toArray();
         return new String(start, 0, start.length);
     }
 }

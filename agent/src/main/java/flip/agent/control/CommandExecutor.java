@@ -40,9 +40,7 @@ import java.util.stream.Stream;
 
 /** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
 public final class CommandExecutor {
-    /**
-     * Wait for the servers after an agreement, in addition to the time that their scripts may take.
-     */
+    /** Wait for the servers after an agreement, in addition to the time that their scripts may take. */
     private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(8);
 
     /** Most questions about the keys at a time. */
@@ -70,12 +68,7 @@ public final class CommandExecutor {
         this(file, host, cluster, keys, ARRIVAL_TIMEOUT);
     }
 
-    CommandExecutor(
-            Path file,
-            HostValidator host,
-            ClusterAccess cluster,
-            ClusterKeys keys,
-            Duration arrivalTimeout) {
+    CommandExecutor(Path file, HostValidator host, ClusterAccess cluster, ClusterKeys keys, Duration arrivalTimeout) {
         ownFile = new LocalConfigFile(file, host.settings());
         this.host = host;
         this.keys = keys;
@@ -106,12 +99,15 @@ public final class CommandExecutor {
         ClusterSpec clusterSpec = agreed.clusterSpec();
         return new ConfigReport(
                 agreed.revision(),
-                clusterSpec.revision().summary().isEmpty() ? "" : clusterSpec.revision().sentence(),
+                clusterSpec.revision().summary().isEmpty()
+                        ? ""
+                        : clusterSpec.revision().sentence(),
                 host.self().value(),
                 ownFile.path().toAbsolutePath().toString(),
                 new ConfigEdit(agreed.text()).json(),
                 ConfigReport.sentences(
-                        clusterSpec.revision().constraints(), clusterSpec.systems().values()));
+                        clusterSpec.revision().constraints(),
+                        clusterSpec.systems().values()));
     }
 
     public Explanation explain(String system, String datum) {
@@ -121,33 +117,25 @@ public final class CommandExecutor {
 
     public CompletableFuture<KeyReport> keys() {
         if (!keyQueries.tryAcquire()) {
-            throw new CommandException(
-                    CommandException.REFUSED, "too many clients ask for the keys: try again");
+            throw new CommandException(CommandException.REFUSED, "too many clients ask for the keys: try again");
         }
         return Threads.supplyAsync(() -> keys.report(proposals.agreed()))
                 .whenComplete((result, fault) -> keyQueries.release());
     }
 
-    /**
-     * Starts a command, and returns its first answer. That names an operation if the command goes
-     * on.
-     */
+    /** Starts a command, and returns its first answer. That names an operation if the command goes on. */
     public CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
-        return operations.start(
-                request,
-                progress -> {
-                    try {
-                        return new Execution(request, author(caller, request.remark()), progress)
-                                .run();
-                    } catch (BadRequestException e) {
-                        throw e;
-                    } catch (IllegalArgumentException e) {
-                        // The core refuses so. The request is well-formed, but does not fit the
-                        // cluster's state.
-                        throw new CommandException(
-                                CommandException.REFUSED, String.valueOf(e.getMessage()));
-                    }
-                });
+        return operations.start(request, progress -> {
+            try {
+                return new Execution(request, author(caller, request.remark()), progress).run();
+            } catch (BadRequestException e) {
+                throw e;
+            } catch (IllegalArgumentException e) {
+                // The core refuses so. The request is well-formed, but does not fit the
+                // cluster's state.
+                throw new CommandException(CommandException.REFUSED, String.valueOf(e.getMessage()));
+            }
+        });
     }
 
     /** The latest answer of a command that has answered early. */
@@ -156,18 +144,13 @@ public final class CommandExecutor {
     }
 
     private String author(Caller caller, String remark) {
-        if (remark.length() > MAX_USER_LENGTH || !TextSanitizer.printable(remark).equals(remark)) {
+        if (remark.length() > MAX_USER_LENGTH
+                || !TextSanitizer.printable(remark).equals(remark)) {
             throw new BadRequestException(
-                    "author",
-                    "author must be one line of at most " + MAX_USER_LENGTH + " characters");
+                    "author", "author must be one line of at most " + MAX_USER_LENGTH + " characters");
         }
-        String known =
-                Ascii.truncate(TextSanitizer.printable(caller.name()), MAX_USER_LENGTH, "")
-                        + "@"
-                        + host.self();
-        return remark.isEmpty() || remark.equals(caller.name())
-                ? known
-                : known + " (remark: " + remark + ")";
+        String known = Ascii.truncate(TextSanitizer.printable(caller.name()), MAX_USER_LENGTH, "") + "@" + host.self();
+        return remark.isEmpty() || remark.equals(caller.name()) ? known : known + " (remark: " + remark + ")";
     }
 
     private String undo(PlannedChange change, Agreed before) {
@@ -204,8 +187,7 @@ public final class CommandExecutor {
                 throw proposals.overtaken(agreed);
             }
             proposals.requireAgreeable(agreed.clusterSpec());
-            StepRunner steps =
-                    new StepRunner(proposals, monitor, agreed, host.self(), author, progress);
+            StepRunner steps = new StepRunner(proposals, monitor, agreed, host.self(), author, progress);
             if (command instanceof Drill drill) {
                 return steps.drill(drill, request.dryRun());
             }
@@ -222,13 +204,11 @@ public final class CommandExecutor {
             }
             ConfigReloader.Result result = configReloader.reloadAndWait(request.dryRun());
             ConfigReconciler.FileChange it = result.change();
-            return respond(
-                    it.before(), it.change(), it.handover(), List.of(), result.restartNeeded());
+            return respond(it.before(), it.change(), it.handover(), List.of(), result.restartNeeded());
         }
 
         private PlannedChange plan(Agreed agreed) {
-            return new ChangeFactory(request, agreed, author, host, validator, keys, ownFile)
-                    .make();
+            return new ChangeFactory(request, agreed, author, host, validator, keys, ownFile).make();
         }
 
         /** Makes the next document, or refuses it. */
@@ -236,15 +216,13 @@ public final class CommandExecutor {
             if (change.isEmpty()) {
                 return new Handover(agreed.clusterSpec(), agreed.view(), List.of());
             }
-            ClusterSpec next =
-                    change.draft().build(author, TextSanitizer.printable(change.summary()));
+            ClusterSpec next = change.draft().build(author, TextSanitizer.printable(change.summary()));
             proposals.requireAgreeable(next);
             List<Move> moves = change.draft().moves(next);
-            boolean evicts =
-                    command instanceof Drain
-                            || command instanceof AdminCommand.Move
-                            || command instanceof Ban
-                            || command instanceof RemoveServer;
+            boolean evicts = command instanceof Drain
+                    || command instanceof AdminCommand.Move
+                    || command instanceof Ban
+                    || command instanceof RemoveServer;
             // In a pause, new settings have not been tried yet.
             if (evicts && !next.revision().isPaused()) {
                 monitor.requireCurrentSettings(moves);
@@ -274,33 +252,29 @@ public final class CommandExecutor {
                 List<Move> earlier,
                 List<String> restartNeeded) {
             ClusterSpec next = handover.document();
-            List<Move> moves = Stream.concat(earlier.stream(), handover.moves().stream()).toList();
+            List<Move> moves =
+                    Stream.concat(earlier.stream(), handover.moves().stream()).toList();
             boolean proposes = !change.isEmpty() && !request.dryRun();
             String summary =
-                    change.isEmpty() && command instanceof Apply
-                            ? "this configuration is in force"
-                            : change.summary();
+                    change.isEmpty() && command instanceof Apply ? "this configuration is in force" : change.summary();
             String advice = proposes ? advice(change, next) + unchecked(agreed, change, next) : "";
             List<String> warnings = new ArrayList<>(change.warnings());
             warnings.addAll(Redundancy.losses(agreed.clusterSpec(), next));
             warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
             warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
-            CommandResponse answer =
-                    new CommandResponse(
-                            change.isEmpty()
-                                    ? CommandResponse.UNCHANGED
-                                    : proposes ? CommandResponse.DONE : CommandResponse.PREVIEW,
-                            request.dryRun() ? agreed.revision() : next.configuration().version(),
-                            change.isEmpty()
-                                    ? "nothing to do: " + summary
-                                    : message(summary, moves, next) + advice,
-                            proposes ? undo(change, agreed) : "",
-                            change.differences(),
-                            MoveText.moved(moves, next),
-                            warnings,
-                            restartNeeded,
-                            true,
-                            "");
+            CommandResponse answer = new CommandResponse(
+                    change.isEmpty()
+                            ? CommandResponse.UNCHANGED
+                            : proposes ? CommandResponse.DONE : CommandResponse.PREVIEW,
+                    request.dryRun() ? agreed.revision() : next.configuration().version(),
+                    change.isEmpty() ? "nothing to do: " + summary : message(summary, moves, next) + advice,
+                    proposes ? undo(change, agreed) : "",
+                    change.differences(),
+                    MoveText.moved(moves, next),
+                    warnings,
+                    restartNeeded,
+                    true,
+                    "");
             if (request.dryRun() || (command instanceof Reload && change.isEmpty())) {
                 return answer;
             }
@@ -318,16 +292,12 @@ public final class CommandExecutor {
         private String message(String summary, List<Move> moves, ClusterSpec next) {
             Optional<String> clause;
             if (next.revision().isPaused()) {
-                clause =
-                        MoveText.of(moves, next, "will move", "will go")
-                                .map(it -> it + " after `flip resume`");
+                clause = MoveText.of(moves, next, "will move", "will go").map(it -> it + " after `flip resume`");
             } else if (request.dryRun()) {
                 clause = MoveText.of(moves, next, "would move", "would go");
             } else {
                 clause = MoveText.of(moves, next, "moved", "went");
-                if (command instanceof AdminCommand.Move
-                        && moves.size() == 1
-                        && clause.isPresent()) {
+                if (command instanceof AdminCommand.Move && moves.size() == 1 && clause.isPresent()) {
                     return clause.get() + ", and is kept there";
                 }
             }
@@ -338,14 +308,13 @@ public final class CommandExecutor {
 
         /** Names the servers that were not asked whether a new file can work there. */
         private String unchecked(Agreed before, PlannedChange change, ClusterSpec next) {
-            List<String> absent =
-                    next.systems().values().stream()
-                            .flatMap(it -> it.servers().stream())
-                            .distinct()
-                            .filter(before.clusterSpec().configuration().roster().ids()::contains)
-                            .filter(it -> !it.equals(host.self()) && !before.view().isUp(it))
-                            .map(it -> it.value())
-                            .toList();
+            List<String> absent = next.systems().values().stream()
+                    .flatMap(it -> it.servers().stream())
+                    .distinct()
+                    .filter(before.clusterSpec().configuration().roster().ids()::contains)
+                    .filter(it -> !it.equals(host.self()) && !before.view().isUp(it))
+                    .map(it -> it.value())
+                    .toList();
             boolean isFile = command instanceof Apply || command instanceof Reload;
             return !isFile || change.differences().isEmpty() || absent.isEmpty()
                     ? ""
@@ -367,29 +336,21 @@ public final class CommandExecutor {
         private Optional<String> await(Agreed before, Handover handover, Consumer<String> waits) {
             ClusterSpec next = handover.document();
             if (command instanceof KeyChange change && !next.revision().keyIds().isEmpty()) {
-                return Optional.of(
-                                String.join(
-                                        ", ",
-                                        keys.awaitSpread(
-                                                change, new Agreed(before.view(), next, true))))
+                return Optional.of(String.join(", ", keys.awaitSpread(change, new Agreed(before.view(), next, true))))
                         .filter(it -> !it.isEmpty());
             }
             boolean isPaused = next.revision().isPaused();
             if (isPaused && before.clusterSpec().revision().isPaused()) {
-                return Optional
-                        .empty(); // Servers keep data that the plan gives to others, so they do not
+                return Optional.empty(); // Servers keep data that the plan gives to others, so they do not
                 // settle.
             }
             // An earlier change may have begun the moves that these two commands promise.
             boolean promisesAll = command instanceof Drain || command instanceof Resume;
             Duration extra = promisesAll ? Handover.longestRun(next) : Duration.ZERO;
             Optional<String> missing =
-                    isPaused
-                            ? Optional.empty()
-                            : monitor.awaitData(handover, !(command instanceof Failback), waits);
+                    isPaused ? Optional.empty() : monitor.awaitData(handover, !(command instanceof Failback), waits);
             if (missing.isEmpty()) {
-                missing =
-                        monitor.awaitServers(proposals.awaitAgreed().view().epoch(), extra, waits);
+                missing = monitor.awaitServers(proposals.awaitAgreed().view().epoch(), extra, waits);
             }
             if (missing.isEmpty() && !isPaused) {
                 missing = monitor.awaitLeaders(handover, waits);

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes that no command asks for: proposes a newer file, ends orders whose time is over, and
- * follows the keys of the document. It has a thread only while there is something to do.
+ * Changes that no command asks for: proposes a newer file, ends orders whose time is over, and follows the keys of the
+ * document. It has a thread only while there is something to do.
  */
 public final class ConfigReconciler implements AutoCloseable {
     /** Pause while something cannot be done yet. */
@@ -55,8 +55,7 @@ public final class ConfigReconciler implements AutoCloseable {
      * @param mayWait whether it waits for a quorum, as at the start. A reload does not
      * @param result for the operator who waits; fails with a {@link CommandException}
      */
-    private record PendingFile(
-            ClusterSpec file, boolean mayWait, CompletableFuture<FileChange> result) {}
+    private record PendingFile(ClusterSpec file, boolean mayWait, CompletableFuture<FileChange> result) {}
 
     /**
      * What a file changes.
@@ -202,15 +201,10 @@ public final class ConfigReconciler implements AutoCloseable {
         } catch (IllegalStateException e) {
             log.debug("the node is asked again: {}", e.getMessage());
         } catch (RuntimeException e) {
-            Events.of(EventCode.AGENT_FAILED)
-                    .publish("files, orders and keys are not looked after, for now", e);
+            Events.of(EventCode.AGENT_FAILED).publish("files, orders and keys are not looked after, for now", e);
             pause = Optional.of(PERIOD);
         }
-        pause.ifPresent(
-                it ->
-                        next =
-                                executor.schedule(
-                                        () -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));
+        pause.ifPresent(it -> next = executor.schedule(() -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Answers a reload while this server is in no cluster. The file then waits, as at a start. */
@@ -218,9 +212,7 @@ public final class ConfigReconciler implements AutoCloseable {
         PendingFile pending = waiting.get();
         if (pending == null
                 || pending.mayWait()
-                || !waiting.compareAndSet(
-                        pending,
-                        new PendingFile(pending.file(), true, new CompletableFuture<>()))) {
+                || !waiting.compareAndSet(pending, new PendingFile(pending.file(), true, new CompletableFuture<>()))) {
             return;
         }
         ClusterSpec started = host.settings().clusterSpec();
@@ -229,11 +221,9 @@ public final class ConfigReconciler implements AutoCloseable {
             pending.result().complete(unchanged(new Agreed(View.NONE, started, false)));
         } else {
             String message =
-                    ownFile.path()
-                            + " waits until this server is in a cluster. To form one with it, restart the agent";
+                    ownFile.path() + " waits until this server is in a cluster. To form one with it, restart the agent";
             Events.of(EventCode.CONFIG_WARNING).publish("{}", message);
-            pending.result()
-                    .completeExceptionally(new CommandException(CommandException.UNKNOWN, message));
+            pending.result().completeExceptionally(new CommandException(CommandException.UNKNOWN, message));
         }
     }
 
@@ -271,8 +261,7 @@ public final class ConfigReconciler implements AutoCloseable {
         refusal = Optional.empty();
         if (!pending.mayWait()) {
             ownFile.read(file); // Its time of change may be the same as before.
-        } else if (!agreed.isLeased()
-                && ownFile.decide(file, agreed) instanceof ConfigFilePolicy.Ignored) {
+        } else if (!agreed.isLeased() && ownFile.decide(file, agreed) instanceof ConfigFilePolicy.Ignored) {
             return false; // The file may have come into force while this server was down.
         }
         try {
@@ -305,40 +294,32 @@ public final class ConfigReconciler implements AutoCloseable {
                     || (pending.mayWait() && e.code().equals(CommandException.UNKNOWN))) {
                 return false; // Mostly by the same file, from another server.
             }
-            refuse(
-                    pending,
-                    e.code(),
-                    refused("is not in force: " + e.getMessage(), "Reload it again later."));
+            refuse(pending, e.code(), refused("is not in force: " + e.getMessage(), "Reload it again later."));
         }
         return true;
     }
 
     /** Decides about a file, has the servers check it, and makes the next document. */
-    private FileChange plan(ClusterSpec file, Agreed agreed, boolean atStart)
-            throws RefusedFileException {
+    private FileChange plan(ClusterSpec file, Agreed agreed, boolean atStart) throws RefusedFileException {
         ConfigFilePolicy.Decision decision = ownFile.decide(file, agreed);
         if (decision instanceof ConfigFilePolicy.Unchanged) {
             return unchanged(agreed);
         }
         requireNewer(decision, agreed);
-        Optional<String> why =
-                cluster.whyNot(agreed.clusterSpec()).isEmpty()
-                        ? validator.validate(agreed, file, atStart)
-                        : host.whyNotOffered(agreed.clusterSpec(), file);
+        Optional<String> why = cluster.whyNot(agreed.clusterSpec()).isEmpty()
+                ? validator.validate(agreed, file, atStart)
+                : host.whyNotOffered(agreed.clusterSpec(), file);
         if (why.isPresent()) {
             throw refused(why.get(), CORRECT_IT);
         }
         String text = file.configuration().text();
-        String summary =
-                "version "
-                        + file.configuration().version()
-                        + " of the file changes "
-                        + ConfigDifferences.between(agreed.text(), text);
+        String summary = "version "
+                + file.configuration().version()
+                + " of the file changes "
+                + ConfigDifferences.between(agreed.text(), text);
         try {
-            DocumentDraft draft =
-                    new DocumentDraft(agreed.clusterSpec(), agreed.view()).configure(file);
-            ClusterSpec next =
-                    draft.build("the agent of " + host.self(), TextSanitizer.printable(summary));
+            DocumentDraft draft = new DocumentDraft(agreed.clusterSpec(), agreed.view()).configure(file);
+            ClusterSpec next = draft.build("the agent of " + host.self(), TextSanitizer.printable(summary));
             return new FileChange(
                     agreed,
                     planned(draft, ConfigDifferences.lines(agreed.text(), text)),
@@ -348,8 +329,7 @@ public final class ConfigReconciler implements AutoCloseable {
         }
     }
 
-    private void requireNewer(ConfigFilePolicy.Decision decision, Agreed agreed)
-            throws RefusedFileException {
+    private void requireNewer(ConfigFilePolicy.Decision decision, Agreed agreed) throws RefusedFileException {
         String path = ownFile.path().toString();
         if (decision instanceof ConfigFilePolicy.Stale stale) {
             throw refused(
@@ -360,26 +340,21 @@ public final class ConfigReconciler implements AutoCloseable {
                             + "`.");
         }
         if (decision instanceof ConfigFilePolicy.Ignored ignored) {
-            throw new RefusedFileException(
-                    Problem.of(
-                                    ProblemCode.CONFIG_DRIFT,
-                                    "%s is not in force: it changes %s, but its `version` is not above %d"
-                                            .formatted(
-                                                    path,
-                                                    ConfigDifferences.sentence(ignored.edited()),
-                                                    agreed.fileVersion()))
-                            .with("server", host.self())
-                            .withRemedy(
-                                    "Run `"
-                                            + ShellQuoting.flip("apply", path)
-                                            + "`, or drop the changes with `flip config --save`."));
+            throw new RefusedFileException(Problem.of(
+                            ProblemCode.CONFIG_DRIFT,
+                            "%s is not in force: it changes %s, but its `version` is not above %d"
+                                    .formatted(
+                                            path, ConfigDifferences.sentence(ignored.edited()), agreed.fileVersion()))
+                    .with("server", host.self())
+                    .withRemedy("Run `"
+                            + ShellQuoting.flip("apply", path)
+                            + "`, or drop the changes with `flip config --save`."));
         }
         if (decision instanceof ConfigFilePolicy.Outdated) {
-            throw new RefusedFileException(
-                    path
-                            + " is older than the configuration in force, which stays. `flip config --diff` shows what it lacks. To go back to this file, run `"
-                            + ShellQuoting.flip("apply", path)
-                            + "`.");
+            throw new RefusedFileException(path
+                    + " is older than the configuration in force, which stays. `flip config --diff` shows what it lacks. To go back to this file, run `"
+                    + ShellQuoting.flip("apply", path)
+                    + "`.");
         }
     }
 
@@ -395,9 +370,8 @@ public final class ConfigReconciler implements AutoCloseable {
     }
 
     private RefusedFileException refused(String why, String remedy) {
-        return new RefusedFileException(
-                Problem.of(ProblemCode.CONFIG_REFUSED, ownFile.path() + " " + why)
-                        .withRemedy(remedy));
+        return new RefusedFileException(Problem.of(ProblemCode.CONFIG_REFUSED, ownFile.path() + " " + why)
+                .withRemedy(remedy));
     }
 
     private void refuse(PendingFile pending, String code, RefusedFileException reason) {
@@ -413,33 +387,23 @@ public final class ConfigReconciler implements AutoCloseable {
 
     /** Ends the orders whose time is over. Returns the pause until the next look for that. */
     private Optional<Duration> endOrders(Agreed agreed) {
-        Optional<ConstraintTimers.Due> due =
-                constraintTimers.check(
-                        host.self(),
-                        agreed.view(),
-                        agreed.clusterSpec().revision().constraints(),
-                        System.currentTimeMillis(),
-                        System.nanoTime());
-        due.map(ConstraintTimers.Due::expired)
-                .filter(it -> !it.isEmpty())
-                .ifPresent(it -> proposeRemoval(agreed, it));
+        Optional<ConstraintTimers.Due> due = constraintTimers.check(
+                host.self(),
+                agreed.view(),
+                agreed.clusterSpec().revision().constraints(),
+                System.currentTimeMillis(),
+                System.nanoTime());
+        due.map(ConstraintTimers.Due::expired).filter(it -> !it.isEmpty()).ifPresent(it -> proposeRemoval(agreed, it));
         return due.map(ConstraintTimers.Due::nextCheck);
     }
 
     private void proposeRemoval(Agreed agreed, List<Constraint> over) {
-        String summary =
-                (over.stream().allMatch(it -> ConstraintTimers.isAbandoned(it, agreed.view()))
-                                ? "a command has lost its agent, which ends: "
-                                : "the time is over for: ")
-                        + ConfigDifferences.sentence(
-                                over.stream()
-                                        .map(
-                                                it ->
-                                                        it.sentence(
-                                                                agreed.clusterSpec()
-                                                                        .systems()
-                                                                        .values()))
-                                        .toList());
+        String summary = (over.stream().allMatch(it -> ConstraintTimers.isAbandoned(it, agreed.view()))
+                        ? "a command has lost its agent, which ends: "
+                        : "the time is over for: ")
+                + ConfigDifferences.sentence(over.stream()
+                        .map(it -> it.sentence(agreed.clusterSpec().systems().values()))
+                        .toList());
         try {
             proposals.requireAgreeable(agreed.clusterSpec());
             proposals.propose(

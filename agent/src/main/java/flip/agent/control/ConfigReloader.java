@@ -23,8 +23,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Reads the configuration file again on request. The cluster's part is proposed to the quorum. For
- * other changed keys a log line says that they need a restart. A file with errors changes nothing.
+ * Reads the configuration file again on request. The cluster's part is proposed to the quorum. For other changed keys a
+ * log line says that they need a restart. A file with errors changes nothing.
  */
 public final class ConfigReloader implements Runnable {
     /** Most errors in the status. {@code flip validate} shows all. */
@@ -59,23 +59,20 @@ public final class ConfigReloader implements Runnable {
 
     /** The problem of a file with errors; none without. */
     private static List<Problem> refusal(Path config, List<flip.agent.config.json.Problem> found) {
-        List<String> errors =
-                found.stream()
-                        .filter(it -> it.isError())
-                        .limit(MAX_SHOWN_ERRORS)
-                        .map(it -> it.line())
-                        .toList();
+        List<String> errors = found.stream()
+                .filter(it -> it.isError())
+                .limit(MAX_SHOWN_ERRORS)
+                .map(it -> it.line())
+                .toList();
         String message =
-                config
-                        + " has errors, and is refused: the configuration in force stays. "
-                        + String.join("; ", errors);
-        return errors.isEmpty()
-                ? List.of()
-                : List.of(Problem.of(ProblemCode.CONFIG_REFUSED, message));
+                config + " has errors, and is refused: the configuration in force stays. " + String.join("; ", errors);
+        return errors.isEmpty() ? List.of() : List.of(Problem.of(ProblemCode.CONFIG_REFUSED, message));
     }
 
     private static List<Problem> unsafe(Settings read) {
-        return read.unsafe().stream().map(it -> Problem.of(ProblemCode.CONFIG_UNSAFE, it)).toList();
+        return read.unsafe().stream()
+                .map(it -> Problem.of(ProblemCode.CONFIG_UNSAFE, it))
+                .toList();
     }
 
     /** Problems for the status: unsafe settings, and a file that was refused. */
@@ -128,7 +125,8 @@ public final class ConfigReloader implements Runnable {
 
     private CommandException hasErrors(ReadResult readResult) {
         return new CommandException(
-                CommandException.REFUSED, refusal(config, readResult.problems()).get(0).message());
+                CommandException.REFUSED,
+                refusal(config, readResult.problems()).get(0).message());
     }
 
     private List<String> restartKeys(Settings read) {
@@ -150,8 +148,7 @@ public final class ConfigReloader implements Runnable {
             return take(accepted.settings());
         }
         refusal = refusal(config, readResult.problems());
-        Events.of(EventCode.CONFIG_REFUSED)
-                .publish("{} has errors, and is refused: nothing changes", config);
+        Events.of(EventCode.CONFIG_REFUSED).publish("{} has errors, and is refused: nothing changes", config);
         return CompletableFuture.failedFuture(hasErrors(readResult));
     }
 
@@ -161,19 +158,13 @@ public final class ConfigReloader implements Runnable {
         configReconciler.reloadKeys(read.keys());
         List<String> restart = restartKeys(read);
         if (!restart.isEmpty()) {
-            Events.of(EventCode.CONFIG_WARNING)
-                    .publish("{}: needs a restart: {}", config, String.join(", ", restart));
+            Events.of(EventCode.CONFIG_WARNING).publish("{}: needs a restart: {}", config, String.join(", ", restart));
         }
         // An operator must not believe that a reload has revoked a key or a program.
-        Stream<Problem> notRevoked =
-                restart.stream()
-                        .filter(Set.of("key", "programs", "scripts_dir")::contains)
-                        .map(
-                                key ->
-                                        "the old `"
-                                                + key
-                                                + "` is in force until this agent is restarted")
-                        .map(it -> Problem.of(ProblemCode.RESTART_NEEDED, it));
+        Stream<Problem> notRevoked = restart.stream()
+                .filter(Set.of("key", "programs", "scripts_dir")::contains)
+                .map(key -> "the old `" + key + "` is in force until this agent is restarted")
+                .map(it -> Problem.of(ProblemCode.RESTART_NEEDED, it));
         unsafe = Stream.concat(unsafe(read).stream(), notRevoked).toList();
         return configReconciler.reload(read.clusterSpec()).thenApply(it -> new Result(it, restart));
     }

@@ -48,8 +48,7 @@ public final class DefaultAdminService implements AdminService {
     private final StepRecorder stepRecorder;
     private final MoveCounter moves = new MoveCounter();
     private final Supplier<MetricsExporter> exporter =
-            Suppliers.memoize(
-                    () -> new MetricsExporter(this::status, moves, MetricsExporter.CACHE_TIME));
+            Suppliers.memoize(() -> new MetricsExporter(this::status, moves, MetricsExporter.CACHE_TIME));
     private final StatusReader statusReader = new StatusReader();
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
@@ -74,10 +73,7 @@ public final class DefaultAdminService implements AdminService {
         addProblemSource(reload);
     }
 
-    /**
-     * Adds a source of problems and warnings to the status. Any thread asks it, and often, so it
-     * must not block.
-     */
+    /** Adds a source of problems and warnings to the status. Any thread asks it, and often, so it must not block. */
     public void addProblemSource(Supplier<List<Problem>> source) {
         statusReader.addProblemSource(source);
     }
@@ -107,7 +103,8 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public String plan(List<String> down, List<String> up) {
         NodeSnapshot snapshot = link.running().snapshot();
-        return PlanPreview.answer(snapshot.clusterSpec(), snapshot.view(), down, up).toJson();
+        return PlanPreview.answer(snapshot.clusterSpec(), snapshot.view(), down, up)
+                .toJson();
     }
 
     public void attach(EventJournal file) {
@@ -180,27 +177,21 @@ public final class DefaultAdminService implements AdminService {
         // No disk here may know the last epoch. But epochs grow more slowly than milliseconds.
         long floor = Math.min(Math.max(above, System.currentTimeMillis()), RecoveryOrder.MAX_FLOOR);
         ImmutableSortedSet<ServerId> ids =
-                lost.stream()
-                        .map(ServerId::new)
-                        .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
-        return link.query(
-                present -> {
-                    Optional<String> refusal = present.node().node().whyNotRecover(ids);
-                    if (refusal.isPresent()) {
-                        return RecoveryReport.refused(refusal.get());
-                    }
-                    // In a task of its own: an error in a step must stop the agent.
-                    present.node()
-                            .execute(() -> present.node().dispatch(new Event.Recover(ids, floor)));
-                    return RecoveryReport.of("the order was taken", present.node().status());
-                });
+                lost.stream().map(ServerId::new).collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
+        return link.query(present -> {
+            Optional<String> refusal = present.node().node().whyNotRecover(ids);
+            if (refusal.isPresent()) {
+                return RecoveryReport.refused(refusal.get());
+            }
+            // In a task of its own: an error in a step must stop the agent.
+            present.node().execute(() -> present.node().dispatch(new Event.Recover(ids, floor)));
+            return RecoveryReport.of("the order was taken", present.node().status());
+        });
     }
 
     @Override
     public RecoveryReport recovery() {
-        return link.query(
-                present ->
-                        RecoveryReport.of(
-                                present.node().node().recovery(), present.node().status()));
+        return link.query(present -> RecoveryReport.of(
+                present.node().node().recovery(), present.node().status()));
     }
 }

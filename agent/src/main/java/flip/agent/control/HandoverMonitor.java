@@ -42,10 +42,7 @@ final class HandoverMonitor {
         return baseTimeout.plus(handover.timeout());
     }
 
-    /**
-     * Refuses to take data from a server on which only their former settings work. No other server
-     * has those.
-     */
+    /** Refuses to take data from a server on which only their former settings work. No other server has those. */
     void requireCurrentSettings(List<Move> moves) {
         Set<ServerId> outdated = cluster.outdated();
         for (Move move : moves) {
@@ -54,7 +51,10 @@ final class HandoverMonitor {
                         CommandException.REFUSED,
                         ("%s could end up on no server: %s still runs on former settings, and %s has only the new ones."
                                         + " Correct the configuration first; `flip status` on %2$s says what has failed")
-                                .formatted(move.datum(), move.from().get(0), move.to().get(0)));
+                                .formatted(
+                                        move.datum(),
+                                        move.from().get(0),
+                                        move.to().get(0)));
             }
         }
     }
@@ -62,24 +62,21 @@ final class HandoverMonitor {
     /**
      * Waits until the data are held by their new owners.
      *
-     * @param isPlanned whether the plan has the moves already. After a failback it has them only
-     *     when the servers have ended their waits
+     * @param isPlanned whether the plan has the moves already. After a failback it has them only when the servers have
+     *     ended their waits
      * @param progress is told again and again what the wait is for
      * @return why the data have not arrived; empty if they have
      */
     Optional<String> awaitData(Handover handover, boolean isPlanned, Consumer<String> progress) {
         Stopwatch watch = Stopwatch.createStarted();
         Duration timeout = timeout(handover);
-        String what =
-                MoveText.of(handover.moves(), handover.document(), "to move", "to go")
-                        .orElse("the servers");
+        String what = MoveText.of(handover.moves(), handover.document(), "to move", "to go")
+                .orElse("the servers");
         long checkedEpoch = -1;
         while (!cluster.hasArrived(handover.moves())) {
             Optional<Agreed> now = cluster.agreed();
             boolean isLate = watch.elapsed().compareTo(baseTimeout) > 0;
-            if (now.isPresent()
-                    && (isPlanned || isLate)
-                    && now.get().view().epoch() != checkedEpoch) {
+            if (now.isPresent() && (isPlanned || isLate) && now.get().view().epoch() != checkedEpoch) {
                 checkedEpoch = now.get().view().epoch();
                 Optional<String> failure = failure(handover, now.get());
                 if (failure.isPresent()) {
@@ -90,8 +87,7 @@ final class HandoverMonitor {
                 return Optional.of("this server has lost its quorum");
             }
             if (watch.elapsed().compareTo(timeout) > 0) {
-                return Optional.of(
-                        "%d s were not enough for %s".formatted(timeout.toSeconds(), what));
+                return Optional.of("%d s were not enough for %s".formatted(timeout.toSeconds(), what));
             }
             progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
             Uninterruptibles.sleepUninterruptibly(isLate ? STATUS_PERIOD : POLL_PERIOD);
@@ -105,8 +101,8 @@ final class HandoverMonitor {
         }
         Optional<Move> failed = handover.failed(now.view());
         if (failed.isPresent()) {
-            return failed.map(
-                    it -> it.to().get(0) + " has failed to acquire " + it.datum().datum());
+            return failed.map(it ->
+                    it.to().get(0) + " has failed to acquire " + it.datum().datum());
         }
         return handover.diverted(now.clusterSpec(), now.view())
                 .map(it -> it.datum().datum() + " no longer goes to " + it.to().get(0));
@@ -122,9 +118,7 @@ final class HandoverMonitor {
         Stopwatch watch = Stopwatch.createStarted();
         Duration timeout = baseTimeout.plus(releaseTimeout);
         while (true) {
-            String behind =
-                    ConfigDifferences.sentence(
-                            Lists.transform(cluster.behind(epoch), ServerId::value));
+            String behind = ConfigDifferences.sentence(Lists.transform(cluster.behind(epoch), ServerId::value));
             if (behind.isEmpty()) {
                 return Optional.empty();
             }
@@ -136,9 +130,7 @@ final class HandoverMonitor {
         }
     }
 
-    /**
-     * Waits until all data are held as the plan says. Returns why they are not; empty if they are.
-     */
+    /** Waits until all data are held as the plan says. Returns why they are not; empty if they are. */
     Optional<String> awaitAll(Duration acquireTimeout, Consumer<String> progress) {
         Stopwatch watch = Stopwatch.createStarted();
         Duration timeout = baseTimeout.plus(acquireTimeout);
@@ -154,28 +146,21 @@ final class HandoverMonitor {
         return Optional.empty();
     }
 
-    /**
-     * Waits until the data that have lost their leader belong to the next one. Returns those that
-     * do not.
-     */
+    /** Waits until the data that have lost their leader belong to the next one. Returns those that do not. */
     Optional<String> awaitLeaders(Handover handover, Consumer<String> progress) {
         Stopwatch watch = Stopwatch.createStarted();
         for (SystemSpec spec : handover.leaderless()) {
             String path = spec.supervision().follow().orElseThrow();
             while (cluster.agreed()
-                    .filter(
-                            it ->
-                                    Placement.of(spec, it.view()).values().stream()
-                                            .noneMatch(List::isEmpty))
+                    .filter(it ->
+                            Placement.of(spec, it.view()).values().stream().noneMatch(List::isEmpty))
                     .isEmpty()) {
                 if (watch.elapsed().compareTo(baseTimeout) > 0) {
-                    return Optional.of(
-                            "system %s is on no server, because %s has no leader on a fit one"
-                                    .formatted(spec.name(), path));
+                    return Optional.of("system %s is on no server, because %s has no leader on a fit one"
+                            .formatted(spec.name(), path));
                 }
                 progress.accept(
-                        "waiting up to %d s for the next leader of %s"
-                                .formatted(baseTimeout.toSeconds(), path));
+                        "waiting up to %d s for the next leader of %s".formatted(baseTimeout.toSeconds(), path));
                 Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
             }
         }

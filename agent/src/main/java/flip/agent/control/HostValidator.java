@@ -31,8 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks a new configuration against this host. A mistyped name would make all servers give up
- * their data.
+ * Checks a new configuration against this host. A mistyped name would make all servers give up their data.
  *
  * @param settings as at the start of the agent
  * @param programs looks for the program of a check, job or hook
@@ -48,18 +47,16 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
     /** Reason why this host refuses a configuration, to follow its name; empty if none. */
     Optional<String> whyNotOffered(ClusterSpec before, ClusterSpec next) {
         List<String> known = ownAddresses(before);
-        List<String> foreign =
-                ownAddresses(next).stream()
-                        .filter(it -> !known.contains(it) && isForeign(it))
-                        .toList();
+        List<String> foreign = ownAddresses(next).stream()
+                .filter(it -> !known.contains(it) && isForeign(it))
+                .toList();
         // Behind NAT, a server is not reached at an address of its own.
         if (!foreign.isEmpty() && !known.stream().allMatch(HostValidator::isForeign)) {
             return Optional.of(
                     "gives %s the `ip` %s, which that host does not have, and is refused: correct it, or first add it there"
                             .formatted(self(), String.join(", ", foreign)));
         }
-        Set<String> interfaces =
-                Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
+        Set<String> interfaces = Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
         if (!interfaces.isEmpty()) {
             return Optional.of(
                     "names the interface %s, which %s does not have, and is refused: nothing changes. For that server alone, write another one in `servers.%s.config`"
@@ -70,36 +67,27 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
         paths.removeAll(ProgramAllowlist.pathsIn(before));
         paths.removeIf(settings.scriptsDirs()::offers);
         if (!paths.isEmpty()) {
-            return Optional.of(
-                    "names "
-                            + String.join(", ", paths)
-                            + ", and is refused by "
-                            + self()
-                            + ": first list it in \"programs\" on every server, and restart the agents");
+            return Optional.of("names "
+                    + String.join(", ", paths)
+                    + ", and is refused by "
+                    + self()
+                    + ": first list it in \"programs\" on every server, and restart the agents");
         }
-        Set<String> missing =
-                new LinkedHashSet<>(
-                        Sets.difference(missingPrograms(next), missingPrograms(before)));
+        Set<String> missing = new LinkedHashSet<>(Sets.difference(missingPrograms(next), missingPrograms(before)));
         Sets.difference(users(next), users(before))
                 .forEach(user -> Account.launchError(user).ifPresent(missing::add));
-        return Optional.of(
-                        "is refused by "
-                                + self()
-                                + ", and nothing changes: "
-                                + String.join("; ", missing))
+        return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", missing))
                 .filter(it -> !missing.isEmpty());
     }
 
     private List<String> ownAddresses(ClusterSpec of) {
-        return of.configuration()
-                .roster()
-                .find(self())
-                .map(Server::hosts)
-                .orElse(ImmutableList.of());
+        return of.configuration().roster().find(self()).map(Server::hosts).orElse(ImmutableList.of());
     }
 
     private static boolean isForeign(String host) {
-        return IpAddress.parse(host).filter(it -> !it.inetAddress().isLoopbackAddress()).isPresent()
+        return IpAddress.parse(host)
+                        .filter(it -> !it.inetAddress().isLoopbackAddress())
+                        .isPresent()
                 && !HostAddress.isOfThisHost(host);
     }
 
@@ -116,11 +104,9 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
         return of.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self()))
                 .flatMap(HostValidator::programsOf)
-                .flatMap(
-                        it ->
-                                programs.apply(it) instanceof Found.Missing nothing
-                                        ? Stream.of(nothing.reason())
-                                        : Stream.empty())
+                .flatMap(it -> programs.apply(it) instanceof Found.Missing nothing
+                        ? Stream.of(nothing.reason())
+                        : Stream.empty())
                 .collect(ImmutableSet.toImmutableSet());
     }
 
@@ -136,13 +122,9 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
     }
 
     private static Stream<Program> programsOf(SystemSpec spec) {
-        Stream<Program> scripts =
-                spec.toolNames().stream()
-                        .filter(
-                                name ->
-                                        !name.equals(ResourceAgent.JOBS)
-                                                && !name.startsWith(ResourceAgent.PLUGIN))
-                        .map(name -> new Program(ImmutableList.of(name)));
+        Stream<Program> scripts = spec.toolNames().stream()
+                .filter(name -> !name.equals(ResourceAgent.JOBS) && !name.startsWith(ResourceAgent.PLUGIN))
+                .map(name -> new Program(ImmutableList.of(name)));
         return Stream.concat(scripts, spec.supervision().programs().stream());
     }
 
@@ -153,7 +135,10 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
     /** The command that brings back the configuration from before the last change made here. */
     String undoByFile(long revision) {
         return ShellQuoting.line(
-                "flip", "apply", "--force", before(revision).path().toAbsolutePath().toString());
+                "flip",
+                "apply",
+                "--force",
+                before(revision).path().toAbsolutePath().toString());
     }
 
     /** Keeps a configuration for that command. */

@@ -41,11 +41,7 @@ final class KeyExchange {
     /** Nonces of the questions that this server has answered, the oldest first. */
     private final Set<Long> answered = new LinkedHashSet<>();
 
-    KeyExchange(
-            ServerId self,
-            ClusterAccess cluster,
-            Supplier<List<String>> secrets,
-            Duration timeout) {
+    KeyExchange(ServerId self, ClusterAccess cluster, Supplier<List<String>> secrets, Duration timeout) {
         this.self = self;
         this.cluster = cluster;
         this.secrets = secrets;
@@ -55,12 +51,10 @@ final class KeyExchange {
     /** Takes a message about keys, and returns the answer. Only on the event loop. */
     Optional<Message.Body> received(ServerId from, Message.Body body) {
         if (body instanceof Message.KeysWanted wanted && mayAnswer(wanted.nonce())) {
-            return Optional.of(
-                    new Message.KeysOffered(wanted.nonce(), ImmutableList.copyOf(secrets.get())));
+            return Optional.of(new Message.KeysOffered(wanted.nonce(), ImmutableList.copyOf(secrets.get())));
         }
         if (body instanceof Message.KeysOffered offer && !offer.secrets().isEmpty()) {
-            Optional.ofNullable(questions.get(offer.nonce()))
-                    .ifPresent(answers -> answers.put(from, offer.secrets()));
+            Optional.ofNullable(questions.get(offer.nonce())).ifPresent(answers -> answers.put(from, offer.secrets()));
         }
         return Optional.empty();
     }
@@ -75,11 +69,10 @@ final class KeyExchange {
     }
 
     /**
-     * Asks servers for their secrets until each has given a good answer, or the time is over.
-     * Returns the latest answers.
+     * Asks servers for their secrets until each has given a good answer, or the time is over. Returns the latest
+     * answers.
      */
-    Map<ServerId, List<String>> ask(
-            Set<ServerId> servers, Predicate<Map<ServerId, List<String>>> isEnough) {
+    Map<ServerId, List<String>> ask(Set<ServerId> servers, Predicate<Map<ServerId, List<String>>> isEnough) {
         SecureRandom random = new SecureRandom();
         Map<ServerId, List<String>> answers = new ConcurrentHashMap<>();
         List<Long> nonces = new ArrayList<>();

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A copy of the last file without errors that an agent has read. A file that is no JSON tells
- * neither key nor folders. So a member takes those from the copy, and still starts. The copy may
- * have the key, and is as private as the rest of {@code data_dir}.
+ * A copy of the last file without errors that an agent has read. A file that is no JSON tells neither key nor folders.
+ * So a member takes those from the copy, and still starts. The copy may have the key, and is as private as the rest of
+ * {@code data_dir}.
  */
 public final class LastValidFile {
     private LastValidFile() {}
@@ -35,17 +35,13 @@ public final class LastValidFile {
             SideFile copy = in(running.dataDir());
             LocalIdSource self = new LocalIdSource.Named(running.self().value());
             if (!copy.read().equals(Optional.of(text))
-                    && ConfigurationFile.read(text, config, self, false)
-                            instanceof ReadResult.Accepted accepted
+                    && ConfigurationFile.read(text, config, self, false) instanceof ReadResult.Accepted accepted
                     && accepted.settings().dataDir().equals(running.dataDir())) {
                 copy.write(text);
             }
         } catch (ConfigurationFile.UnreadableFileException | DataDirException e) {
             Events.of(EventCode.FILE_FAILED)
-                    .publish(
-                            "no copy of {} is kept for a start with a broken file: {}",
-                            config,
-                            e.getMessage());
+                    .publish("no copy of {} is kept for a start with a broken file: {}", config, e.getMessage());
         }
     }
 

@@ -18,10 +18,7 @@ import flip.systems.catalog.Document;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * This server's configuration file, and the last configuration in force that it agreed with.
- * Thread-safe.
- */
+/** This server's configuration file, and the last configuration in force that it agreed with. Thread-safe. */
 final class LocalConfigFile {
 
     private final Path path;
@@ -62,8 +59,7 @@ final class LocalConfigFile {
     /** Reads only the cluster's part, because a file may remove this very server. */
     private Optional<ClusterSpec> readFromDisk() {
         try {
-            return Optional.of(
-                    new AgreedSpecReader(started.self()).read(ConfigurationFile.text(path)));
+            return Optional.of(new AgreedSpecReader(started.self()).read(ConfigurationFile.text(path)));
         } catch (ConfigurationFile.UnreadableFileException | IllegalArgumentException broken) {
             return Optional.empty();
         }
@@ -88,7 +84,8 @@ final class LocalConfigFile {
         ConfigVersion inForce = agreed.clusterSpec().configuration().file();
         if (!comparedWith.equals(Optional.of(inForce))) {
             comparedWith = Optional.of(inForce);
-            agrees = latest.filter(it -> policy.isSame(it, agreed.clusterSpec())).isPresent();
+            agrees =
+                    latest.filter(it -> policy.isSame(it, agreed.clusterSpec())).isPresent();
             if (agrees) {
                 remember(Document.filePart(agreed.text()));
             }
@@ -103,9 +100,7 @@ final class LocalConfigFile {
                 note.write(text);
             } catch (DataDirException e) {
                 Events.of(EventCode.FILE_FAILED)
-                        .publish(
-                                "{}; after a restart, a changed file may be refused as stale",
-                                e.getMessage());
+                        .publish("{}; after a restart, a changed file may be refused as stale", e.getMessage());
             }
         }
     }

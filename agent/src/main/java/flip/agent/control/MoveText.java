@@ -33,33 +33,23 @@ final class MoveText {
      * @param go the verb if they do not
      */
     static Optional<String> of(List<Move> moves, ClusterSpec document, String move, String go) {
-        List<Move> gains = moves.stream().filter(it -> !it.from().containsAll(it.to())).toList();
+        List<Move> gains =
+                moves.stream().filter(it -> !it.from().containsAll(it.to())).toList();
         if (gains.isEmpty()) {
             return Optional.empty();
         }
-        String what =
-                gains.size() <= MAX_NAMED
-                        ? String.join(", ", Lists.transform(gains, it -> it.datum().datum()))
-                        : gains.size() + " " + plural(gains, document);
-        String verb =
-                gains.stream().allMatch(Move::isHandover)
-                        ? move + " from " + names(gains.stream().flatMap(it -> it.from().stream()))
-                        : go;
-        return Optional.of(
-                what
-                        + " "
-                        + verb
-                        + " to "
-                        + names(
-                                gains.stream()
-                                        .flatMap(
-                                                it ->
-                                                        it.to().stream()
-                                                                .filter(
-                                                                        to ->
-                                                                                !it.from()
-                                                                                        .contains(
-                                                                                                to)))));
+        String what = gains.size() <= MAX_NAMED
+                ? String.join(", ", Lists.transform(gains, it -> it.datum().datum()))
+                : gains.size() + " " + plural(gains, document);
+        String verb = gains.stream().allMatch(Move::isHandover)
+                ? move + " from " + names(gains.stream().flatMap(it -> it.from().stream()))
+                : go;
+        return Optional.of(what
+                + " "
+                + verb
+                + " to "
+                + names(gains.stream()
+                        .flatMap(it -> it.to().stream().filter(to -> !it.from().contains(to)))));
     }
 
     /** Warns of the moves that only an election or later reports decide. */
@@ -67,51 +57,38 @@ final class MoveText {
         List<String> warnings = new ArrayList<>();
         for (SystemSpec spec : next.systems().values()) {
             Optional<String> path = spec.supervision().follow();
-            Optional<String> formerPath =
-                    Optional.ofNullable(before.systems().get(spec.name()))
-                            .flatMap(it -> it.supervision().follow());
+            Optional<String> formerPath = Optional.ofNullable(before.systems().get(spec.name()))
+                    .flatMap(it -> it.supervision().follow());
             SystemSpec former = before.systems().get(spec.name());
             if (spec.hasRoleCheck() != (former != null && former.hasRoleCheck())) {
-                warnings.add(
-                        "after this change, system "
-                                + spec.name()
-                                + (spec.hasRoleCheck()
-                                        ? " goes to its primary, or to no server"
-                                        : " may leave its primary"));
+                warnings.add("after this change, system "
+                        + spec.name()
+                        + (spec.hasRoleCheck() ? " goes to its primary, or to no server" : " may leave its primary"));
             }
             if (!path.equals(formerPath)) {
-                warnings.add(
-                        "after this change, system "
-                                + spec.name()
-                                + path.map(
-                                                it ->
-                                                        " goes to the leader of "
-                                                                + it
-                                                                + ", or to no server")
-                                        .orElse(" leaves its leader for its usual servers"));
+                warnings.add("after this change, system "
+                        + spec.name()
+                        + path.map(it -> " goes to the leader of " + it + ", or to no server")
+                                .orElse(" leaves its leader for its usual servers"));
             } else if (path.isPresent() && moves.stream().anyMatch(it -> it.unassigns(spec))) {
-                warnings.add(
-                        "after this change, system %s is on no server until %s has another leader"
-                                .formatted(spec.name(), path.get()));
+                warnings.add("after this change, system %s is on no server until %s has another leader"
+                        .formatted(spec.name(), path.get()));
             }
         }
         return warnings;
     }
 
-    /**
-     * Warns of the data with several steps that stay on their server, but are interrupted there.
-     */
+    /** Warns of the data with several steps that stay on their server, but are interrupted there. */
     static List<String> restartWarnings(List<Move> moves, ClusterSpec before, ClusterSpec next) {
         Map<DatumName, ConfiguredDatum> staying = configuredData(before);
-        moves.stream()
-                .filter(it -> Collections.disjoint(it.from(), it.to()))
-                .forEach(it -> staying.remove(it.datum()));
+        moves.stream().filter(it -> Collections.disjoint(it.from(), it.to())).forEach(it -> staying.remove(it.datum()));
         List<String> reacquired = new ArrayList<>();
         List<String> restarted = new ArrayList<>();
         for (ConfiguredDatum datum : configuredData(next).values()) {
             ConfiguredDatum former = staying.get(datum.name());
             if (former == null
-                    || (former.spec().steps().size() == 1 && datum.spec().steps().size() == 1)) {
+                    || (former.spec().steps().size() == 1
+                            && datum.spec().steps().size() == 1)) {
                 continue;
             }
             if (!former.worksLike(datum)) {
@@ -122,8 +99,7 @@ final class MoveText {
         }
         List<String> warnings = new ArrayList<>();
         if (!reacquired.isEmpty()) {
-            warnings.add(
-                    "all steps of " + firstOf(reacquired) + " are released and acquired again");
+            warnings.add("all steps of " + firstOf(reacquired) + " are released and acquired again");
         }
         if (!restarted.isEmpty()) {
             warnings.add("the job of " + firstOf(restarted) + " restarts");
@@ -150,24 +126,16 @@ final class MoveText {
     }
 
     private static String plural(List<Move> moves, ClusterSpec document) {
-        List<Resource> kinds =
-                document.systems().values().stream()
-                        .filter(
-                                spec ->
-                                        moves.stream()
-                                                .anyMatch(
-                                                        it ->
-                                                                it.datum()
-                                                                        .system()
-                                                                        .equals(spec.name())))
-                        .map(Resource::of)
-                        .distinct()
-                        .toList();
+        List<Resource> kinds = document.systems().values().stream()
+                .filter(spec ->
+                        moves.stream().anyMatch(it -> it.datum().system().equals(spec.name())))
+                .map(Resource::of)
+                .distinct()
+                .toList();
         if (kinds.contains(Resource.DATUM)) {
             return "data";
         }
-        return String.join(
-                " and ", Lists.transform(kinds, it -> it == Resource.JOB ? "jobs" : "addresses"));
+        return String.join(" and ", Lists.transform(kinds, it -> it == Resource.JOB ? "jobs" : "addresses"));
     }
 
     private static String names(Stream<ServerId> servers) {
@@ -180,22 +148,16 @@ final class MoveText {
         Map<DatumName, String> groups = new TreeMap<>();
         for (SystemSpec spec : next.systems().values()) {
             for (DataGroup group : spec.groups()) {
-                group.data()
-                        .forEach(
-                                it ->
-                                        groups.put(
-                                                new DatumName(spec.name(), it.id()), group.name()));
+                group.data().forEach(it -> groups.put(new DatumName(spec.name(), it.id()), group.name()));
             }
         }
         return moves.stream()
-                .map(
-                        it ->
-                                new CommandResponse.Moved(
-                                        it.datum().system(),
-                                        it.datum().datum(),
-                                        groups.getOrDefault(it.datum(), ""),
-                                        Lists.transform(it.from(), ServerId::value),
-                                        Lists.transform(it.to(), ServerId::value)))
+                .map(it -> new CommandResponse.Moved(
+                        it.datum().system(),
+                        it.datum().datum(),
+                        groups.getOrDefault(it.datum(), ""),
+                        Lists.transform(it.from(), ServerId::value),
+                        Lists.transform(it.to(), ServerId::value)))
                 .toList();
     }
 }

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs commands, each on a thread of its own. A long one answers early, and goes on whether or not
- * its client stays. Thread-safe.
+ * Runs commands, each on a thread of its own. A long one answers early, and goes on whether or not its client stays.
+ * Thread-safe.
  */
 final class Operations {
     /** Time after which a command answers with its progress. */
@@ -36,11 +36,10 @@ final class Operations {
     private static final Duration RETENTION = Duration.ofMinutes(10);
 
     private final Map<String, Operation> running = new HashMap<>();
-    private final Cache<String, Operation> ended =
-            CacheBuilder.newBuilder()
-                    .maximumSize(MAX_OPERATIONS)
-                    .expireAfterWrite(RETENTION)
-                    .build();
+    private final Cache<String, Operation> ended = CacheBuilder.newBuilder()
+            .maximumSize(MAX_OPERATIONS)
+            .expireAfterWrite(RETENTION)
+            .build();
 
     private static final class Operation {
         final String id = UUID.randomUUID().toString();
@@ -75,26 +74,21 @@ final class Operations {
             }
         }
         if (running.size() >= MAX_OPERATIONS
-                || running.values().stream().filter(it -> !it.first.isDone()).count()
-                        >= MAX_UNANSWERED) {
+                || running.values().stream().filter(it -> !it.first.isDone()).count() >= MAX_UNANSWERED) {
             throw new CommandException(
-                    CommandException.REFUSED,
-                    running.size() + " commands are under way on this server: try again");
+                    CommandException.REFUSED, running.size() + " commands are under way on this server: try again");
         }
         Operation operation = new Operation(request);
         running.put(operation.id, operation);
-        CompletableFuture<CommandResponse> result =
-                Threads.supplyAsync(() -> work.apply(operation::report));
-        Future<?> unused =
-                result.whenComplete(
-                        (answer, failure) -> {
-                            end(operation, result);
-                            if (failure == null) {
-                                operation.first.complete(answer);
-                            } else {
-                                operation.first.completeExceptionally(failure);
-                            }
-                        });
+        CompletableFuture<CommandResponse> result = Threads.supplyAsync(() -> work.apply(operation::report));
+        Future<?> unused = result.whenComplete((answer, failure) -> {
+            end(operation, result);
+            if (failure == null) {
+                operation.first.complete(answer);
+            } else {
+                operation.first.completeExceptionally(failure);
+            }
+        });
         return operation.first.copy();
     }
 
@@ -106,9 +100,7 @@ final class Operations {
         }
     }
 
-    /**
-     * The latest answer of a command that has answered early. Throws what the command has thrown.
-     */
+    /** The latest answer of a command that has answered early. Throws what the command has thrown. */
     synchronized CommandResponse latest(String id) {
         Operation operation = running.containsKey(id) ? running.get(id) : ended.getIfPresent(id);
         if (operation == null) {

@@ -20,12 +20,7 @@ record PlannedChange(
         List<String> differences,
         List<String> warnings) {
     /** A change without warnings. */
-    PlannedChange(
-            DocumentDraft draft,
-            String summary,
-            String undo,
-            String hint,
-            List<String> differences) {
+    PlannedChange(DocumentDraft draft, String summary, String undo, String hint, List<String> differences) {
         this(draft, summary, undo, hint, differences, List.of());
     }
 
@@ -35,8 +30,6 @@ record PlannedChange(
     }
 
     boolean isEmpty() {
-        return differences.isEmpty()
-                && !draft.hasOtherConstraintsOrKeys()
-                && !draft.endsManualChanges();
+        return differences.isEmpty() && !draft.hasOtherConstraintsOrKeys() && !draft.endsManualChanges();
     }
 }

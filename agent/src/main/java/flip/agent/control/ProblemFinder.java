@@ -77,10 +77,7 @@ final class ProblemFinder {
         if (status.view().isFormed()) {
             addServers();
         }
-        status.systems()
-                .forEach(
-                        (name, system) ->
-                                system.groups().values().forEach(it -> addGroup(name, it)));
+        status.systems().forEach((name, system) -> system.groups().values().forEach(it -> addGroup(name, it)));
         status.view().conditions().forEach(this::addConditions);
         agent.systems().forEach(this::addPrimaries);
         status.view().exclusions().forEach(this::addExclusion);
@@ -97,32 +94,28 @@ final class ProblemFinder {
         switch (order.kind()) {
             case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
             case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
-                    add(
-                            Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
-                                    .withRemedy(
-                                            order.kind() == Constraint.Kind.DRILL
-                                                    ? "It ends by itself."
-                                                    : "To end that, run `" + undo(order) + "`.")
-                                    .with("server", order.server()));
+                add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
+                        .withRemedy(
+                                order.kind() == Constraint.Kind.DRILL
+                                        ? "It ends by itself."
+                                        : "To end that, run `" + undo(order) + "`.")
+                        .with("server", order.server()));
             case FAILBACK -> {} // It acts once, and does not last.
         }
     }
 
     private String undo(Constraint order) {
-        String datum =
-                agent.systems().stream()
-                        .filter(it -> it.name().equals(order.system()))
-                        .map(it -> it.displayName(order.group()))
-                        .findFirst()
-                        .orElse(order.group());
-        Stream<String> words =
-                switch (order.kind()) {
-                    case DRAIN, DRAIN_STEP -> Stream.of("undrain", order.server());
-                    case BAN -> Stream.of("unban", order.server(), order.system(), datum);
-                    default -> Stream.of("failback", order.system(), datum);
-                };
-        return "flip "
-                + ShellQuoting.line(words.filter(it -> !it.isEmpty()).toArray(String[]::new));
+        String datum = agent.systems().stream()
+                .filter(it -> it.name().equals(order.system()))
+                .map(it -> it.displayName(order.group()))
+                .findFirst()
+                .orElse(order.group());
+        Stream<String> words = switch (order.kind()) {
+            case DRAIN, DRAIN_STEP -> Stream.of("undrain", order.server());
+            case BAN -> Stream.of("unban", order.server(), order.system(), datum);
+            default -> Stream.of("failback", order.system(), datum);
+        };
+        return "flip " + ShellQuoting.line(words.filter(it -> !it.isEmpty()).toArray(String[]::new));
     }
 
     private boolean hasQuorum() {
@@ -131,24 +124,16 @@ final class ProblemFinder {
 
     private void addQuorum() {
         if (!status.view().isFormed()) {
-            add(
-                    Problem.of(
-                            ProblemCode.NO_CLUSTER,
-                            "waiting: "
-                                    + status.waitingFor().orElse("the cluster is not formed yet")));
+            add(Problem.of(
+                    ProblemCode.NO_CLUSTER, "waiting: " + status.waitingFor().orElse("the cluster is not formed yet")));
             return;
         }
-        status.waitingFor()
-                .ifPresent(why -> addHere(Problem.of(ProblemCode.NOT_JOINED, "waiting: " + why)));
+        status.waitingFor().ifPresent(why -> addHere(Problem.of(ProblemCode.NOT_JOINED, "waiting: " + why)));
         if (!hasQuorum()) {
-            add(
-                    Problem.of(
-                            ProblemCode.NO_QUORUM,
-                            "no quorum: %d of %d voters reached, %d needed"
-                                    .formatted(
-                                            status.reachedVoters(),
-                                            status.voters(),
-                                            status.quorum())));
+            add(Problem.of(
+                    ProblemCode.NO_QUORUM,
+                    "no quorum: %d of %d voters reached, %d needed"
+                            .formatted(status.reachedVoters(), status.voters(), status.quorum())));
         } else if (!status.leased() && status.view().isUp(self)) {
             add(ProblemCode.NO_LEASE, self, "has no lease");
         }
@@ -166,10 +151,7 @@ final class ProblemFinder {
 
     private void addServer(ServerId id, ServerStatus server, boolean isBehind) {
         if (server.inOtherCluster()) {
-            add(
-                    ProblemCode.OTHER_CLUSTER,
-                    id,
-                    "runs in another cluster, so data may have two owners");
+            add(ProblemCode.OTHER_CLUSTER, id, "runs in another cluster, so data may have two owners");
         } else if (!server.state().equals("up")) {
             add(ProblemCode.SERVER_DOWN, id, "is " + server.state());
         } else if (server.suspected()) {
@@ -179,10 +161,7 @@ final class ProblemFinder {
             if (isBehind && !isPaused() && hasHadTime(server, server.behind())) {
                 add(ProblemCode.SERVER_BEHIND, id, "has not carried out the last agreement");
             }
-            if (!id.equals(self)
-                    && server.reached()
-                    && !server.leased()
-                    && hasHadTime(server, server.since())) {
+            if (!id.equals(self) && server.reached() && !server.leased() && hasHadTime(server, server.since())) {
                 add(ProblemCode.NO_LEASE, id, "has no lease");
             }
             server.problems().forEach(told -> addTold(id, told));
@@ -194,19 +173,14 @@ final class ProblemFinder {
         return elapsed.minus(server.silent()).compareTo(SETTLE_TIMEOUT) > 0;
     }
 
-    /**
-     * Adds a problem that a server tells all others. Of some of its own, this server knows more.
-     */
+    /** Adds a problem that a server tells all others. Of some of its own, this server knows more. */
     private void addTold(ServerId id, Header.Problem told) {
         boolean own = id.equals(self);
         switch (told) {
             case DATA_MISSING -> {} // Each datum gets a problem of its own.
             case DISK -> {
                 if (!own) {
-                    add(
-                            ProblemCode.DISK_FAILED,
-                            id,
-                            "cannot write to its disk: its vote is missing");
+                    add(ProblemCode.DISK_FAILED, id, "cannot write to its disk: its vote is missing");
                 }
             }
             case OUTDATED_SETTINGS -> {
@@ -226,28 +200,21 @@ final class ProblemFinder {
                 }
             }
             case SLOW_DISK ->
-                    add(
-                            ProblemCode.DISK_SLOW,
-                            id,
-                            "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers");
-            case LEAVING ->
-                    add(ProblemCode.SERVER_LEAVING, id, "is leaving, and still releases data");
-            case DETOUR ->
-                    add(
-                            ProblemCode.DETOUR,
-                            id,
-                            "reaches another server only through a third: a link is cut");
+                add(
+                        ProblemCode.DISK_SLOW,
+                        id,
+                        "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers");
+            case LEAVING -> add(ProblemCode.SERVER_LEAVING, id, "is leaving, and still releases data");
+            case DETOUR -> add(ProblemCode.DETOUR, id, "reaches another server only through a third: a link is cut");
         }
     }
 
     private void addGroup(String system, GroupStatus group) {
-        group.data()
-                .forEach(
-                        (datum, here) -> {
-                            DatumName name = new DatumName(system, datum);
-                            addPlacement(name, group);
-                            addFailure(name, here);
-                        });
+        group.data().forEach((datum, here) -> {
+            DatumName name = new DatumName(system, datum);
+            addPlacement(name, group);
+            addFailure(name, here);
+        });
     }
 
     private void addPlacement(DatumName name, GroupStatus group) {
@@ -262,14 +229,10 @@ final class ProblemFinder {
                 String verb = group.outage() == Outage.CERTAIN ? "is" : "may be";
                 String where = isOutage ? verb + " on no server: " : "is not on " + owner + ": ";
                 ProblemCode code = isOutage ? ProblemCode.OUTAGE : ProblemCode.NOT_HELD;
-                Problem problem =
-                        cause.partial()
-                                ? problem(code, name, cause.text()).with("partial", "true")
-                                : problem(code, name, where + cause.text());
-                add(
-                        problem.with("server", owner)
-                                .with("cause", cause.label())
-                                .withRemedy(cause.remedy()));
+                Problem problem = cause.partial()
+                        ? problem(code, name, cause.text()).with("partial", "true")
+                        : problem(code, name, where + cause.text());
+                add(problem.with("server", owner).with("cause", cause.label()).withRemedy(cause.remedy()));
             }
         }
     }
@@ -277,10 +240,8 @@ final class ProblemFinder {
     private void addPrimaries(SystemSpec spec) {
         List<ServerId> primaries = Primaries.of(spec, status.view());
         if (primaries.size() > 1 && spec.kind() != SystemSpec.Kind.REPLICATE) {
-            String message =
-                    "%s has %d primaries: %s"
-                            .formatted(
-                                    spec.name(), primaries.size(), Joiner.on(", ").join(primaries));
+            String message = "%s has %d primaries: %s"
+                    .formatted(spec.name(), primaries.size(), Joiner.on(", ").join(primaries));
             add(Problem.of(ProblemCode.MULTIPLE_PRIMARIES, message).with("system", spec.name()));
         }
     }
@@ -288,19 +249,10 @@ final class ProblemFinder {
     private Problem unowned(DatumName name) {
         return vacancies
                 .computeIfAbsent(name.system(), system -> vacancy(name))
-                .map(
-                        why ->
-                                problem(
-                                                ProblemCode.NO_ELIGIBLE_SERVER,
-                                                name,
-                                                "is on no server: " + why.text())
-                                        .withRemedy(why.remedy()))
-                .orElseGet(
-                        () ->
-                                Problem.of(
-                                                ProblemCode.NO_ELIGIBLE_SERVER,
-                                                "nobody can hold " + describe(name))
-                                        .withDatum(name));
+                .map(why -> problem(ProblemCode.NO_ELIGIBLE_SERVER, name, "is on no server: " + why.text())
+                        .withRemedy(why.remedy()))
+                .orElseGet(() -> Problem.of(ProblemCode.NO_ELIGIBLE_SERVER, "nobody can hold " + describe(name))
+                        .withDatum(name));
     }
 
     /** Why no leader or primary has a datum. */
@@ -315,24 +267,19 @@ final class ProblemFinder {
 
     private Optional<Vacancy> vacancy(SystemSpec spec, DataGroup group) {
         if (spec.hasRoleCheck()) {
-            return Optional.of(
-                    new Vacancy(
-                            Primaries.whyUnowned(spec, status.view(), group),
-                            "Bring the primary back, or promote a standby. `flip explain` has the result of each check."));
+            return Optional.of(new Vacancy(
+                    Primaries.whyUnowned(spec, status.view(), group),
+                    "Bring the primary back, or promote a standby. `flip explain` has the result of each check."));
         }
-        String remedy =
-                "Run a candidate on a fit server of the system. Stop a leader on any other server.";
-        return Leadership.whyUnowned(spec, status.view(), group)
-                .map(why -> new Vacancy(why, remedy));
+        String remedy = "Run a candidate on a fit server of the system. Stop a leader on any other server.";
+        return Leadership.whyUnowned(spec, status.view(), group).map(why -> new Vacancy(why, remedy));
     }
 
     /** Returns whether a server says that it lacks data. Its silence is another problem. */
     private boolean isLacking(ServerId id) {
         ServerStatus server = status.servers().get(id);
         return id.equals(self)
-                || (server != null
-                        && !server.suspected()
-                        && server.problems().contains(Header.Problem.DATA_MISSING));
+                || (server != null && !server.suspected() && server.problems().contains(Header.Problem.DATA_MISSING));
     }
 
     /**
@@ -349,16 +296,11 @@ final class ProblemFinder {
     private Cause cause(DatumName name, GroupStatus group, ServerId owner) {
         ServerStatus server = status.servers().get(owner);
         if (server == null || server.suspected()) {
-            return new Cause(
-                    "unreachable",
-                    owner + " does not answer",
-                    "Check " + owner + ", and the network to it.");
+            return new Cause("unreachable", owner + " does not answer", "Check " + owner + ", and the network to it.");
         }
         if (!server.leased()) {
             return new Cause(
-                    "no_lease",
-                    owner + " has no lease",
-                    "Check that " + owner + " reaches a quorum of voters.");
+                    "no_lease", owner + " has no lease", "Check that " + owner + " reaches a quorum of voters.");
         }
         if (isPaused()) {
             return new Cause("paused", "flip is paused", "Run `flip resume`.");
@@ -368,15 +310,14 @@ final class ProblemFinder {
             ServerId stuck = group.releasing().get(0);
             return new Cause(
                     "release",
-                    "waits to leave %s for %s: `down` fails on %1$s, or a step is slow to end"
-                            .formatted(stuck, owner),
+                    "waits to leave %s for %s: `down` fails on %1$s, or a step is slow to end".formatted(stuck, owner),
                     ("`flip status` on %s shows which. Make `down` exit 0 there. Or make sure that the service has stopped,"
                                     + " and `kill -9` that agent: the move goes on, after the fence if there is one.")
                             .formatted(stuck),
                     true);
         }
-        Optional<ServerId> former =
-                Stream.concat(group.releasing().stream(), group.blockedBy().stream()).findFirst();
+        Optional<ServerId> former = Stream.concat(group.releasing().stream(), group.blockedBy().stream())
+                .findFirst();
         if (former.isPresent()) {
             return new Cause(
                     "release",
@@ -397,9 +338,7 @@ final class ProblemFinder {
                     true);
         }
         return new Cause(
-                "acquire",
-                "`alive` has not succeeded on " + owner,
-                "If this lasts, read the log of " + owner + ".");
+                "acquire", "`alive` has not succeeded on " + owner, "If this lasts, read the log of " + owner + ".");
     }
 
     /** Finds a system, if it has several steps. */
@@ -414,30 +353,20 @@ final class ProblemFinder {
         DatumStatus here = Objects.requireNonNull(group.data().get(name.datum()));
         if (owner.equals(self) && here.steps().values().asList().indexOf(HoldingState.ALIVE) == 0) {
             return "is on %s, but its %s %s"
-                    .formatted(
-                            owner,
-                            pendingStep(here),
-                            here.failures() > 0 ? "fails" : "is not ready");
+                    .formatted(owner, pendingStep(here), here.failures() > 0 ? "fails" : "is not ready");
         }
         return "is not fully held by " + owner + ": a step is slow, or fails";
     }
 
-    /**
-     * Names the step that the others wait for: the last to release, or else the first to acquire.
-     */
+    /** Names the step that the others wait for: the last to release, or else the first to acquire. */
     private static String pendingStep(DatumStatus here) {
-        Stream<Step> releasing =
-                here.steps().descendingKeySet().stream()
-                        .filter(it -> here.steps().get(it) == HoldingState.RELEASING);
+        Stream<Step> releasing = here.steps().descendingKeySet().stream()
+                .filter(it -> here.steps().get(it) == HoldingState.RELEASING);
         Stream<Step> missing =
-                here.steps().keySet().stream()
-                        .filter(it -> here.steps().get(it) != HoldingState.ALIVE);
+                here.steps().keySet().stream().filter(it -> here.steps().get(it) != HoldingState.ALIVE);
         Stream<Step> failed =
-                here.steps().keySet().stream()
-                        .filter(it -> here.steps().get(it) == HoldingState.FAILED);
-        return switch (Streams.concat(releasing, failed, missing)
-                .findFirst()
-                .orElse(Step.SCRIPTS)) {
+                here.steps().keySet().stream().filter(it -> here.steps().get(it) == HoldingState.FAILED);
+        return switch (Streams.concat(releasing, failed, missing).findFirst().orElse(Step.SCRIPTS)) {
             case DRIVER -> "driver";
             case SCRIPTS -> "script";
             case JOB -> "job";
@@ -447,36 +376,28 @@ final class ProblemFinder {
     private void addFailure(DatumName name, DatumStatus here) {
         if (here.failures() > 0) {
             String step = pendingStep(here);
-            String message =
-                    "the %s of %s failed here %d %s%s"
-                            .formatted(
-                                    step,
-                                    describe(name),
-                                    here.failures(),
-                                    here.failures() == 1 ? "time" : "times",
-                                    here.lastFailure().map(why -> ": " + why).orElse(""));
+            String message = "the %s of %s failed here %d %s%s"
+                    .formatted(
+                            step,
+                            describe(name),
+                            here.failures(),
+                            here.failures() == 1 ? "time" : "times",
+                            here.lastFailure().map(why -> ": " + why).orElse(""));
             Problem problem = Problem.of(ProblemCode.SCRIPT_FAILED, message).withDatum(name);
             addHere(problem.withRemedy(problem.remedy().replace("script", step)));
         } else if (here.outdated()) {
-            String why =
-                    here.lastFailure().map(it -> ", because the new ones failed: " + it).orElse("");
-            addHere(
-                    problem(
-                            ProblemCode.OUTDATED_SETTINGS,
-                            name,
-                            "is still held here with its former settings" + why));
+            String why = here.lastFailure()
+                    .map(it -> ", because the new ones failed: " + it)
+                    .orElse("");
+            addHere(problem(ProblemCode.OUTDATED_SETTINGS, name, "is still held here with its former settings" + why));
         }
     }
 
     private void addConditions(ServerId server, ServerConditions conditions) {
         conditions.health().forEach((system, health) -> addHealth(server, system, health));
         for (String system : conditions.failed()) {
-            String message =
-                    "%s is not given to %s, which cannot hold it now".formatted(system, server);
-            add(
-                    Problem.of(ProblemCode.EXCLUDED, message)
-                            .with("server", server)
-                            .with("system", system));
+            String message = "%s is not given to %s, which cannot hold it now".formatted(system, server);
+            add(Problem.of(ProblemCode.EXCLUDED, message).with("server", server).with("system", system));
         }
     }
 
@@ -484,84 +405,62 @@ final class ProblemFinder {
         if (health.fitness() == Fitness.FIT) {
             return; // The report only says whether the server is a leader or a primary.
         }
-        ProblemCode code =
-                health.fitness() == Fitness.WAITING
-                        ? ProblemCode.FAILBACK_WAITING
-                        : ProblemCode.UNFIT;
-        add(
-                Problem.of(code, health.sentence(server, system))
-                        .with("server", server)
-                        .with("system", system)
-                        .with("fitness", health.fitness().word()));
+        ProblemCode code = health.fitness() == Fitness.WAITING ? ProblemCode.FAILBACK_WAITING : ProblemCode.UNFIT;
+        add(Problem.of(code, health.sentence(server, system))
+                .with("server", server)
+                .with("system", system)
+                .with("fitness", health.fitness().word()));
     }
 
     /** The view has only the worst check of a system, and only with a quorum. */
     private void addOwnCheck(String system, HealthCondition check) {
-        if (!check.reason().equals(status.view().conditionsOf(self).healthOf(system).reason())) {
+        if (!check.reason()
+                .equals(status.view().conditionsOf(self).healthOf(system).reason())) {
             addHealth(self, system, check.withPenalty(0));
         }
     }
 
     private void addExclusion(Exclusion exclusion) {
-        Optional<GroupStatus> group =
-                Optional.ofNullable(status.systems().get(exclusion.system()))
-                        .map(system -> system.groups().get(exclusion.group()));
-        Set<String> data =
-                group.<Set<String>>map(it -> it.data().keySet()).orElse(Set.of(exclusion.group()));
-        boolean stays =
-                withSteps(exclusion.system()).isPresent()
-                        && group.filter(it -> it.owners().contains(exclusion.server())).isPresent();
-        String predicate =
-                stays
-                        ? "failed on " + exclusion.server() + ", but no other server can take it"
-                        : "is not given to " + exclusion.server() + ", because it failed there";
+        Optional<GroupStatus> group = Optional.ofNullable(status.systems().get(exclusion.system()))
+                .map(system -> system.groups().get(exclusion.group()));
+        Set<String> data = group.<Set<String>>map(it -> it.data().keySet()).orElse(Set.of(exclusion.group()));
+        boolean stays = withSteps(exclusion.system()).isPresent()
+                && group.filter(it -> it.owners().contains(exclusion.server())).isPresent();
+        String predicate = stays
+                ? "failed on " + exclusion.server() + ", but no other server can take it"
+                : "is not given to " + exclusion.server() + ", because it failed there";
         for (String datum : data) {
-            add(
-                    problem(
-                                    ProblemCode.EXCLUDED,
-                                    new DatumName(exclusion.system(), datum),
-                                    predicate)
-                            .with("server", exclusion.server()));
+            add(problem(ProblemCode.EXCLUDED, new DatumName(exclusion.system(), datum), predicate)
+                    .with("server", exclusion.server()));
         }
     }
 
     private void addHost() {
         status.rivals()
-                .forEach(
-                        (name, rival) ->
-                                addHere(
-                                        problem(
-                                                ProblemCode.ADDRESS_CONFLICT,
-                                                name,
-                                                "is also claimed by " + rival)));
+                .forEach((name, rival) ->
+                        addHere(problem(ProblemCode.ADDRESS_CONFLICT, name, "is also claimed by " + rival)));
         for (NetworkPaths.LostPath path : agent.probes().lostPaths()) {
             add(Problem.of(ProblemCode.PATH_LOST, path.sentence()).with("server", path.server()));
         }
         agent.probes().failingChecks().forEach(this::addOwnCheck);
-        agent.probes()
-                .silentLinks()
-                .forEach(why -> addHere(Problem.of(ProblemCode.LINK_SILENT, why)));
+        agent.probes().silentLinks().forEach(why -> addHere(Problem.of(ProblemCode.LINK_SILENT, why)));
         agent.diskTrouble().ifPresent(why -> addHere(Problem.of(ProblemCode.DISK_FAILED, why)));
         agent.problems().forEach(this::addHere);
     }
 
     private void addDriver(String name, DriverReport driver) {
-        boolean needed = agent.layers().values().stream().anyMatch(it -> it.driver().equals(name));
+        boolean needed =
+                agent.layers().values().stream().anyMatch(it -> it.driver().equals(name));
         if (needed && !driver.state().equals(DriverReport.READY)) {
             String why = driver.trouble().isEmpty() ? "" : ": " + driver.trouble();
-            addHere(
-                    Problem.of(
-                                    ProblemCode.DRIVER_NOT_READY,
-                                    "driver " + name + " is " + driver.state() + why)
-                            .with("driver", name));
+            addHere(Problem.of(ProblemCode.DRIVER_NOT_READY, "driver " + name + " is " + driver.state() + why)
+                    .with("driver", name));
         }
     }
 
     private void addKernelLease(String system, LayersReport layers) {
         if (layers.kernelLease().equals(LayersReport.NONE)) {
-            String message =
-                    "%s should have a kernel lease, but driver %s has none"
-                            .formatted(system, layers.driver());
+            String message = "%s should have a kernel lease, but driver %s has none".formatted(system, layers.driver());
             addHere(Problem.of(ProblemCode.KERNEL_LEASE_MISSING, message).with("system", system));
         }
     }
@@ -570,8 +469,7 @@ final class ProblemFinder {
         int omitted = count - MAX_DATA_PER_CODE;
         if (omitted > 0) {
             problems.add(
-                    Problem.of(code, "and " + omitted + " more of this kind")
-                            .with("omitted", omitted));
+                    Problem.of(code, "and " + omitted + " more of this kind").with("omitted", omitted));
         }
     }
 

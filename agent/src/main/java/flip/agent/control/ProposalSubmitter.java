@@ -43,8 +43,7 @@ final class ProposalSubmitter {
 
     private static CommandException notJoined() {
         return new CommandException(
-                CommandException.REFUSED,
-                "this server has not joined a cluster yet: `flip status` says why");
+                CommandException.REFUSED, "this server has not joined a cluster yet: `flip status` says why");
     }
 
     /** The same, after a short wait for a document that is on its way. */
@@ -62,21 +61,19 @@ final class ProposalSubmitter {
     /** Returns when a quorum has the document. Throws {@link CommandException} otherwise. */
     void propose(Agreed from, ClusterSpec next) {
         if (!Uninterruptibles.tryLockUninterruptibly(turn, BUSY_TIMEOUT)) {
-            throw new CommandException(
-                    CommandException.REFUSED, "another change is under way on this server");
+            throw new CommandException(CommandException.REFUSED, "another change is under way on this server");
         }
         ProposalEnded ended;
         try {
-            ended =
-                    cluster.propose(from.revision(), next)
-                            .completeOnTimeout(
-                                    new ProposalEnded(
-                                            next.configuration().configVersion(),
-                                            Outcome.UNKNOWN,
-                                            "no quorum has confirmed it in time"),
-                                    QUORUM_TIMEOUT.toMillis(),
-                                    TimeUnit.MILLISECONDS)
-                            .join();
+            ended = cluster.propose(from.revision(), next)
+                    .completeOnTimeout(
+                            new ProposalEnded(
+                                    next.configuration().configVersion(),
+                                    Outcome.UNKNOWN,
+                                    "no quorum has confirmed it in time"),
+                            QUORUM_TIMEOUT.toMillis(),
+                            TimeUnit.MILLISECONDS)
+                    .join();
         } finally {
             turn.unlock();
         }
@@ -84,24 +81,22 @@ final class ProposalSubmitter {
             case CONFIRMED -> await(it -> it.revision() > from.revision());
             case REFUSED -> throw new CommandException(CommandException.REFUSED, ended.reason());
             case OVERTAKEN ->
-                    throw overtaken(await(it -> it.revision() > from.revision()).orElse(from));
+                throw overtaken(await(it -> it.revision() > from.revision()).orElse(from));
             case UNKNOWN ->
-                    throw new CommandException(
-                            CommandException.UNKNOWN,
-                            "the change may be in force, or not: "
-                                    + ended.reason()
-                                    + ". `flip config` and `flip status` tell, on a server with a quorum. It may also come into force later, until another change is agreed");
+                throw new CommandException(
+                        CommandException.UNKNOWN,
+                        "the change may be in force, or not: "
+                                + ended.reason()
+                                + ". `flip config` and `flip status` tell, on a server with a quorum. It may also come into force later, until another change is agreed");
         }
     }
 
     /** Tells the second of two operators what the first has changed. */
     CommandException overtaken(Agreed now) {
-        String change =
-                now.clusterSpec().revision().summary().isEmpty()
-                        ? ""
-                        : ": " + now.clusterSpec().revision().sentence();
-        return new CommandException(
-                CommandException.OVERTAKEN, "another change came first" + change);
+        String change = now.clusterSpec().revision().summary().isEmpty()
+                ? ""
+                : ": " + now.clusterSpec().revision().sentence();
+        return new CommandException(CommandException.OVERTAKEN, "another change came first" + change);
     }
 
     private Optional<Agreed> await(Predicate<Agreed> wanted) {

@@ -16,38 +16,27 @@ import java.util.List;
 final class Redundancy {
     private Redundancy() {}
 
-    /**
-     * Returns how many more servers may fail, whichever they are, and leave a quorum and a server
-     * for each datum.
-     */
+    /** Returns how many more servers may fail, whichever they are, and leave a quorum and a server for each datum. */
     static int failuresTolerated(NodeStatus status, Collection<SystemSpec> systems) {
         if (!status.view().isFormed()) {
             return 0;
         }
         if (status.servers().values().stream()
-                .anyMatch(
-                        it ->
-                                it.state().equals("up")
-                                        && it.problems()
-                                                .contains(Header.Problem.OUTDATED_SETTINGS))) {
+                .anyMatch(it -> it.state().equals("up") && it.problems().contains(Header.Problem.OUTDATED_SETTINGS))) {
             return 0; // The next owner would have only the settings that do not work.
         }
-        long voters =
-                status.servers().entrySet().stream()
-                        .filter(
-                                it ->
-                                        status.view().voters().contains(it.getKey())
-                                                && canVote(it.getValue()))
-                        .count();
+        long voters = status.servers().entrySet().stream()
+                .filter(it -> status.view().voters().contains(it.getKey()) && canVote(it.getValue()))
+                .count();
         long spare = voters - status.quorum();
         for (SystemSpec spec : systems) {
-            List<ServerId> working =
-                    spec.servers().stream().filter(id -> isWorking(id, spec, status)).toList();
+            List<ServerId> working = spec.servers().stream()
+                    .filter(id -> isWorking(id, spec, status))
+                    .toList();
             for (DataGroup group : spec.groups()) {
-                long able =
-                        working.stream()
-                                .filter(id -> Placement.isAble(spec, status.view(), id, group))
-                                .count();
+                long able = working.stream()
+                        .filter(id -> Placement.isAble(spec, status.view(), id, group))
+                        .count();
                 spare = Math.min(spare, able - 1);
             }
         }
@@ -76,10 +65,8 @@ final class Redundancy {
         List<String> losses = new ArrayList<>();
         int spare = spareVoters(next);
         if (spare < spareVoters(before)) {
-            losses.add(
-                    "after this change, the quorum tolerates %d failed %s instead of %d"
-                            .formatted(
-                                    spare, spare == 1 ? "voter" : "voters", spareVoters(before)));
+            losses.add("after this change, the quorum tolerates %d failed %s instead of %d"
+                    .formatted(spare, spare == 1 ? "voter" : "voters", spareVoters(before)));
         }
         for (SystemSpec spec : next.systems().values()) {
             SystemSpec former = before.systems().get(spec.name());
@@ -91,6 +78,7 @@ final class Redundancy {
     }
 
     private static int spareVoters(ClusterSpec spec) {
-        return spec.configuration().roster().voters().size() - spec.configuration().quorum();
+        return spec.configuration().roster().voters().size()
+                - spec.configuration().quorum();
     }
 }

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Protection of each system when the agent is killed or hangs. The driver releases the data. The
- * kernel stops the service when the lease ends.
+ * Protection of each system when the agent is killed or hangs. The driver releases the data. The kernel stops the
+ * service when the lease ends.
  */
 final class SafetyLayers {
     private static final String KERNEL_LEASE = "kernel_lease";
@@ -30,10 +30,7 @@ final class SafetyLayers {
      * @param outdated systems with data that are still held here with former settings
      */
     static Map<String, LayersReport> of(
-            ClusterSpec clusterSpec,
-            ServerId self,
-            Map<String, DriverReport> drivers,
-            Set<String> outdated) {
+            ClusterSpec clusterSpec, ServerId self, Map<String, DriverReport> drivers, Set<String> outdated) {
         Map<String, LayersReport> layers = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
             if (spec.servers().contains(self)) {
@@ -43,25 +40,20 @@ final class SafetyLayers {
         return layers;
     }
 
-    private static LayersReport of(
-            SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
+    private static LayersReport of(SystemSpec spec, Map<String, DriverReport> drivers, boolean outdated) {
         if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
             return new LayersReport("", false, "");
         }
-        List<String> words =
-                Optional.ofNullable(drivers.get(driver.named()))
-                        .map(report -> WORDS.splitToList(report.words()))
-                        .orElse(List.of());
-        String lease =
-                words.stream()
-                        .filter(word -> word.startsWith(KERNEL_LEASE + "="))
-                        .map(word -> word.substring(KERNEL_LEASE.length() + 1))
-                        .findFirst()
-                        .orElse("");
+        List<String> words = Optional.ofNullable(drivers.get(driver.named()))
+                .map(report -> WORDS.splitToList(report.words()))
+                .orElse(List.of());
+        String lease = words.stream()
+                .filter(word -> word.startsWith(KERNEL_LEASE + "="))
+                .map(word -> word.substring(KERNEL_LEASE.length() + 1))
+                .findFirst()
+                .orElse("");
         return new LayersReport(
-                driver.named(),
-                words.contains("will") && spec.steps().size() == 1,
-                inForce(lease, spec, outdated));
+                driver.named(), words.contains("will") && spec.steps().size() == 1, inForce(lease, spec, outdated));
     }
 
     /** Kernel lease that the data have, if their driver offers this one. */

@@ -31,11 +31,7 @@ final class StatusReader {
     /** Time for which callers share the report of one snapshot. It also has what the agent adds. */
     private static final Duration CACHE_TTL = Duration.ofMillis(100);
 
-    private record Cached(
-            long snapshotNanos,
-            long builtNanos,
-            List<Problem> agentProblems,
-            StatusReport report) {}
+    private record Cached(long snapshotNanos, long builtNanos, List<Problem> agentProblems, StatusReport report) {}
 
     private final long startedNanos = System.nanoTime();
     private final List<Supplier<List<Problem>>> problemSources = new ArrayList<>();
@@ -46,9 +42,7 @@ final class StatusReader {
     }
 
     synchronized StatusReport read(
-            RunningNode node,
-            Supplier<Map<String, DriverStatus>> drivers,
-            Supplier<ElectionReport> elections) {
+            RunningNode node, Supplier<Map<String, DriverStatus>> drivers, Supplier<ElectionReport> elections) {
         NodeSnapshot snapshot = node.snapshot();
         // Before the report is built, or a slow reader would look like a stalled node.
         Duration age = snapshot.age();
@@ -60,8 +54,7 @@ final class StatusReader {
                 || !last.agentProblems().equals(agentProblems)
                 || last.snapshotNanos() != snapshot.nanos()
                 || System.nanoTime() - last.builtNanos() > CACHE_TTL.toNanos()) {
-            StatusReport report =
-                    build(node, snapshot, drivers.get(), elections.get(), agentProblems);
+            StatusReport report = build(node, snapshot, drivers.get(), elections.get(), agentProblems);
             last = new Cached(snapshot.nanos(), System.nanoTime(), agentProblems, report);
             cached = last;
         }
@@ -76,8 +69,7 @@ final class StatusReader {
             List<Problem> agentProblems) {
         NodeStatus status = snapshot.status().get();
         ClusterSpec spec = snapshot.clusterSpec();
-        Map<String, DriverReport> drivers =
-                ImmutableMap.copyOf(Maps.transformValues(states, StatusReader::toReport));
+        Map<String, DriverReport> drivers = ImmutableMap.copyOf(Maps.transformValues(states, StatusReader::toReport));
         List<Problem> problems = new ArrayList<>(node.hostProblems());
         problems.addAll(agentProblems);
         problems.addAll(ElectionStalls.find(elections, spec.configuration().timing()));
@@ -112,16 +104,11 @@ final class StatusReader {
     /** Says why this server's own file is not in force. */
     private static Problem drift(ServerId self, ClusterConfig file, ClusterConfig inForce) {
         long version = file.file().version();
-        String why =
-                version > inForce.file().version()
-                        ? "no quorum has agreed to its version " + version
-                        : "it changes %s, but its `version` is still %d"
-                                .formatted(
-                                        ConfigDifferences.between(inForce.text(), file.text()),
-                                        version);
-        return Problem.of(
-                ProblemCode.CONFIG_DRIFT,
-                self + " has a configuration file that is not in force: " + why);
+        String why = version > inForce.file().version()
+                ? "no quorum has agreed to its version " + version
+                : "it changes %s, but its `version` is still %d"
+                        .formatted(ConfigDifferences.between(inForce.text(), file.text()), version);
+        return Problem.of(ProblemCode.CONFIG_DRIFT, self + " has a configuration file that is not in force: " + why);
     }
 
     private static Map<String, Long> counts(RunningNode present) {

@@ -87,8 +87,7 @@ public final class StatusReportBuilder {
         List<Problem> problems = ProblemFinder.find(status, agentPart, resources);
         Map<String, Long> counters = new TreeMap<>(agentPart.counters());
         counters.put("contested", status.contested());
-        boolean paused =
-                agentPart.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+        boolean paused = agentPart.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
 
         return new StatusReport(
                 status.self().value(),
@@ -133,7 +132,8 @@ public final class StatusReportBuilder {
 
     private static List<OutageReport> outages(NodeStatus status) {
         List<OutageReport> outages = new ArrayList<>();
-        for (Map.Entry<String, NodeStatus.SystemStatus> system : status.systems().entrySet()) {
+        for (Map.Entry<String, NodeStatus.SystemStatus> system :
+                status.systems().entrySet()) {
             for (NodeStatus.GroupStatus group : system.getValue().groups().values()) {
                 if (group.outage() != Outage.NONE) {
                     boolean certain = group.outage() == Outage.CERTAIN;
@@ -165,10 +165,7 @@ public final class StatusReportBuilder {
 
     private static Map<String, ServerReport> servers(NodeStatus status, AgentPart agentPart) {
         Map<String, ServerReport> servers = new LinkedHashMap<>();
-        status.servers()
-                .forEach(
-                        (id, server) ->
-                                servers.put(id.value(), server(id, server, status, agentPart)));
+        status.servers().forEach((id, server) -> servers.put(id.value(), server(id, server, status, agentPart)));
         return Collections.unmodifiableMap(servers);
     }
 
@@ -178,15 +175,13 @@ public final class StatusReportBuilder {
                 .toList();
     }
 
-    private static List<LinkReport> paths(
-            ServerId id, NodeStatus.ServerStatus server, AgentPart agentPart) {
+    private static List<LinkReport> paths(ServerId id, NodeStatus.ServerStatus server, AgentPart agentPart) {
         // Two servers without a vote seldom talk, so silence alone means nothing.
         boolean answers = server.reached() || (server.state().equals("up") && !server.suspected());
-        List<InetAddress> lost =
-                agentPart.probes().lostPaths().stream()
-                        .filter(it -> it.server().equals(id))
-                        .map(NetworkPaths.LostPath::from)
-                        .toList();
+        List<InetAddress> lost = agentPart.probes().lostPaths().stream()
+                .filter(it -> it.server().equals(id))
+                .map(NetworkPaths.LostPath::from)
+                .toList();
         return agentPart.servers().stream()
                 .filter(it -> it.id().equals(id))
                 .flatMap(it -> it.hosts().stream())
@@ -207,15 +202,11 @@ public final class StatusReportBuilder {
             if (spec.servers().contains(id)) {
                 HealthCondition health = status.view().conditionsOf(id).healthOf(spec.name());
                 String fitness =
-                        health.fitness() == Fitness.FIT
-                                        && health.standby()
-                                        && health.role() != ServiceRole.PRIMARY
+                        health.fitness() == Fitness.FIT && health.standby() && health.role() != ServiceRole.PRIMARY
                                 ? "standby"
                                 : health.fitness().word();
                 String role = health.role() == ServiceRole.UNKNOWN ? "" : lower(health.role());
-                checks.put(
-                        spec.name(),
-                        new CheckReport(fitness, health.reasonOf(id), role, health.penalty()));
+                checks.put(spec.name(), new CheckReport(fitness, health.reasonOf(id), role, health.penalty()));
             }
         }
         return new ServerReport(
@@ -236,36 +227,23 @@ public final class StatusReportBuilder {
                 id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart));
     }
 
-    private static Map<String, SystemReport> systems(
-            NodeStatus status, Map<String, Resource> resources) {
+    private static Map<String, SystemReport> systems(NodeStatus status, Map<String, Resource> resources) {
         Map<String, SystemReport> systems = new LinkedHashMap<>();
         status.systems()
-                .forEach(
-                        (name, system) ->
-                                systems.put(
-                                        name,
-                                        system(
-                                                system,
-                                                resources.getOrDefault(name, Resource.DATUM))));
+                .forEach((name, system) ->
+                        systems.put(name, system(system, resources.getOrDefault(name, Resource.DATUM))));
         return Collections.unmodifiableMap(systems);
     }
 
     private static SystemReport system(NodeStatus.SystemStatus system, Resource resource) {
         Map<String, DatumReport> data = new LinkedHashMap<>();
         system.groups()
-                .forEach(
-                        (name, group) ->
-                                group.data()
-                                        .forEach((id, it) -> data.put(id, datum(name, group, it))));
+                .forEach((name, group) -> group.data().forEach((id, it) -> data.put(id, datum(name, group, it))));
         return new SystemReport(
-                lower(system.kind()),
-                resource,
-                lower(system.policy()),
-                Collections.unmodifiableMap(data));
+                lower(system.kind()), resource, lower(system.policy()), Collections.unmodifiableMap(data));
     }
 
-    private static DatumReport datum(
-            String name, NodeStatus.GroupStatus group, NodeStatus.DatumStatus datum) {
+    private static DatumReport datum(String name, NodeStatus.GroupStatus group, NodeStatus.DatumStatus datum) {
         Map<String, String> steps = new LinkedHashMap<>();
         datum.steps().forEach((step, state) -> steps.put(lower(step), lower(state)));
         return new DatumReport(

@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs one command that takes several agreements: the steps of a drain, or a drill. Its orders end
- * by themselves, in case this agent is killed.
+ * Runs one command that takes several agreements: the steps of a drain, or a drill. Its orders end by themselves, in
+ * case this agent is killed.
  */
 final class StepRunner {
     /** Time for which the steps of an abandoned drain outlast their handovers. */
@@ -82,25 +82,17 @@ final class StepRunner {
      * @param finish gives the drain itself, after these moves
      */
     CommandResponse drain(
-            Drain command,
-            Function<Agreed, Handover> preview,
-            BiFunction<Agreed, List<Move>, CommandResponse> finish) {
+            Drain command, Function<Agreed, Handover> preview, BiFunction<Agreed, List<Move>, CommandResponse> finish) {
         String server = command.server();
         try {
             Optional<CommandResponse> answer = Optional.empty();
             while (answer.isEmpty()) {
-                answer =
-                        retrying(
-                                () ->
-                                        drainNext(command, preview)
-                                                ? Optional.empty()
-                                                : Optional.of(finish.apply(agreed, arrived)));
+                answer = retrying(() ->
+                        drainNext(command, preview) ? Optional.empty() : Optional.of(finish.apply(agreed, arrived)));
             }
             return answer.get();
         } catch (CommandException | IllegalArgumentException | IllegalStateException e) {
-            if (!hasProposed
-                    || (e instanceof CommandException it
-                            && it.code().equals(CommandException.UNKNOWN))) {
+            if (!hasProposed || (e instanceof CommandException it && it.code().equals(CommandException.UNKNOWN))) {
                 throw e;
             }
             return abort(
@@ -118,8 +110,7 @@ final class StepRunner {
             throw refusal("somebody has cancelled it");
         }
         Handover rest = preview.apply(agreed);
-        List<DataGroupName> groups =
-                RollingDrain.remaining(agreed.clusterSpec(), server, rest.moves());
+        List<DataGroupName> groups = RollingDrain.remaining(agreed.clusterSpec(), server, rest.moves());
         if (groups.isEmpty()) {
             return false;
         }
@@ -147,8 +138,7 @@ final class StepRunner {
         List<Selection> movable =
                 selections.stream().filter(it -> !it.spec().isFollower()).toList();
         if (movable.isEmpty() && !selections.isEmpty()) {
-            throw refusal(
-                    "a drill cannot move data that follow a leader: stop that leader, or drain its server");
+            throw refusal("a drill cannot move data that follow a leader: stop that leader, or drain its server");
         }
         List<Move> moves = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -169,9 +159,7 @@ final class StepRunner {
             return roundTrip(selections.get(0), moves);
         }
         String message =
-                "dry run: "
-                        + MoveText.of(moves, document, "would move", "").orElseThrow()
-                        + ", and back";
+                "dry run: " + MoveText.of(moves, document, "would move", "").orElseThrow() + ", and back";
         return new CommandResponse(
                 CommandResponse.PREVIEW,
                 agreed.revision(),
@@ -188,8 +176,7 @@ final class StepRunner {
     private CommandResponse roundTrip(Selection what, List<Move> moves) {
         ClusterSpec document = agreed.clusterSpec();
         String title = "the drill of " + what.label();
-        Predicate<Constraint> isOurs =
-                it -> it.kind() == Kind.DRILL && it.concerns(what.systemName(), what.group());
+        Predicate<Constraint> isOurs = it -> it.kind() == Kind.DRILL && it.concerns(what.systemName(), what.group());
         if (document.revision().constraints().stream().anyMatch(isOurs)) {
             throw refusal(title + " is under way already");
         }
@@ -216,63 +203,40 @@ final class StepRunner {
             }
             return abort(title, e, draft -> draft.removeIf(isOurs), "");
         }
-        return answer(
-                MoveText.of(moves, document, "moved", "").orElseThrow() + ", and back", "", true);
+        return answer(MoveText.of(moves, document, "moved", "").orElseThrow() + ", and back", "", true);
     }
 
     /** Ends the orders of a command that has failed, and waits until the data are back. */
     private CommandResponse abort(
-            String title,
-            RuntimeException cause,
-            UnaryOperator<DocumentDraft> cleanUp,
-            String undo) {
+            String title, RuntimeException cause, UnaryOperator<DocumentDraft> cleanUp, String undo) {
         String message = title + " has stopped: " + cause.getMessage();
         // The client may be gone.
         Events.of(EventCode.ORDER_STOPPED).publish("{}", message);
         try {
-            Handover back =
-                    retrying(
-                            () ->
-                                    propose(
-                                            cleanUp,
-                                            Ascii.truncate(
-                                                            message,
-                                                            Constraint.Metadata.MAX_LENGTH,
-                                                            "...")
-                                                    + "; its moves are taken back"));
-            String state =
-                    monitor.awaitData(back, true, reporter(message))
-                            .map(it -> ", but " + it)
-                            .orElse("");
-            return answer(
-                    message + ". Its moves are taken back" + state + "; see `flip status`",
-                    "",
-                    false);
+            Handover back = retrying(() -> propose(
+                    cleanUp,
+                    Ascii.truncate(message, Constraint.Metadata.MAX_LENGTH, "...") + "; its moves are taken back"));
+            String state = monitor.awaitData(back, true, reporter(message))
+                    .map(it -> ", but " + it)
+                    .orElse("");
+            return answer(message + ". Its moves are taken back" + state + "; see `flip status`", "", false);
         } catch (CommandException | IllegalStateException e) {
-            return answer(
-                    message + ". Its orders may stay until their time is over: " + e.getMessage(),
-                    undo,
-                    false);
+            return answer(message + ". Its orders may stay until their time is over: " + e.getMessage(), undo, false);
         }
     }
 
-    private Handover give(
-            Kind kind, String server, DataGroupName group, Duration lifetime, String reason) {
+    private Handover give(Kind kind, String server, DataGroupName group, Duration lifetime, String reason) {
         long now = System.currentTimeMillis();
-        Constraint order =
-                new Constraint(
-                        kind,
-                        server,
-                        group.system(),
-                        group.group(),
-                        new Constraint.Metadata(
-                                author,
-                                now,
-                                now + lifetime.toMillis(),
-                                reason,
-                                Constraint.Initiator.of(self, agreed.view())));
+        Constraint order = new Constraint(
+                kind,
+                server,
+                group.system(),
+                group.group(),
+                new Constraint.Metadata(
+                        author, now, now + lifetime.toMillis(), reason, Constraint.Initiator.of(self, agreed.view())));
         return propose(
-                draft -> draft.add(order), order.sentence(agreed.clusterSpec().systems().values()));
+                draft -> draft.add(order),
+                order.sentence(agreed.clusterSpec().systems().values()));
     }
 
     private Handover propose(UnaryOperator<DocumentDraft> change, String summary) {
@@ -301,10 +265,7 @@ final class StepRunner {
         return wait -> progress.accept(soFar.incomplete(title + ": " + wait));
     }
 
-    /**
-     * Runs a step on the latest agreement. The first step is based on what the operator has seen,
-     * and has one try.
-     */
+    /** Runs a step on the latest agreement. The first step is based on what the operator has seen, and has one try. */
     private <T> T retrying(Supplier<T> step) {
         for (int tries = 1; ; tries++) {
             if (hasProposed) {
@@ -313,9 +274,7 @@ final class StepRunner {
             try {
                 return step.get();
             } catch (CommandException e) {
-                if (!hasProposed
-                        || tries == MAX_TRIES
-                        || !e.code().equals(CommandException.OVERTAKEN)) {
+                if (!hasProposed || tries == MAX_TRIES || !e.code().equals(CommandException.OVERTAKEN)) {
                     throw e;
                 }
             }

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Folders with which an agent last started. They are noted in the usual folder of the state, so
- * that {@code flip release} finds them whatever has become of the configuration file.
+ * Folders with which an agent last started. They are noted in the usual folder of the state, so that {@code flip
+ * release} finds them whatever has become of the configuration file.
  *
  * @param config the configuration file
  * @param server id of the server
@@ -38,14 +38,11 @@ public record AgentPaths(Path config, String server, Path dataDir, Path pluginsD
     public void store(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(
-                    folder,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwx------")));
+                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
         List<AgentPaths> noted = readAll(folder);
         if (!noted.contains(this)) {
-            new SideFile(fileIn(folder))
-                    .write(Joiner.on(SEPARATOR).join(config, server, dataDir, pluginsDir));
+            new SideFile(fileIn(folder)).write(Joiner.on(SEPARATOR).join(config, server, dataDir, pluginsDir));
         }
         for (AgentPaths other : readAll(folder)) {
             if (Files.notExists(other.dataDir)) {
@@ -76,15 +73,11 @@ public record AgentPaths(Path config, String server, Path dataDir, Path pluginsD
                 if (!StateFile.isPrivate(folder)) {
                     throw new IOException("other users can change " + folder);
                 }
-                List<String> parts =
-                        Splitter.on(SEPARATOR).splitToList(new SideFile(file).read().orElse(""));
+                List<String> parts = Splitter.on(SEPARATOR)
+                        .splitToList(new SideFile(file).read().orElse(""));
                 if (parts.size() == 4) {
-                    all.add(
-                            new AgentPaths(
-                                    Path.of(parts.get(0)),
-                                    parts.get(1),
-                                    Path.of(parts.get(2)),
-                                    Path.of(parts.get(3))));
+                    all.add(new AgentPaths(
+                            Path.of(parts.get(0)), parts.get(1), Path.of(parts.get(2)), Path.of(parts.get(3))));
                 }
             }
         }
@@ -92,8 +85,6 @@ public record AgentPaths(Path config, String server, Path dataDir, Path pluginsD
     }
 
     private Path fileIn(Path folder) {
-        return folder.resolve(
-                Hashing.farmHashFingerprint64().hashUnencodedChars(config + SEPARATOR + server)
-                        + SUFFIX);
+        return folder.resolve(Hashing.farmHashFingerprint64().hashUnencodedChars(config + SEPARATOR + server) + SUFFIX);
     }
 }

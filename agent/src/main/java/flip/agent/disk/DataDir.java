@@ -18,9 +18,7 @@ import java.util.Set;
 public final class DataDir implements AutoCloseable {
     static final String LOCK_NAME = "lock";
 
-    /**
-     * Bytes that are written as a trial at the start: about a state file with short configurations.
-     */
+    /** Bytes that are written as a trial at the start: about a state file with short configurations. */
     private static final int TRIAL_BYTES = 4096;
 
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
@@ -48,8 +46,8 @@ public final class DataDir implements AutoCloseable {
     }
 
     /**
-     * Keeps agents out of a folder until the result is closed, and changes nothing there. The
-     * result is empty where no agent has ever run.
+     * Keeps agents out of a folder until the result is closed, and changes nothing there. The result is empty where no
+     * agent has ever run.
      *
      * @throws DataDirException when an agent runs there, or when that cannot be found out
      */
@@ -87,12 +85,11 @@ public final class DataDir implements AutoCloseable {
     private static Path createFolder(Path path) throws DataDirException {
         Path blocker = DataDirException.nearestExisting(path);
         if (!Files.isDirectory(blocker)) {
-            throw new DataDirException(
-                    "cannot use data_dir "
-                            + path
-                            + ": "
-                            + blocker
-                            + " is a file, not a folder; remove it, or set data_dir to a folder");
+            throw new DataDirException("cannot use data_dir "
+                    + path
+                    + ": "
+                    + blocker
+                    + " is a file, not a folder; remove it, or set data_dir to a folder");
         }
         try {
             Files.createDirectories(path, OWNER_ONLY);
@@ -105,14 +102,13 @@ public final class DataDir implements AutoCloseable {
     /** Takes the lock: exclusive for an agent, shared for a reader that only keeps agents out. */
     private static FileChannel lockFolder(Path folder, boolean exclusive) throws DataDirException {
         Path file = folder.resolve(LOCK_NAME);
-        Set<OpenOption> how =
-                exclusive
-                        ? Set.of(
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE,
-                                LinkOption.NOFOLLOW_LINKS)
-                        : Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
+        Set<OpenOption> how = exclusive
+                ? Set.of(
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS)
+                : Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
         checkPlain(file);
         if (exclusive) { // Its owner could lock it at any time, and keep the next agent out.
             StateFile.checkOwner(file);
@@ -141,12 +137,9 @@ public final class DataDir implements AutoCloseable {
 
     /** Refuses a link, which may lead anywhere, and a pipe, which would never open. */
     static void checkPlain(Path file) throws DataDirException {
-        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
-                && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new DataDirException(
-                    "cannot read "
-                            + file
-                            + ": it is no plain file, so flip did not make it; empty data_dir");
+                    "cannot read " + file + ": it is no plain file, so flip did not make it; empty data_dir");
         }
     }
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Exception: data_dir, or a file in it, cannot be used. The message is one line that says what is
- * wrong, where, why, and what to do.
+ * Exception: data_dir, or a file in it, cannot be used. The message is one line that says what is wrong, where, why,
+ * and what to do.
  */
 public final class DataDirException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -57,14 +57,10 @@ public final class DataDirException extends IOException {
      * @param doing what failed, such as "create data_dir"
      */
     static DataDirException of(String doing, Path path, IOException cause) {
-        return new DataDirException(
-                "cannot " + doing + " " + path + ": " + why(path, cause), cause);
+        return new DataDirException("cannot " + doing + " " + path + ": " + why(path, cause), cause);
     }
 
-    /**
-     * Finds the reason. The file system is asked first, because the text of the error depends on
-     * the locale.
-     */
+    /** Finds the reason. The file system is asked first, because the text of the error depends on the locale. */
     static String why(Path path, IOException cause) {
         Path existing = nearestExisting(path);
         if (isReadOnly(existing)) {

@@ -18,9 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the latest submitted state on the thread {@code flip-disk}, so that a slow disk holds up
- * nobody else. A submission that was overtaken before its turn is not written: the newer one covers
- * it.
+ * Writes the latest submitted state on the thread {@code flip-disk}, so that a slow disk holds up nobody else. A
+ * submission that was overtaken before its turn is not written: the newer one covers it.
  *
  * <p>A failed write is repeated until it succeeds. Only then is the state reported as durable.
  */
@@ -77,11 +76,10 @@ public final class DiskWriter implements AutoCloseable {
      *
      * @param executor runs {@code onDurable}: the event loop
      * @param onDurable gets a number as soon as everything up to it is durable
-     * @param broken gets an exception that is a fault in flip, not in the disk. Nothing is written
-     *     after it, so the process must stop
+     * @param broken gets an exception that is a fault in flip, not in the disk. Nothing is written after it, so the
+     *     process must stop
      */
-    public DiskWriter(
-            StateFile file, Executor executor, LongConsumer onDurable, Consumer<Throwable> broken) {
+    public DiskWriter(StateFile file, Executor executor, LongConsumer onDurable, Consumer<Throwable> broken) {
         this(file::store, file.path().toString(), executor, onDurable, broken, Timeouts.DEFAULT);
     }
 
@@ -103,8 +101,8 @@ public final class DiskWriter implements AutoCloseable {
     }
 
     /**
-     * Hands over a state to write, in place of one that still waits. Numbers must grow. After
-     * {@link #close} nothing is taken any more.
+     * Hands over a state to write, in place of one that still waits. Numbers must grow. After {@link #close} nothing is
+     * taken any more.
      */
     public synchronized void submit(long number, byte[] payload) {
         if (number <= newest) {
@@ -128,11 +126,7 @@ public final class DiskWriter implements AutoCloseable {
         Duration soFar = Duration.ofNanos(System.nanoTime() - writingSince);
         if (writing && soFar.compareTo(timeouts.stallTimeout()) >= 0) {
             return Optional.of(
-                    "the disk does not answer: writing "
-                            + where
-                            + " has taken "
-                            + seconds(soFar)
-                            + " so far");
+                    "the disk does not answer: writing " + where + " has taken " + seconds(soFar) + " so far");
         }
         return Optional.empty();
     }
@@ -143,8 +137,8 @@ public final class DiskWriter implements AutoCloseable {
     }
 
     /**
-     * Takes no more submissions, and waits until the last one is written. After the limit the last
-     * write is abandoned, and never reported as durable. Returns true if nothing was abandoned.
+     * Takes no more submissions, and waits until the last one is written. After the limit the last write is abandoned,
+     * and never reported as durable. Returns true if nothing was abandoned.
      */
     public boolean close(Duration limit) {
         synchronized (this) {
@@ -161,8 +155,7 @@ public final class DiskWriter implements AutoCloseable {
     }
 
     private void writeAfter(Duration pause) {
-        Future<?> unused =
-                thread.schedule(() -> write(pause), pause.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> unused = thread.schedule(() -> write(pause), pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void write(Duration waited) {
@@ -199,10 +192,7 @@ public final class DiskWriter implements AutoCloseable {
         writing = false;
         if (failure.isEmpty()) {
             failingSince = System.nanoTime();
-            log.error(
-                    "{}; this is tried again until it works, and this server does not vote"
-                            + " meanwhile",
-                    text(e));
+            log.error("{}; this is tried again until it works, and this server does not vote" + " meanwhile", text(e));
         }
         failure = text(e);
     }

@@ -18,10 +18,7 @@ import java.util.Set;
 
 /** The three steps of an atomic write. A test can stop after any of them, like a crash. */
 interface FileOps {
-    /**
-     * Permissions of each new file. The state names every server, and nobody else may take the
-     * lock.
-     */
+    /** Permissions of each new file. The state names every server, and nobody else may take the lock. */
     String PRIVATE = "rw-------";
 
     FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
@@ -40,8 +37,8 @@ interface FileOps {
     void syncFolder(Path folder) throws IOException;
 
     /**
-     * Takes all rights to a file from other users. Fails for a link. This goes through the folder,
-     * because the view of {@link Files} follows a link on JDK 25, despite {@code NOFOLLOW_LINKS}.
+     * Takes all rights to a file from other users. Fails for a link. This goes through the folder, because the view of
+     * {@link Files} follows a link on JDK 25, despite {@code NOFOLLOW_LINKS}.
      */
     static void makePrivate(Path file) throws IOException {
         Path folder = file.toAbsolutePath().resolveSibling("");
@@ -49,50 +46,38 @@ interface FileOps {
             if (!(entries instanceof SecureDirectoryStream<Path> secure)) {
                 throw new IOException("this Java cannot change a mode without following links");
             }
-            secure.getFileAttributeView(
-                            file.getFileName(),
-                            PosixFileAttributeView.class,
-                            LinkOption.NOFOLLOW_LINKS)
+            secure.getFileAttributeView(file.getFileName(), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setPermissions(PosixFilePermissions.fromString(PRIVATE));
         }
     }
 
     /** The real file system. */
-    FileOps SYSTEM =
-            new FileOps() {
-                @Override
-                public void write(Path file, byte[] content) throws IOException {
-                    if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
-                        Files.deleteIfExists(file); // It may be a link to any file.
-                    }
-                    try (FileChannel channel =
-                            FileChannel.open(
-                                    file,
-                                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                    OWNER_ONLY)) {
-                        int at = 0;
-                        while (at < content.length) {
-                            at +=
-                                    channel.write(
-                                            ByteBuffer.wrap(
-                                                    content,
-                                                    at,
-                                                    Math.min(PIECE_BYTES, content.length - at)));
-                        }
-                        channel.force(true);
-                    }
+    FileOps SYSTEM = new FileOps() {
+        @Override
+        public void write(Path file, byte[] content) throws IOException {
+            if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+                Files.deleteIfExists(file); // It may be a link to any file.
+            }
+            try (FileChannel channel = FileChannel.open(
+                    file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY)) {
+                int at = 0;
+                while (at < content.length) {
+                    at += channel.write(ByteBuffer.wrap(content, at, Math.min(PIECE_BYTES, content.length - at)));
                 }
+                channel.force(true);
+            }
+        }
 
-                @Override
-                public void replace(Path from, Path to) throws IOException {
-                    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-                }
+        @Override
+        public void replace(Path from, Path to) throws IOException {
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        }
 
-                @Override
-                public void syncFolder(Path folder) throws IOException {
-                    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                        channel.force(true);
-                    }
-                }
-            };
+        @Override
+        public void syncFolder(Path folder) throws IOException {
+            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    };
 }

@@ -12,8 +12,8 @@ final class LockHolder {
     private static final Path LOCKS = Path.of("/proc/locks");
 
     /**
-     * Line of a held lock, such as "1: POSIX ADVISORY WRITE 714 08:01:1573 0 EOF". Lines of waiting
-     * processes have an arrow, and do not match.
+     * Line of a held lock, such as "1: POSIX ADVISORY WRITE 714 08:01:1573 0 EOF". Lines of waiting processes have an
+     * arrow, and do not match.
      */
     private static final Pattern LOCK =
             Pattern.compile("\\d+: +POSIX +\\w+ +\\w+ +(\\d+) +[0-9a-f]+:[0-9a-f]+:(\\d+) .*");
@@ -31,9 +31,7 @@ final class LockHolder {
                 }
             }
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return "run `fuser "
-                    + ShellQuoting.quoted(file)
-                    + "` to see which"; // Not Linux, or no such file.
+            return "run `fuser " + ShellQuoting.quoted(file) + "` to see which"; // Not Linux, or no such file.
         }
         return "a process of another host or container"; // The kernel lists no others.
     }

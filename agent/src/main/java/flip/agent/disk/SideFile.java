@@ -22,10 +22,7 @@ public record SideFile(Path path) {
     /** Longest text: more than any configuration file has. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-    /**
-     * Reads the text; empty if there is no such file. A link, or a file of another user, is
-     * refused.
-     */
+    /** Reads the text; empty if there is no such file. A link, or a file of another user, is refused. */
     public Optional<String> read() throws DataDirException {
         DataDir.checkPlain(path);
         StateFile.checkOwner(path);
@@ -39,15 +36,13 @@ public record SideFile(Path path) {
     }
 
     /**
-     * Takes all rights from other users, and returns whether they had any. A file that was copied
-     * by hand may have any mode. A link is refused.
+     * Takes all rights from other users, and returns whether they had any. A file that was copied by hand may have any
+     * mode. A link is refused.
      */
     public boolean makePrivate() throws DataDirException {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString(FileOps.PRIVATE);
         try {
-            boolean isOpen =
-                    !mode.containsAll(
-                            Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS));
+            boolean isOpen = !mode.containsAll(Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS));
             if (isOpen) {
                 FileOps.makePrivate(path);
             }
@@ -70,8 +65,8 @@ public record SideFile(Path path) {
     }
 
     /**
-     * Deletes the files beside this one that match a glob, but for the newest ones. This one counts
-     * as the newest, whatever the clock says.
+     * Deletes the files beside this one that match a glob, but for the newest ones. This one counts as the newest,
+     * whatever the clock says.
      */
     public void keepNewest(String glob, int count) throws DataDirException {
         Path folder = path.toAbsolutePath().resolveSibling("");

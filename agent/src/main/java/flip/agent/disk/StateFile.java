@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * File with the persistent state of this server, in a folder that no other agent uses.
  *
- * <p>After a crash at any moment, {@link #load} returns the payload of the last {@link #store} that
- * returned, or of one that had begun. Otherwise it reports damage.
+ * <p>After a crash at any moment, {@link #load} returns the payload of the last {@link #store} that returned, or of one
+ * that had begun. Otherwise it reports damage.
  *
  * <p>Not thread-safe.
  */
@@ -88,8 +88,8 @@ public final class StateFile implements AutoCloseable {
     }
 
     /**
-     * Tells whether a folder exists. It looks from the root down, so that no user can put a part of
-     * the path there after the look.
+     * Tells whether a folder exists. It looks from the root down, so that no user can put a part of the path there
+     * after the look.
      *
      * @throws DataDirException when another user has made a part of it, in a folder such as /tmp
      */
@@ -104,12 +104,11 @@ public final class StateFile implements AutoCloseable {
         Optional<FileAccess> found = FileAccess.of(folder, LinkOption.NOFOLLOW_LINKS);
         if (found.filter(FileAccess::isForeign).isPresent()
                 && FileAccess.of(parent).filter(FileAccess::isWrittenByOthers).isPresent()) {
-            throw new DataDirException(
-                    "cannot use "
-                            + found.get()
-                            + ": another user made it. Do this as that user, or run `"
-                            + found.get().remedy()
-                            + "`");
+            throw new DataDirException("cannot use "
+                    + found.get()
+                    + ": another user made it. Do this as that user, or run `"
+                    + found.get().remedy()
+                    + "`");
         }
         // If this user may not look, the attempt to read says so.
         return found.isPresent() || !Files.isExecutable(parent);
@@ -124,12 +123,11 @@ public final class StateFile implements AutoCloseable {
     static void checkOwner(Path file) throws DataDirException {
         Optional<FileAccess> foreign = FileAccess.of(file).filter(FileAccess::isForeign);
         if (foreign.isPresent()) {
-            throw new DataDirException(
-                    "cannot use "
-                            + foreign.get()
-                            + ": another user made it. If that user ran the agent, run `"
-                            + foreign.get().remedy()
-                            + "`. If not, remove it");
+            throw new DataDirException("cannot use "
+                    + foreign.get()
+                    + ": another user made it. If that user ran the agent, run `"
+                    + foreign.get().remedy()
+                    + "`. If not, remove it");
         }
     }
 
@@ -149,8 +147,8 @@ public final class StateFile implements AutoCloseable {
     }
 
     /**
-     * Writes a payload, and returns when it is durable. After an exception the file has either this
-     * payload or the one before.
+     * Writes a payload, and returns when it is durable. After an exception the file has either this payload or the one
+     * before.
      */
     public void store(byte[] payload) throws DataDirException {
         // Without the note, the programs of an earlier file could not release their data.
@@ -185,13 +183,10 @@ public final class StateFile implements AutoCloseable {
     public static Optional<Set<String>> peekPrograms(Path dataDir) throws DataDirException {
         StateFileContent content = load(dataDir.resolve(PROGRAMS_NAME));
         if (content instanceof StateFileContent.Payload payload) {
-            return Optional.of(
-                    ImmutableSet.copyOf(
-                            new String(payload.bytes(), StandardCharsets.UTF_8).lines().toList()));
+            return Optional.of(ImmutableSet.copyOf(
+                    new String(payload.bytes(), StandardCharsets.UTF_8).lines().toList()));
         }
-        return content instanceof StateFileContent.Absent
-                ? Optional.empty()
-                : Optional.of(Set.of());
+        return content instanceof StateFileContent.Absent ? Optional.empty() : Optional.of(Set.of());
     }
 
     /** Tells whether no other user can have changed the state or that note. */
@@ -205,8 +200,8 @@ public final class StateFile implements AutoCloseable {
     /**
      * Keeps an unusable file under another name, and never deletes it.
      *
-     * @param instead payload of the next file. Empty for none. At no moment is there neither of
-     *     them, and after an exception the file is unchanged
+     * @param instead payload of the next file. Empty for none. At no moment is there neither of them, and after an
+     *     exception the file is unchanged
      */
     public void setAside(String reason, Optional<byte[]> instead) throws DataDirException {
         Path aside = freeName();
@@ -220,9 +215,7 @@ public final class StateFile implements AutoCloseable {
             }
         } catch (IOException e) {
             remove(aside, e);
-            throw e instanceof DataDirException refused
-                    ? refused
-                    : DataDirException.of("set aside", file, e);
+            throw e instanceof DataDirException refused ? refused : DataDirException.of("set aside", file, e);
         }
         log.warn("{} is set aside: {}; it is kept as {}", file, reason, aside.getFileName());
     }
@@ -260,11 +253,10 @@ public final class StateFile implements AutoCloseable {
                 return candidate;
             }
         }
-        throw new DataDirException(
-                "cannot set aside "
-                        + file
-                        + ": "
-                        + MAX_ASIDE
-                        + " files were set aside already; check the disk, then remove them");
+        throw new DataDirException("cannot set aside "
+                + file
+                + ": "
+                + MAX_ASIDE
+                + " files were set aside already; check the disk, then remove them");
     }
 }

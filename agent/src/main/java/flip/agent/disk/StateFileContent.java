@@ -13,8 +13,8 @@ public sealed interface StateFileContent {
     record Damaged(String reason) implements StateFileContent {}
 
     /**
-     * An undamaged file in a format that only a newer version of flip can read. Setting it aside
-     * would forget promises that are still valid.
+     * An undamaged file in a format that only a newer version of flip can read. Setting it aside would forget promises
+     * that are still valid.
      */
     record TooNew(String reason) implements StateFileContent {}
 }

@@ -6,10 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/**
- * Bytes of a state file: magic, format version, length of the payload, the payload, and a checksum
- * of all that.
- */
+/** Bytes of a state file: magic, format version, length of the payload, the payload, and a checksum of all that. */
 final class StateFileFormat {
     static final int VERSION = 1;
 
@@ -37,8 +34,7 @@ final class StateFileFormat {
 
     static StateFileContent decode(byte[] content) {
         if (content.length < HEADER_BYTES + CHECKSUM_BYTES) {
-            return new StateFileContent.Damaged(
-                    "it is cut off: it has only " + content.length + " bytes");
+            return new StateFileContent.Damaged("it is cut off: it has only " + content.length + " bytes");
         }
         ByteBuffer file = ByteBuffer.wrap(content);
         byte[] magic = new byte[MAGIC.length];
@@ -56,14 +52,10 @@ final class StateFileFormat {
         }
         if (version > VERSION) {
             return new StateFileContent.TooNew(
-                    "it has format "
-                            + version
-                            + ", but this version of flip reads only up to "
-                            + VERSION);
+                    "it has format " + version + ", but this version of flip reads only up to " + VERSION);
         }
         if (version != VERSION || length != checked - HEADER_BYTES) {
-            return new StateFileContent.Damaged(
-                    "its header is wrong: format " + version + ", length " + length);
+            return new StateFileContent.Damaged("its header is wrong: format " + version + ", length " + length);
         }
         return new StateFileContent.Payload(Arrays.copyOfRange(content, HEADER_BYTES, checked));
     }

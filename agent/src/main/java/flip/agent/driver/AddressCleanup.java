@@ -34,9 +34,7 @@ final class AddressCleanup implements Cleanup {
                 holdings.rehearse();
             }
         } catch (IOException e) {
-            log.warn(
-                    "if the driver dies, the agent may not be able to release its addresses: {}",
-                    e.getMessage());
+            log.warn("if the driver dies, the agent may not be able to release its addresses: {}", e.getMessage());
         }
     }
 
@@ -76,10 +74,7 @@ final class AddressCleanup implements Cleanup {
                         replies.get(at).text());
             }
         }
-        log.info(
-                "no driver runs, so the agent has released {} of {} addresses",
-                released.size(),
-                runs.size());
+        log.info("no driver runs, so the agent has released {} of {} addresses", released.size(), runs.size());
         return released;
     }
 }

@@ -13,8 +13,8 @@ interface Cleanup {
     /**
      * Releases the data of these runs, under the driver's lock.
      *
-     * @return the runs whose data are surely gone; empty if another process still has the lock
-     *     after a wait of some milliseconds
+     * @return the runs whose data are surely gone; empty if another process still has the lock after a wait of some
+     *     milliseconds
      */
     Optional<List<Run>> release(List<Run> runs) throws IOException;
 }

@@ -16,17 +16,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One driver: its requests, leases, last will, and what it holds. When its process is gone, each
- * request fails, and each datum that it held is reported as lost. The release is then a request to
- * the next process, which is ready only when the former one and its children are gone (I3). For
- * flip's own driver, {@link FallbackRelease} is faster.
+ * One driver: its requests, leases, last will, and what it holds. When its process is gone, each request fails, and
+ * each datum that it held is reported as lost. The release is then a request to the next process, which is ready only
+ * when the former one and its children are gone (I3). For flip's own driver, {@link FallbackRelease} is faster.
  */
 final class Driver implements ResidentProgram {
 
     /**
-     * Longest pause before the next question for the clock, while something is held. With the
-     * standard timing, a lease comes before that, every second. The timer then also serves the
-     * first look for the answer.
+     * Longest pause before the next question for the clock, while something is held. With the standard timing, a lease
+     * comes before that, every second. The timer then also serves the first look for the answer.
      */
     private static final Duration CLOCK_PAUSE = Duration.ofMillis(1040);
 
@@ -42,9 +40,7 @@ final class Driver implements ResidentProgram {
     private final DriverLastWill will;
     private final FallbackRelease fallback;
 
-    /**
-     * Whether a configuration names this driver. Empty until the first call of {@link #setWanted}.
-     */
+    /** Whether a configuration names this driver. Empty until the first call of {@link #setWanted}. */
     private Optional<Boolean> wanted = Optional.empty();
 
     private Duration answerLimit;
@@ -65,10 +61,7 @@ final class Driver implements ResidentProgram {
     /** Whether the last process was ready, so that it may have held something. */
     private boolean wasReady;
 
-    /**
-     * Time of the next question for the clock. Empty while the driver is not ready or owes an
-     * answer.
-     */
+    /** Time of the next question for the clock. Empty while the driver is not ready or owes an answer. */
     private Optional<Long> nextClockNanos = Optional.empty();
 
     Driver(String name, Duration replyTimeout, FallbackRelease fallback) {
@@ -76,12 +69,11 @@ final class Driver implements ResidentProgram {
         this.replyTimeout = replyTimeout;
         answerLimit = replyTimeout;
         this.name = name;
-        will =
-                new DriverLastWill(
-                        name,
-                        replyTimeout,
-                        request -> sendLine(requests.send(request, System.nanoTime())),
-                        fault -> orders.add(new Directive.Replace(fault, false)));
+        will = new DriverLastWill(
+                name,
+                replyTimeout,
+                request -> sendLine(requests.send(request, System.nanoTime())),
+                fault -> orders.add(new Directive.Replace(fault, false)));
     }
 
     /** Names who gets the events of this driver. */
@@ -108,15 +100,12 @@ final class Driver implements ResidentProgram {
 
     /** Requests a run, as {@link DriverRegistry#run} says. */
     void run(Run run, Consumer<RunOutcome> ended, Consumer<String> lost, long nowNanos) {
-        DriverRequest request =
-                DriverRequest.of(
-                        run,
-                        answer -> {
-                            if (answer.ok()) {
-                                fallback.onSucceeded(run);
-                            }
-                            ended.accept(held.outcome(run, answer, nowNanos, lost));
-                        });
+        DriverRequest request = DriverRequest.of(run, answer -> {
+            if (answer.ok()) {
+                fallback.onSucceeded(run);
+            }
+            ended.accept(held.outcome(run, answer, nowNanos, lost));
+        });
         if (closed || requests.isFull()) {
             String why = closed ? "the agent is stopping" : "too many requests wait for it";
             request.failUnasked("driver %s is not asked: %s".formatted(name, why));
@@ -134,8 +123,8 @@ final class Driver implements ResidentProgram {
     }
 
     /**
-     * Sets the end of a system's lease, on {@link System#nanoTime}. Also asks for the clock, so
-     * that no process wakes up just for that.
+     * Sets the end of a system's lease, on {@link System#nanoTime}. Also asks for the clock, so that no process wakes
+     * up just for that.
      */
     void renew(String system, long untilNanos, long nowNanos) {
         leases.renewed(system, untilNanos).filter(line -> ready).ifPresent(this::sendLine);
@@ -166,10 +155,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public void onProcess(DriverProcess process) {
-        fallback.use(
-                name.equals(ResourceAgent.JOBS)
-                        ? process.lock().map(JobCleanup::new)
-                        : process.cleanup());
+        fallback.use(name.equals(ResourceAgent.JOBS) ? process.lock().map(JobCleanup::new) : process.cleanup());
         if (wanted.orElse(false)) {
             fallback.prepare();
         }
@@ -211,8 +197,7 @@ final class Driver implements ResidentProgram {
             wasReady = true;
             orders.add(new Directive.Ready());
             guardLine.ifPresent(this::sendLine);
-            leases.all(now)
-                    .forEach(this::sendLine); // A renewal comes before the alive that needs it.
+            leases.all(now).forEach(this::sendLine); // A renewal comes before the alive that needs it.
             will.ready();
         }
     }
@@ -242,17 +227,11 @@ final class Driver implements ResidentProgram {
             return true;
         }
         if (message instanceof DriverMessage.Failed failed) {
-            node.accept(
-                    new Event.Failed(
-                            failed.system(),
-                            failed.datum(),
-                            Step.ofDriver(name),
-                            DriverMessage.shown(failed.reason())));
+            node.accept(new Event.Failed(
+                    failed.system(), failed.datum(), Step.ofDriver(name), DriverMessage.shown(failed.reason())));
             return true;
         }
-        return message instanceof DriverMessage.Answer answer
-                ? requests.answered(answer)
-                : held.handle(message);
+        return message instanceof DriverMessage.Answer answer ? requests.answered(answer) : held.handle(message);
     }
 
     @Override

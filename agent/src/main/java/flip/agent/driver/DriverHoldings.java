@@ -19,12 +19,8 @@ final class DriverHoldings {
         return held.isEmpty();
     }
 
-    /**
-     * Returns the outcome of a run from the driver's answer, and records whether the datum is held
-     * now.
-     */
-    RunOutcome outcome(
-            Run run, DriverMessage.Answer answer, long begunNanos, Consumer<String> lost) {
+    /** Returns the outcome of a run from the driver's answer, and records whether the datum is held now. */
+    RunOutcome outcome(Run run, DriverMessage.Answer answer, long begunNanos, Consumer<String> lost) {
         Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
         if (!answer.ok()) {
             String reason = DriverMessage.shown(answer.rest());
@@ -50,8 +46,7 @@ final class DriverHoldings {
         } else if (driverMessage instanceof DriverMessage.Unreleased unreleased) {
             lost(
                     new DatumName(unreleased.system(), unreleased.datum()),
-                    "its lease has ended, and it was not given back: "
-                            + DriverMessage.shown(unreleased.reason()));
+                    "its lease has ended, and it was not given back: " + DriverMessage.shown(unreleased.reason()));
             // The other data of the system were released, or follow in messages of their own.
             systemLost(unreleased.system());
 

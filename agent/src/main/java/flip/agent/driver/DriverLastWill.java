@@ -9,10 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the node knows of the processes of one driver, and the last will that one of them may have.
- * For the node, a process is ready until it has ended or is told to end. The acquisitions and the
- * last will of an ended process are never passed to the next one (R17). Its releases are. Guarded
- * by the driver.
+ * What the node knows of the processes of one driver, and the last will that one of them may have. For the node, a
+ * process is ready until it has ended or is told to end. The acquisitions and the last will of an ended process are
+ * never passed to the next one (R17). Its releases are. Guarded by the driver.
  */
 final class DriverLastWill {
     private static final String WORD = "will";
@@ -40,9 +39,7 @@ final class DriverLastWill {
     /** Whether an answer to a handover is due. */
     private boolean asked;
 
-    /**
-     * Newest last will, while an earlier one has no answer. So a busy driver owes only one answer.
-     */
+    /** Newest last will, while an earlier one has no answer. So a busy driver owes only one answer. */
     private Optional<String> next = Optional.empty();
 
     /** Whether the log already says that this driver takes no last will. */
@@ -57,11 +54,7 @@ final class DriverLastWill {
      * @param asks sends a request to the process
      * @param replaces called with the reason to replace the process
      */
-    DriverLastWill(
-            String driver,
-            Duration replyTimeout,
-            Consumer<DriverRequest> asks,
-            Consumer<String> replaces) {
+    DriverLastWill(String driver, Duration replyTimeout, Consumer<DriverRequest> asks, Consumer<String> replaces) {
         this.driver = driver;
         this.replyTimeout = replyTimeout;
         this.asks = asks;
@@ -95,10 +88,7 @@ final class DriverLastWill {
         }
     }
 
-    /**
-     * Notes that the process has ended, or that its input is about to be closed. It then sends its
-     * last will.
-     */
+    /** Notes that the process has ended, or that its input is about to be closed. It then sends its last will. */
     void ends() {
         if (known) {
             known = false;
@@ -158,9 +148,7 @@ final class DriverLastWill {
 
     private void took() {
         if (!acknowledged || complained) {
-            log.info(
-                    "driver {} has the last will: if this agent dies, others take over at once",
-                    driver);
+            log.info("driver {} has the last will: if this agent dies, others take over at once", driver);
         }
         acknowledged = true;
         complained = false;
@@ -191,8 +179,7 @@ final class DriverLastWill {
             log.info("driver {} has no last will any more", driver);
             node.accept(new Event.WillTakenBack(driver));
         } else if (known) {
-            replaces.accept(
-                    "does not give the last will back: " + DriverMessage.shown(answer.rest()));
+            replaces.accept("does not give the last will back: " + DriverMessage.shown(answer.rest()));
         }
     }
 }

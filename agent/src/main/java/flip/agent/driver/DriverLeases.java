@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Ends of the leases of one driver, on the driver's own clock. Each answer to {@code clock} shows a
- * lower bound of that clock. So a lease never ends later in the driver than in the agent.
+ * Ends of the leases of one driver, on the driver's own clock. Each answer to {@code clock} shows a lower bound of that
+ * clock. So a lease never ends later in the driver than in the agent.
  */
 final class DriverLeases {
     /** Reason for a refusal. */
@@ -31,10 +31,7 @@ final class DriverLeases {
         toldNanos.clear();
     }
 
-    /**
-     * Takes an answer to {@code clock}, which was sent before this moment. Returns whether it can
-     * be a clock.
-     */
+    /** Takes an answer to {@code clock}, which was sent before this moment. Returns whether it can be a clock. */
     boolean clockTold(String millis, long nanoTime) {
         try {
             double told = Double.parseDouble(millis);
@@ -75,9 +72,6 @@ final class DriverLeases {
     private String line(String system, long until) {
         toldNanos.put(system, until);
         double its = itsMillis + (until - oursNanos) / NANOS_IN_A_MILLISECOND;
-        return "renew "
-                + PercentEncoding.encode(system)
-                + " "
-                + Math.max(0, (long) Math.floor(its));
+        return "renew " + PercentEncoding.encode(system) + " " + Math.max(0, (long) Math.floor(its));
     }
 }

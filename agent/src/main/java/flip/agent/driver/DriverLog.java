@@ -14,9 +14,7 @@ final class DriverLog {
     private final String name;
     private final RateCounter lines = new RateCounter(PERIOD);
 
-    /**
-     * @param name name of the driver
-     */
+    /** @param name name of the driver */
     DriverLog(String name) {
         this.name = name;
     }
@@ -44,11 +42,7 @@ final class DriverLog {
     private boolean hasPlace() {
         int count = lines.happens(System.nanoTime());
         if (count == MAX_LINES + 1) {
-            log.warn(
-                    "{} says more than {} lines in {} s: the others are dropped",
-                    name,
-                    MAX_LINES,
-                    PERIOD.toSeconds());
+            log.warn("{} says more than {} lines in {} s: the others are dropped", name, MAX_LINES, PERIOD.toSeconds());
         }
         return count <= MAX_LINES;
     }

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One line from a driver (docs/reference/driver.md) or from the address watch
- * (docs/reference/watch.md), and the spelling of names in lines.
+ * One line from a driver (docs/reference/driver.md) or from the address watch (docs/reference/watch.md), and the
+ * spelling of names in lines.
  */
 public sealed interface DriverMessage {
     /** The program is ready. The words say what it can do. */
@@ -104,46 +104,33 @@ public sealed interface DriverMessage {
     }
 
     /** All kinds of lines. Numbers fit a long. */
-    List<Syntax> ALL =
-            List.of(
-                    Syntax.of(
-                            "(\\d{1,18}) (ok|failed|unleased)(?: (.*))?",
-                            line ->
-                                    new Answer(
-                                            number(line),
-                                            Verdict.valueOf(Ascii.toUpperCase(line.group(2))),
-                                            rest(line, 3))),
-                    Syntax.of("echo", line -> new Echo()),
-                    Syntax.of("lease", line -> new Lease()),
-                    Syntax.of(
-                            "failed (\\S+) (\\S+) (.+)",
-                            line -> new Failed(name(line, 1), name(line, 2), line.group(3))),
-                    Syntax.of("contacts (" + CONTACTS + ")", line -> new Contacts(line.group(1))),
-                    Syntax.of(
-                            "finished (\\S+) (\\S+) (.+)",
-                            line -> new Finished(name(line, 1), name(line, 2), line.group(3))),
-                    Syntax.of("links|addresses", line -> new Links()),
-                    Syntax.of(
-                            "hello (\\d{1,9})(?: (.*))?",
-                            line -> new Hello(number(line), rest(line, 2))),
-                    Syntax.of("waiting (\\d{1,18})", line -> new Waiting(number(line))),
-                    Syntax.of("released (\\S+)", line -> new Released(name(line, 1))),
-                    Syntax.of(
-                            "unreleased (\\S+) (\\S+)(?: (.*))?",
-                            line -> new Unreleased(name(line, 1), name(line, 2), rest(line, 3))),
-                    Syntax.of("lost (\\S+) (\\S+)", line -> new Lost(name(line, 1), name(line, 2))),
-                    Syntax.of(
-                            "rival (\\S+) (\\S+) ([0-9a-f:]{17})",
-                            line -> new Rival(name(line, 1), name(line, 2), line.group(3))),
-                    Syntax.of("free (\\S+) (\\S+)", line -> new Free(name(line, 1), name(line, 2))),
-                    Syntax.of(
-                            "used (\\S+) (\\S+) ([0-9a-f:]{17})",
-                            line -> new Used(name(line, 1), name(line, 2), line.group(3))),
-                    Syntax.of("gone (\\S+) (\\S+)", line -> new Gone(name(line, 1), name(line, 2))),
-                    Syntax.of(
-                            "deaf (\\S+)(?: (.*))?",
-                            line -> new Deaf(line.group(1), rest(line, 2))),
-                    Syntax.of("hears (\\S+)", line -> new Hears(line.group(1))));
+    List<Syntax> ALL = List.of(
+            Syntax.of(
+                    "(\\d{1,18}) (ok|failed|unleased)(?: (.*))?",
+                    line -> new Answer(number(line), Verdict.valueOf(Ascii.toUpperCase(line.group(2))), rest(line, 3))),
+            Syntax.of("echo", line -> new Echo()),
+            Syntax.of("lease", line -> new Lease()),
+            Syntax.of("failed (\\S+) (\\S+) (.+)", line -> new Failed(name(line, 1), name(line, 2), line.group(3))),
+            Syntax.of("contacts (" + CONTACTS + ")", line -> new Contacts(line.group(1))),
+            Syntax.of("finished (\\S+) (\\S+) (.+)", line -> new Finished(name(line, 1), name(line, 2), line.group(3))),
+            Syntax.of("links|addresses", line -> new Links()),
+            Syntax.of("hello (\\d{1,9})(?: (.*))?", line -> new Hello(number(line), rest(line, 2))),
+            Syntax.of("waiting (\\d{1,18})", line -> new Waiting(number(line))),
+            Syntax.of("released (\\S+)", line -> new Released(name(line, 1))),
+            Syntax.of(
+                    "unreleased (\\S+) (\\S+)(?: (.*))?",
+                    line -> new Unreleased(name(line, 1), name(line, 2), rest(line, 3))),
+            Syntax.of("lost (\\S+) (\\S+)", line -> new Lost(name(line, 1), name(line, 2))),
+            Syntax.of(
+                    "rival (\\S+) (\\S+) ([0-9a-f:]{17})",
+                    line -> new Rival(name(line, 1), name(line, 2), line.group(3))),
+            Syntax.of("free (\\S+) (\\S+)", line -> new Free(name(line, 1), name(line, 2))),
+            Syntax.of(
+                    "used (\\S+) (\\S+) ([0-9a-f:]{17})",
+                    line -> new Used(name(line, 1), name(line, 2), line.group(3))),
+            Syntax.of("gone (\\S+) (\\S+)", line -> new Gone(name(line, 1), name(line, 2))),
+            Syntax.of("deaf (\\S+)(?: (.*))?", line -> new Deaf(line.group(1), rest(line, 2))),
+            Syntax.of("hears (\\S+)", line -> new Hears(line.group(1))));
 
     /** Message that a line means. The line may end with a carriage return. */
     static DriverMessage of(String told) {
@@ -171,7 +158,6 @@ public sealed interface DriverMessage {
 
     /** Text for the log: short, and printable. */
     static String shown(String text) {
-        return TextSanitizer.printable(
-                text.substring(0, Math.min(text.length(), MAX_SHOWN_LENGTH)));
+        return TextSanitizer.printable(text.substring(0, Math.min(text.length(), MAX_SHOWN_LENGTH)));
     }
 }

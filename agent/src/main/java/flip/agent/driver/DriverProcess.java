@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One process of a driver or of the address watch. Lines are limited in both directions. A thread
- * of its own writes to the process, so a hung process blocks no caller.
+ * One process of a driver or of the address watch. Lines are limited in both directions. A thread of its own writes to
+ * the process, so a hung process blocks no caller.
  */
 public final class DriverProcess {
     /** Longest line of the protocol, as docs/reference/driver.md says. The rest is cut off. */
@@ -34,10 +34,7 @@ public final class DriverProcess {
     /** Longest line on standard error. */
     private static final int MAX_COMPLAINT_BYTES = 1024;
 
-    /**
-     * Most lines that the process has not read: a few for each datum that one server can sensibly
-     * hold.
-     */
+    /** Most lines that the process has not read: a few for each datum that one server can sensibly hold. */
     private static final int MAX_UNREAD = 50_000;
 
     /** Time for the last output of an ended process. */
@@ -92,7 +89,8 @@ public final class DriverProcess {
         lock.ifPresent(each -> command.add(each.toString()));
         ProcessBuilder builder = ProcessLauncher.userProgram(command).directory(folder.toFile());
         builder.environment().putAll(HelperLauncher.environment());
-        builder.environment().put("FLIP_AGENT_PID", Long.toString(ProcessHandle.current().pid()));
+        builder.environment()
+                .put("FLIP_AGENT_PID", Long.toString(ProcessHandle.current().pid()));
         return new DriverProcess(builder.start(), lock);
     }
 
@@ -152,8 +150,8 @@ public final class DriverProcess {
     }
 
     /**
-     * Kills the process with its children, because those have its lock. Once a process has ended,
-     * its number may belong to another one.
+     * Kills the process with its children, because those have its lock. Once a process has ended, its number may belong
+     * to another one.
      */
     void kill() {
         if (process instanceof EmbeddedWatch) {
@@ -193,14 +191,11 @@ public final class DriverProcess {
     }
 
     private void readAnswers(Listener listener) {
-        read(
-                process.getInputStream(),
-                MAX_LINE_BYTES,
-                line -> {
-                    if (!helper.accept(line)) {
-                        listener.onLine(this, line);
-                    }
-                });
+        read(process.getInputStream(), MAX_LINE_BYTES, line -> {
+            if (!helper.accept(line)) {
+                listener.onLine(this, line);
+            }
+        });
         listener.onOutputClosed(this);
         closeInput(); // Who says nothing any more is asked for nothing any more.
         try {

@@ -84,8 +84,8 @@ public final class DriverRegistry implements AutoCloseable {
      * Requests a run from its driver, as soon as that is ready.
      *
      * @param ended called once, with the outcome; must not block
-     * @param lost called at most once after a successful {@code alive}, with the reason why the
-     *     datum may no longer be here; must not block
+     * @param lost called at most once after a successful {@code alive}, with the reason why the datum may no longer be
+     *     here; must not block
      */
     public synchronized void run(Run run, Consumer<RunOutcome> ended, Consumer<String> lost) {
         named(run.script()).update(driver -> driver.run(run, ended, lost, System.nanoTime()));
@@ -98,14 +98,11 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     /**
-     * Makes a {@code down} urgent. A driver that does not answer within the limit is replaced, and
-     * the next process is asked. Has no effect on a run that has ended.
+     * Makes a {@code down} urgent. A driver that does not answer within the limit is replaced, and the next process is
+     * asked. Has no effect on a run that has ended.
      */
     public synchronized void hurry(long run, Duration limit) {
-        drivers.values()
-                .forEach(
-                        driver ->
-                                driver.update(it -> it.makeUrgent(run, limit, System.nanoTime())));
+        drivers.values().forEach(driver -> driver.update(it -> it.makeUrgent(run, limit, System.nanoTime())));
     }
 
     /** Sets the end of a system's lease in a driver, on {@link System#nanoTime}. */
@@ -116,11 +113,10 @@ public final class DriverRegistry implements AutoCloseable {
     /** Reports the state of each driver by name. */
     public synchronized Map<String, DriverStatus> reports() {
         Map<String, DriverStatus> reports = new TreeMap<>();
-        drivers.forEach(
-                (name, driver) -> {
-                    boolean will = driver.query(it -> it.will().isAcknowledged());
-                    reports.put(name, driver.report(will));
-                });
+        drivers.forEach((name, driver) -> {
+            boolean will = driver.query(it -> it.will().isAcknowledged());
+            reports.put(name, driver.report(will));
+        });
         return reports;
     }
 
@@ -183,9 +179,7 @@ public final class DriverRegistry implements AutoCloseable {
                 if (!each.awaitEnd(Math.max(0, left))) {
                     Events.of(EventCode.DRIVER_LINGERS)
                             .with("pid", each.pid())
-                            .publish(
-                                    "driver process {} still gives back what it held; it ends by itself",
-                                    each.pid());
+                            .publish("driver process {} still gives back what it held; it ends by itself", each.pid());
                 }
             }
         } catch (InterruptedException e) {
@@ -199,21 +193,15 @@ public final class DriverRegistry implements AutoCloseable {
     }
 
     private Supervisor<Driver> made(String name) {
-        FallbackRelease fallback =
-                new FallbackRelease(
-                        task -> {
-                            Future<?> unused = threads.schedule(Duration.ZERO, task);
-                        },
-                        task -> named(name).update(it -> task.run()));
+        FallbackRelease fallback = new FallbackRelease(
+                task -> {
+                    Future<?> unused = threads.schedule(Duration.ZERO, task);
+                },
+                task -> named(name).update(it -> task.run()));
         Driver driver = new Driver(name, timeouts.reply(), fallback);
         driver.node(node);
-        Supervisor<Driver> made =
-                new Supervisor<>(
-                        "driver " + name,
-                        driver,
-                        new DriverStarter(name, folders, dataDir)::startDriver,
-                        timeouts,
-                        threads);
+        Supervisor<Driver> made = new Supervisor<>(
+                "driver " + name, driver, new DriverStarter(name, folders, dataDir)::startDriver, timeouts, threads);
         wish.ifPresent(it -> it.tell(name, made));
         return made;
     }

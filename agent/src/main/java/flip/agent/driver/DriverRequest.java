@@ -34,13 +34,12 @@ final class DriverRequest {
      * @param answered called once, with the answer or the reason why there is none
      */
     static DriverRequest of(Run run, Consumer<DriverMessage.Answer> answered) {
-        String text =
-                "%s %s %s %s"
-                        .formatted(
-                                run.verb().name().toLowerCase(Locale.ROOT),
-                                PercentEncoding.encode(run.system()),
-                                PercentEncoding.encode(run.datum()),
-                                run.configJson());
+        String text = "%s %s %s %s"
+                .formatted(
+                        run.verb().name().toLowerCase(Locale.ROOT),
+                        PercentEncoding.encode(run.system()),
+                        PercentEncoding.encode(run.datum()),
+                        run.configJson());
         return new DriverRequest(Optional.of(run), text, answered);
     }
 

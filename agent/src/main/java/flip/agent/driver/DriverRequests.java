@@ -16,9 +16,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * Requests to one driver: those that wait until it is ready, and those that it has not answered.
- */
+/** Requests to one driver: those that wait until it is ready, and those that it has not answered. */
 final class DriverRequests {
     /** Time until the next look while no request has a limit. */
     private static final long IDLE_NANOS = Duration.ofHours(1).toNanos();
@@ -95,31 +93,27 @@ final class DriverRequests {
     }
 
     /**
-     * Ends a run early. A run that was sent has the grace period to be answered. Returns whether
-     * there was such a run.
+     * Ends a run early. A run that was sent has the grace period to be answered. Returns whether there was such a run.
      */
     boolean cancel(long run, Duration grace, long nowNanos) {
         Optional<DriverRequest> unsent = find(waiting.stream(), run);
         unsent.filter(waiting::remove).ifPresent(request -> request.failUnasked("ended early"));
         Optional<DriverRequest> request = find(sent.values().stream(), run);
-        request.ifPresent(
-                it -> {
-                    it.limits().clear();
-                    limit(it, ReplyDeadline.ofRun(grace, true, nowNanos));
-                });
+        request.ifPresent(it -> {
+            it.limits().clear();
+            limit(it, ReplyDeadline.ofRun(grace, true, nowNanos));
+        });
         return unsent.isPresent() || request.isPresent();
     }
 
     /** Makes a run urgent. The limit counts from now, or from when the request is sent. */
     void makeUrgent(long run, Duration limit, long nowNanos) {
         find(waiting.stream(), run).ifPresent(request -> request.makeUrgent(limit));
-        find(sent.values().stream(), run)
-                .ifPresent(
-                        request -> {
-                            request.makeUrgent(limit);
-                            request.limitUrgent(nowNanos);
-                            request.limits().forEach(this::lookFor);
-                        });
+        find(sent.values().stream(), run).ifPresent(request -> {
+            request.makeUrgent(limit);
+            request.limitUrgent(nowNanos);
+            request.limits().forEach(this::lookFor);
+        });
     }
 
     private static Optional<DriverRequest> find(Stream<DriverRequest> requests, long run) {
@@ -132,16 +126,17 @@ final class DriverRequests {
     }
 
     /**
-     * Fails the requests that have waited too long, with that reason. Returns what to do with a
-     * driver that owes an answer for too long.
+     * Fails the requests that have waited too long, with that reason. Returns what to do with a driver that owes an
+     * answer for too long.
      */
     Optional<Directive> overdue(long nowNanos, String trouble) {
         if (nowNanos - dueNanos < 0) {
             return Optional.empty();
         }
         dueNanos = nowNanos + IDLE_NANOS;
-        List<DriverRequest> expired =
-                waiting.stream().filter(each -> !over(each, false, nowNanos).isEmpty()).toList();
+        List<DriverRequest> expired = waiting.stream()
+                .filter(each -> !over(each, false, nowNanos).isEmpty())
+                .toList();
         waiting.removeAll(expired);
         expired.forEach(request -> request.failUnasked(trouble));
         List<ReplyDeadline> over = new ArrayList<>();
@@ -150,23 +145,20 @@ final class DriverRequests {
             over.addAll(over(request, isRunBefore, nowNanos));
             isRunBefore |= request.isRun();
         }
-        return over.stream()
-                .max(Comparator.comparing(ReplyDeadline::isAtOnce))
-                .map(ReplyDeadline::replace);
+        return over.stream().max(Comparator.comparing(ReplyDeadline::isAtOnce)).map(ReplyDeadline::replace);
     }
 
     private List<ReplyDeadline> over(DriverRequest request, boolean isRunBefore, long nowNanos) {
-        List<ReplyDeadline> over =
-                request.limits().stream()
-                        .filter(limit -> limit.isOver(isRunBefore, nowNanos))
-                        .toList();
+        List<ReplyDeadline> over = request.limits().stream()
+                .filter(limit -> limit.isOver(isRunBefore, nowNanos))
+                .toList();
         request.limits().forEach(this::lookFor);
         return over;
     }
 
     /**
-     * Fails all requests that an ended process has not answered. Urgent ones, and the runs to keep,
-     * wait again before all others.
+     * Fails all requests that an ended process has not answered. Urgent ones, and the runs to keep, wait again before
+     * all others.
      */
     void failSent(String reason, Predicate<Run> keep) {
         List<DriverRequest> requests = List.copyOf(sent.values());
@@ -186,14 +178,12 @@ final class DriverRequests {
     /** Answers the waiting runs that were carried out without a process. */
     void succeedWaiting(Predicate<Run> done) {
         removeWaiting(done)
-                .forEach(
-                        request ->
-                                request.answer(
-                                        new DriverMessage.Answer(0, DriverMessage.Verdict.OK, "")));
+                .forEach(request -> request.answer(new DriverMessage.Answer(0, DriverMessage.Verdict.OK, "")));
     }
 
     private List<DriverRequest> removeWaiting(Predicate<Run> which) {
-        Predicate<DriverRequest> matches = request -> request.run().filter(which).isPresent();
+        Predicate<DriverRequest> matches =
+                request -> request.run().filter(which).isPresent();
         List<DriverRequest> removed = waiting.stream().filter(matches).toList();
         waiting.removeIf(matches);
         return removed;

@@ -22,9 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/**
- * Starts processes of one resident program. Callers hold no lock, because a disk may not answer.
- */
+/** Starts processes of one resident program. Callers hold no lock, because a disk may not answer. */
 public final class DriverStarter {
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -35,9 +33,7 @@ public final class DriverStarter {
     private final ScriptResolver folders;
     private final Path dataDir;
 
-    /**
-     * Lock file outside data_dir, if that has no place for it. Only one thread at a time uses it.
-     */
+    /** Lock file outside data_dir, if that has no place for it. Only one thread at a time uses it. */
     private Optional<Path> elsewhere = Optional.empty();
 
     public DriverStarter(String name, ScriptResolver folders, Path dataDir) {
@@ -68,12 +64,9 @@ public final class DriverStarter {
     }
 
     /** Starts the watch. The shipped one runs inside the address driver, if there is one. */
-    public DriverProcess startWatch(DriverRegistry drivers)
-            throws IOException, InterruptedException {
+    public DriverProcess startWatch(DriverRegistry drivers) throws IOException, InterruptedException {
         Optional<DriverProcess> embedded =
-                HelperLauncher.isShipped(program(), "ip_watch.sh")
-                        ? drivers.startEmbeddedWatch()
-                        : Optional.empty();
+                HelperLauncher.isShipped(program(), "ip_watch.sh") ? drivers.startEmbeddedWatch() : Optional.empty();
         return embedded.isPresent() ? embedded.get() : startUnlocked();
     }
 
@@ -96,8 +89,8 @@ public final class DriverStarter {
     }
 
     /**
-     * Returns the lock file in data_dir, or a temporary file if data_dir is read-only. It is the
-     * same at every start, because the former process may still have it.
+     * Returns the lock file in data_dir, or a temporary file if data_dir is read-only. It is the same at every start,
+     * because the former process may still have it.
      */
     private Path lock() throws IOException {
         if (elsewhere.filter(DriverStarter::isStillOurs).isPresent()) {
@@ -119,11 +112,7 @@ public final class DriverStarter {
         } catch (IOException e) {
             Events.of(EventCode.DRIVER_LOCK_FAILED)
                     .with("driver", name)
-                    .publish(
-                            "driver {} cannot have its lock in {}: {}",
-                            name,
-                            dataDir,
-                            e.toString());
+                    .publish("driver {} cannot have its lock in {}: {}", name, dataDir, e.toString());
         }
         Path other = Files.createTempFile(TemporaryFolder.path(), "flip-", ".lock");
         Events.of(EventCode.DRIVER_LOCK_FAILED)
@@ -134,8 +123,8 @@ public final class DriverStarter {
     }
 
     /**
-     * Makes a temporary lock again if the host has cleaned it away. Returns false if a user has
-     * taken its name meanwhile.
+     * Makes a temporary lock again if the host has cleaned it away. Returns false if a user has taken its name
+     * meanwhile.
      */
     private static boolean isStillOurs(Path lock) {
         try {
@@ -149,49 +138,37 @@ public final class DriverStarter {
     }
 
     /**
-     * Refuses a lock of another user, who could hold it at any time. Root may release for the user
-     * who owns data_dir.
+     * Refuses a lock of another user, who could hold it at any time. Root may release for the user who owns data_dir.
      */
     private void requireOwn(Path lock) throws IOException {
-        Optional<FileAccess> foreign =
-                FileAccess.of(lock, LinkOption.NOFOLLOW_LINKS)
-                        .filter(
-                                it ->
-                                        it.isForeign()
-                                                && !FileAccess.owner(dataDir)
-                                                        .equals(Optional.of(it.owner())));
+        Optional<FileAccess> foreign = FileAccess.of(lock, LinkOption.NOFOLLOW_LINKS)
+                .filter(it -> it.isForeign() && !FileAccess.owner(dataDir).equals(Optional.of(it.owner())));
         if (foreign.isPresent()) {
             throw new IOException("another user made " + foreign.get() + ": remove it");
         }
     }
 
-    /**
-     * A failure is no reason for another lock: a driver finds the remains of its predecessor by the
-     * path.
-     */
+    /** A failure is no reason for another lock: a driver finds the remains of its predecessor by the path. */
     private void makePrivate(Path lock) {
         try {
             new SideFile(lock).makePrivate();
         } catch (DataDirException e) {
             Events.of(EventCode.DRIVER_LOCK_FAILED)
                     .with("driver", name)
-                    .publish(
-                            "other users may be able to block driver {}: {}", name, e.getMessage());
+                    .publish("other users may be able to block driver {}: {}", name, e.getMessage());
         }
     }
 
     /** Returns a file name that no other program has. It is no option, and no syntax of a shell. */
     static String fileName(String name) {
-        String spelled =
-                URLEncoder.encode(name, StandardCharsets.UTF_8)
-                        .replace("+", "%20")
-                        .replace("*", "%2A")
-                        .replaceFirst("^-", "%2D");
+        String spelled = URLEncoder.encode(name, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("*", "%2A")
+                .replaceFirst("^-", "%2D");
         if (spelled.length() > MAX_FILE_NAME_LENGTH) {
-            spelled =
-                    spelled.substring(0, MAX_FILE_NAME_LENGTH)
-                            + "-"
-                            + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+            spelled = spelled.substring(0, MAX_FILE_NAME_LENGTH)
+                    + "-"
+                    + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
         }
         return spelled + ".lock";
     }

@@ -10,9 +10,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The watch on a thread of the driver's process, as a process for its supervisor. It has two pipes
- * of its own, so none of its lines can delay the driver's. Java passes only three descriptors to a
- * child. So the helper makes the pipes, and the agent opens them through /proc.
+ * The watch on a thread of the driver's process, as a process for its supervisor. It has two pipes of its own, so none
+ * of its lines can delay the driver's. Java passes only three descriptors to a child. So the helper makes the pipes,
+ * and the agent opens them through /proc.
  */
 final class EmbeddedWatch extends Process {
     private final Process helper;

@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Releases the data of a driver while none of its processes is ready. A new JVM takes longer to
- * start than the guard lasts (I3).
+ * Releases the data of a driver while none of its processes is ready. A new JVM takes longer to start than the guard
+ * lasts (I3).
  *
- * <p>All that the last process may have held goes at once, before the node asks: soon the next
- * process has the lock. What cannot be released is left to that process. Guarded by the supervisor.
+ * <p>All that the last process may have held goes at once, before the node asks: soon the next process has the lock.
+ * What cannot be released is left to that process. Guarded by the supervisor.
  */
 final class FallbackRelease {
     private static final Logger log = LoggerFactory.getLogger("flip.drivers");
@@ -93,9 +93,7 @@ final class FallbackRelease {
         return cleanup.isPresent() && run.verb() == Verb.DOWN;
     }
 
-    /**
-     * Returns whether a cleanup runs. Nothing may be acquired then, or its result would be stale.
-     */
+    /** Returns whether a cleanup runs. Nothing may be acquired then, or its result would be stale. */
     boolean isRunning() {
         return running;
     }
@@ -106,24 +104,18 @@ final class FallbackRelease {
             return;
         }
         requests.succeedWaiting(
-                run ->
-                        covers(run)
-                                && released.contains(new Target(run))
-                                && !maybeHeld.containsKey(nameOf(run)));
-        List<Run> batch =
-                Stream.concat(
-                                maybeHeld.values().stream(),
-                                requests.waitingRuns().filter(this::covers))
-                        .filter(run -> !tried.contains(new Target(run)))
-                        .toList();
+                run -> covers(run) && released.contains(new Target(run)) && !maybeHeld.containsKey(nameOf(run)));
+        List<Run> batch = Stream.concat(
+                        maybeHeld.values().stream(), requests.waitingRuns().filter(this::covers))
+                .filter(run -> !tried.contains(new Target(run)))
+                .toList();
         if (!batch.isEmpty()) {
             running = true;
             Cleanup current = cleanup.get();
-            background.execute(
-                    () -> {
-                        Optional<List<Run>> gone = attempt(current, batch);
-                        guarded.execute(() -> finish(batch, gone));
-                    });
+            background.execute(() -> {
+                Optional<List<Run>> gone = attempt(current, batch);
+                guarded.execute(() -> finish(batch, gone));
+            });
         }
     }
 

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognizes flip's own address driver. As a direct child of the agent, it says {@code helper INPUT
- * OUTPUT} before its hello. The numbers are the descriptors for the watch. Behind a wrapper that
- * stays, it does not say that: only the wrapper knows what else a release takes.
+ * Recognizes flip's own address driver. As a direct child of the agent, it says {@code helper INPUT OUTPUT} before its
+ * hello. The numbers are the descriptors for the watch. Behind a wrapper that stays, it does not say that: only the
+ * wrapper knows what else a release takes.
  */
 final class HelperHandshake {
     private static final Pattern LINE = Pattern.compile("helper (\\d{1,9}) (\\d{1,9})");
@@ -35,11 +35,7 @@ final class HelperHandshake {
         }
         Matcher matcher = LINE.matcher(line);
         if (matcher.matches() && sharesNetwork()) {
-            pipes =
-                    Optional.of(
-                            new Pipes(
-                                    Integer.parseInt(matcher.group(1)),
-                                    Integer.parseInt(matcher.group(2))));
+            pipes = Optional.of(new Pipes(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2))));
         }
         return matcher.matches();
     }
@@ -66,13 +62,9 @@ final class HelperHandshake {
     /** A wrapper may have entered another namespace, whose addresses the agent cannot see. */
     private boolean sharesNetwork() {
         try {
-            return Files.isSameFile(
-                    Path.of("/proc/self/ns/net"), Path.of("/proc/" + process.pid() + "/ns/net"));
+            return Files.isSameFile(Path.of("/proc/self/ns/net"), Path.of("/proc/" + process.pid() + "/ns/net"));
         } catch (IOException e) {
-            log.warn(
-                    "if process {} dies, the agent cannot release its addresses: {}",
-                    process.pid(),
-                    e.toString());
+            log.warn("if process {} dies, the agent cannot release its addresses: {}", process.pid(), e.toString());
             return false;
         }
     }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says how to start the helper with the Java, the jar and the class archives of this process. The
- * options of its JVM are in {@code bin/flip}, which also checks that the archive still fits.
+ * Says how to start the helper with the Java, the jar and the class archives of this process. The options of its JVM
+ * are in {@code bin/flip}, which also checks that the archive still fits.
  */
 public final class HelperLauncher {
     private HelperLauncher() {}
@@ -24,8 +24,8 @@ public final class HelperLauncher {
     }
 
     /**
-     * Returns the variables for that command, or for a script that wraps it. There are none if
-     * {@code bin/flip} did not start this process.
+     * Returns the variables for that command, or for a script that wraps it. There are none if {@code bin/flip} did not
+     * start this process.
      */
     public static Map<String, String> environment() {
         Map<String, String> variables = new HashMap<>();
@@ -33,8 +33,7 @@ public final class HelperLauncher {
             variables.put("FLIP_HOME", home());
             variables.put("FLIP_JAVA", System.getProperty("java.home") + "/bin/java");
             variables.put("FLIP_JAR", absolute(System.getProperty("java.class.path")));
-            inherited("FLIP_ARCHIVE_DIR")
-                    .ifPresent(it -> variables.put("FLIP_ARCHIVE_DIR", absolute(it)));
+            inherited("FLIP_ARCHIVE_DIR").ifPresent(it -> variables.put("FLIP_ARCHIVE_DIR", absolute(it)));
             for (String name : List.of("FLIP_ARCHIVE", "FLIP_HELPER_OPTIONS")) {
                 inherited(name).ifPresent(it -> variables.put(name, it));
             }

@@ -31,9 +31,7 @@ final class JobCleanup implements Cleanup {
         try {
             NativeKernel.load();
         } catch (IOException e) {
-            log.warn(
-                    "if the driver of jobs dies, the agent cannot kill what it leaves: {}",
-                    e.getMessage());
+            log.warn("if the driver of jobs dies, the agent cannot kill what it leaves: {}", e.getMessage());
         }
     }
 
@@ -44,10 +42,7 @@ final class JobCleanup implements Cleanup {
             if (!lock.acquireSoon()) {
                 return Optional.empty();
             }
-            return Optional.of(
-                    JobSweeper.of(lock).sweep(kernel, kernel.now().plus(TIMEOUT))
-                            ? runs
-                            : List.of());
+            return Optional.of(JobSweeper.of(lock).sweep(kernel, kernel.now().plus(TIMEOUT)) ? runs : List.of());
         }
     }
 }

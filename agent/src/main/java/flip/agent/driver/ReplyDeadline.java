@@ -4,8 +4,8 @@ import flip.agent.driver.ResidentProgram.Directive;
 import java.time.Duration;
 
 /**
- * Time limit for the answer to one request. A limit of several looks counts looks, not time. So a
- * pause of this process, or of the whole host, costs one look only.
+ * Time limit for the answer to one request. A limit of several looks counts looks, not time. So a pause of this
+ * process, or of the whole host, costs one look only.
  */
 final class ReplyDeadline {
     /** Number of looks for an answer that is due at once. */
@@ -58,7 +58,6 @@ final class ReplyDeadline {
     }
 
     Directive replace() {
-        return new Directive.Replace(
-                "does not answer within %d ms".formatted(length.toMillis()), atOnce);
+        return new Directive.Replace("does not answer within %d ms".formatted(length.toMillis()), atOnce);
     }
 }

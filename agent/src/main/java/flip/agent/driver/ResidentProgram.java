@@ -3,8 +3,8 @@ package flip.agent.driver;
 import java.util.List;
 
 /**
- * Protocol of one resident program: what it is told, and what its lines mean. A {@link Supervisor}
- * runs the process, calls this object under its lock, and then does what {@link #due} returns.
+ * Protocol of one resident program: what it is told, and what its lines mean. A {@link Supervisor} runs the process,
+ * calls this object under its lock, and then does what {@link #due} returns.
  */
 public interface ResidentProgram {
     /** Whether a process should run. */

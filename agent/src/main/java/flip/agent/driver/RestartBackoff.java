@@ -15,9 +15,7 @@ final class RestartBackoff {
 
     private int failures;
 
-    /**
-     * Notes that a process has ended after being ready for so long, or that none could be started.
-     */
+    /** Notes that a process has ended after being ready for so long, or that none could be started. */
     void ended(Duration ready) {
         failures = ready.compareTo(RESET_AFTER) > 0 ? 0 : failures + 1;
     }
@@ -34,9 +32,7 @@ final class RestartBackoff {
 
     Duration pause(boolean isShort) {
         Duration pause =
-                failures == 0
-                        ? Duration.ZERO
-                        : INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
+                failures == 0 ? Duration.ZERO : INITIAL_DELAY.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS));
         return isShort && pause.compareTo(MAX_URGENT_DELAY) > 0 ? MAX_URGENT_DELAY : pause;
     }
 }

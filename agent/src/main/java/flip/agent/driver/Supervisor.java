@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keeps one resident program running: starts its process, replaces it when it hangs, and starts the
- * next one when it has ended. The program itself says when that is so.
+ * Keeps one resident program running: starts its process, replaces it when it hangs, and starts the next one when it
+ * has ended. The program itself says when that is so.
  */
 public final class Supervisor<P extends ResidentProgram> implements DriverProcess.Listener {
     private static final long VERSION = 1;
@@ -62,14 +62,13 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private Phase phase = Phase.GONE;
 
     /**
-     * Time by which the process should have said hello. A process that waits for a former one says
-     * so again and again, and has no limit while it does.
+     * Time by which the process should have said hello. A process that waits for a former one says so again and again,
+     * and has no limit while it does.
      */
     private long helloNanos;
 
     /**
-     * Time that the next process gets for its hello. It doubles after each miss, or a slow program
-     * would never start.
+     * Time that the next process gets for its hello. It doubles after each miss, or a slow program would never start.
      */
     private Duration helloTimeout;
 
@@ -109,11 +108,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
      * @param starter tries to start a process; it may be slow, and has a thread of its own
      */
     public Supervisor(
-            String name,
-            P program,
-            Callable<DriverProcess> starter,
-            DriverTimeouts timeouts,
-            ProcessThreads threads) {
+            String name, P program, Callable<DriverProcess> starter, DriverTimeouts timeouts, ProcessThreads threads) {
         this.name = name;
         this.program = program;
         this.starter = starter;
@@ -181,18 +176,15 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             end(
                     (waits == 0
                                     ? "%s has not said hello within %d ms: see whether it is one"
-                                    : "%s waited for its former process, and has said nothing for"
-                                            + " %d ms")
+                                    : "%s waited for its former process, and has said nothing for" + " %d ms")
                             .formatted(
                                     name,
                                     waits == 0
                                             ? helloTimeout.toMillis()
                                             : 2 * timeouts.hello().toMillis()),
                     false);
-            helloTimeout =
-                    Comparators.min(
-                            helloTimeout.multipliedBy(2),
-                            timeouts.hello().multipliedBy(MAX_HELLO_FACTOR));
+            helloTimeout = Comparators.min(
+                    helloTimeout.multipliedBy(2), timeouts.hello().multipliedBy(MAX_HELLO_FACTOR));
         }
         program.due(now, trouble).forEach(order -> carryOut(order, now));
         Demand need = program.demand();
@@ -253,8 +245,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         if (atOnce) {
             kill();
         } else {
-            Future<?> unused =
-                    threads.schedule(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
+            Future<?> unused = threads.schedule(timeouts.exit(), () -> which.ifPresent(DriverProcess::kill));
         }
     }
 
@@ -392,9 +383,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     private void waits(DriverProcess from, long former, long now) {
         helloNanos = now + 2 * timeouts.hello().toNanos(); // Each such line may be a little late.
-        trouble =
-                "%s waits for its former process %d, which has the lock %s: kill -9 it if it hangs"
-                        .formatted(name, former, from.lock().map(Path::toString).orElse(""));
+        trouble = "%s waits for its former process %d, which has the lock %s: kill -9 it if it hangs"
+                .formatted(name, former, from.lock().map(Path::toString).orElse(""));
         if (++waits % WAITS_PER_LINE == 3) {
             Events.of(EventCode.DRIVER_LOCK_FAILED).with("driver", name).publish("{}", trouble);
         }
@@ -420,10 +410,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     private synchronized void babbles(DriverProcess which) {
         if (isCurrent(which) && phase != Phase.ENDING) {
-            replace(
-                    "says more than %d lines a second that are not understood"
-                            .formatted(MAX_UNKNOWN_LINES),
-                    false);
+            replace("says more than %d lines a second that are not understood".formatted(MAX_UNKNOWN_LINES), false);
             step();
         }
     }
@@ -436,8 +423,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     }
 
     /**
-     * Returns whether a line belongs in the log. A program that fails at each start complains each
-     * time, and the log has that once.
+     * Returns whether a line belongs in the log. A program that fails at each start complains each time, and the log
+     * has that once.
      */
     private synchronized boolean isWorthALine(String line) {
         if (phase == Phase.READY || phase == Phase.ENDING) {

@@ -16,9 +16,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * Reader of a dump. A dump is compressed text: its format, a heading, each step with the node's
- * calls, and the number of steps. Without that number a dump that was cut off would pass for a
- * shorter one.
+ * Reader of a dump. A dump is compressed text: its format, a heading, each step with the node's calls, and the number
+ * of steps. Without that number a dump that was cut off would pass for a shorter one.
  */
 final class DumpFile {
     static final String FORMAT = "flip-dump 6";
@@ -70,11 +69,8 @@ final class DumpFile {
     }
 
     private Heading read(Predicate<Step> reader) throws DumpFormatException {
-        try (BufferedReader in =
-                new BufferedReader(
-                        new InputStreamReader(
-                                new GZIPInputStream(Files.newInputStream(file)),
-                                StandardCharsets.UTF_8))) {
+        try (BufferedReader in = new BufferedReader(
+                new InputStreamReader(new GZIPInputStream(Files.newInputStream(file)), StandardCharsets.UTF_8))) {
             String format = line(in);
             if (!format.equals(FORMAT)) {
                 throw new DumpFormatException(
@@ -85,19 +81,16 @@ final class DumpFile {
             steps(in, heading, reader);
             return heading;
         } catch (EOFException e) {
-            throw new DumpFormatException(
-                    file + " is cut off after line " + lines + ": copy it again", e);
+            throw new DumpFormatException(file + " is cut off after line " + lines + ": copy it again", e);
         } catch (ZipException | IllegalArgumentException e) {
             throw new DumpFormatException(
-                    file + " is not a dump, or is damaged at line " + lines + ": " + e.getMessage(),
-                    e);
+                    file + " is not a dump, or is damaged at line " + lines + ": " + e.getMessage(), e);
         } catch (IOException e) {
             throw new DumpFormatException(file + " cannot be read: " + e, e);
         }
     }
 
-    private void steps(BufferedReader in, Heading heading, Predicate<Step> reader)
-            throws IOException {
+    private void steps(BufferedReader in, Heading heading, Predicate<Step> reader) throws IOException {
         long count = 0;
         String line = line(in);
         while (!line.startsWith(END)) {
@@ -121,8 +114,7 @@ final class DumpFile {
         }
         // Reading on also checks the checksum of the last piece.
         if (!line.equals(END + count) || in.readLine() != null) {
-            throw new IllegalArgumentException(
-                    "there are " + count + " steps, and then \"" + line + "\"");
+            throw new IllegalArgumentException("there are " + count + " steps, and then \"" + line + "\"");
         }
     }
 

@@ -29,8 +29,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Words of one line of a dump, with a blank between them. A record is its name and its components,
- * a collection its size and its elements. So a new event needs no code here.
+ * Words of one line of a dump, with a blank between them. A record is its name and its components, a collection its
+ * size and its elements. So a new event needs no code here.
  */
 final class DumpLineCodec {
     private static final Splitter BLANKS = Splitter.on(' ');
@@ -57,8 +57,7 @@ final class DumpLineCodec {
             out.print(duration.toNanos());
         } else if (value instanceof Record) {
             out.print(name(value.getClass()));
-            for (RecordComponent each :
-                    COMPONENTS.computeIfAbsent(value.getClass(), Class::getRecordComponents)) {
+            for (RecordComponent each : COMPONENTS.computeIfAbsent(value.getClass(), Class::getRecordComponents)) {
                 out.print(' ');
                 write(component(value, each), out);
             }
@@ -152,8 +151,7 @@ final class DumpLineCodec {
             types.add(each.getType());
             values.add(next(each.getGenericType()));
         }
-        return kind.getDeclaredConstructor(types.toArray(Class<?>[]::new))
-                .newInstance(values.toArray());
+        return kind.getDeclaredConstructor(types.toArray(Class<?>[]::new)).newInstance(values.toArray());
     }
 
     private Object all(Class<?> kind, Type of) throws WireException, ReflectiveOperationException {

@@ -20,21 +20,15 @@ import java.util.SplittableRandom;
  * @param persistentState that the server kept; empty for a new server, or one whose disk was lost
  */
 public record NodeStart(
-        ServerId self,
-        Moment now,
-        long seed,
-        String configuration,
-        Optional<PersistentState> persistentState) {
+        ServerId self, Moment now, long seed, String configuration, Optional<PersistentState> persistentState) {
     /**
      * Makes the node.
      *
      * @param file what the text of the configuration says
      * @param reader reads other configurations
-     * @throws IllegalArgumentException when the configuration in the persistent state cannot be
-     *     read
+     * @throws IllegalArgumentException when the configuration in the persistent state cannot be read
      */
     public Node node(ClusterSpec file, ClusterSpecReader reader) {
-        return new Node(
-                self, file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
+        return new Node(self, file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
     }
 }

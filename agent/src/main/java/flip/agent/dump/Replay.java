@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Replay of a dump. A node takes in the recorded events again, and its calls are compared with the
- * recorded ones. They should be equal, because a node depends on nothing else.
+ * Replay of a dump. A node takes in the recorded events again, and its calls are compared with the recorded ones. They
+ * should be equal, because a node depends on nothing else.
  */
 public final class Replay {
     private final Path file;
@@ -49,11 +49,7 @@ public final class Replay {
      * @param everything whether to print ticks, messages and answers, too
      * @param out takes the lines to print
      */
-    public Replay(
-            Path file,
-            Function<ServerId, ClusterSpecReader> readers,
-            boolean everything,
-            Consumer<String> out) {
+    public Replay(Path file, Function<ServerId, ClusterSpecReader> readers, boolean everything, Consumer<String> out) {
         this.file = file;
         this.readers = readers;
         this.everything = everything;
@@ -77,25 +73,16 @@ public final class Replay {
     private void begin(Heading heading) throws DumpFormatException {
         NodeStart nodeStart = heading.nodeStart();
         start = nodeStart.now();
-        out.accept(
-                "server %s, flip %s, seed %d; reason for the dump: %s"
-                        .formatted(
-                                nodeStart.self(),
-                                heading.version(),
-                                nodeStart.seed(),
-                                heading.cause()));
+        out.accept("server %s, flip %s, seed %d; reason for the dump: %s"
+                .formatted(nodeStart.self(), heading.version(), nodeStart.seed(), heading.cause()));
         if (!heading.version().equals(FlipVersion.ofJar())) {
             out.accept(
-                    "this is flip "
-                            + FlipVersion.ofJar()
-                            + ": the other version may be the reason for a difference");
+                    "this is flip " + FlipVersion.ofJar() + ": the other version may be the reason for a difference");
         }
         if (heading.missing() > 0) {
             verdict = Verdict.READ_ONLY;
             out.accept(
-                    "the first "
-                            + heading.missing()
-                            + " steps are missing: the others are printed, but not compared");
+                    "the first " + heading.missing() + " steps are missing: the others are printed, but not compared");
             return;
         }
         ClusterSpecReader reader = readers.apply(nodeStart.self());
@@ -103,10 +90,7 @@ public final class Replay {
             node = Optional.of(nodeStart.node(reader.read(nodeStart.configuration()), reader));
         } catch (IllegalArgumentException e) {
             throw new DumpFormatException(
-                    file
-                            + " begins with a configuration that this version of flip cannot read: "
-                            + e.getMessage(),
-                    e);
+                    file + " begins with a configuration that this version of flip cannot read: " + e.getMessage(), e);
         }
     }
 
@@ -147,29 +131,25 @@ public final class Replay {
     }
 
     private void print(Step step) {
-        List<String> words =
-                (node.isPresent() ? calls.stream().map(WorldCall::words) : step.asked().stream())
-                        .filter(line -> everything || !WorldCall.isRoutine(line))
-                        .toList();
-        boolean routine =
-                step.event() instanceof Event.Ticked
-                        || step.event() instanceof Event.Received
-                        || step.event() instanceof Event.Persisted;
+        List<String> words = (node.isPresent() ? calls.stream().map(WorldCall::words) : step.asked().stream())
+                .filter(line -> everything || !WorldCall.isRoutine(line))
+                .toList();
+        boolean routine = step.event() instanceof Event.Ticked
+                || step.event() instanceof Event.Received
+                || step.event() instanceof Event.Persisted;
         if (everything || !routine || !words.isEmpty()) {
-            out.accept(
-                    new Moment(step.now().since(start).toNanos())
-                            + ", step "
-                            + step.number()
-                            + ": "
-                            + (everything || !routine
-                                    ? step.event()
-                                    : step.event().getClass().getSimpleName()));
+            out.accept(new Moment(step.now().since(start).toNanos())
+                    + ", step "
+                    + step.number()
+                    + ": "
+                    + (everything || !routine
+                            ? step.event()
+                            : step.event().getClass().getSimpleName()));
             words.forEach(each -> out.accept("    " + each));
         }
     }
 
     private static String shown(List<String> lines, boolean unfinished) {
-        return (lines.isEmpty() ? "nothing" : String.join("; ", lines))
-                + (unfinished ? "; then an exception" : "");
+        return (lines.isEmpty() ? "nothing" : String.join("; ", lines)) + (unfinished ? "; then an exception" : "");
     }
 }

@@ -14,8 +14,8 @@ import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Latest steps of a node as text, in a limited number of bytes. The text is kept in pieces, each
- * compressed by itself, and the oldest piece goes first. The pieces in a row are a valid gzip file.
+ * Latest steps of a node as text, in a limited number of bytes. The text is kept in pieces, each compressed by itself,
+ * and the oldest piece goes first. The pieces in a row are a valid gzip file.
  */
 final class StepBuffer {
     /** Size of a piece. A larger one compresses better, but drops more steps at once. */
@@ -35,10 +35,7 @@ final class StepBuffer {
 
         Chunk() {
             try {
-                text =
-                        new PrintWriter(
-                                new OutputStreamWriter(
-                                        new FastGzip(bytes), StandardCharsets.UTF_8));
+                text = new PrintWriter(new OutputStreamWriter(new FastGzip(bytes), StandardCharsets.UTF_8));
             } catch (IOException e) {
                 throw new UncheckedIOException("in memory", e);
             }
@@ -46,8 +43,8 @@ final class StepBuffer {
     }
 
     /**
-     * Gzip at its fastest level, because the event loop waits for it. A configuration of 500 KB
-     * takes up to 30 ms, but 230 ms at the usual level. A stranger may repeat such a message.
+     * Gzip at its fastest level, because the event loop waits for it. A configuration of 500 KB takes up to 30 ms, but
+     * 230 ms at the usual level. A stranger may repeat such a message.
      */
     private static final class FastGzip extends GZIPOutputStream {
         FastGzip(OutputStream out) throws IOException {
@@ -98,8 +95,7 @@ final class StepBuffer {
     }
 
     /** Writes all steps, between these other texts. */
-    void write(OutputStream out, Consumer<PrintWriter> before, Consumer<PrintWriter> after)
-            throws IOException {
+    void write(OutputStream out, Consumer<PrintWriter> before, Consumer<PrintWriter> after) throws IOException {
         close();
         compressed(before).writeTo(out);
         for (Closed piece : closed) {

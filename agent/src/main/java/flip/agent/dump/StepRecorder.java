@@ -13,14 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recorder of the running node: its start, each event, and each call that the node made. The
- * recording can be replayed elsewhere, with whatever went wrong. After a long run the oldest steps
- * are dropped, and the rest can only be read. Thread-safe.
+ * Recorder of the running node: its start, each event, and each call that the node made. The recording can be replayed
+ * elsewhere, with whatever went wrong. After a long run the oldest steps are dropped, and the rest can only be read.
+ * Thread-safe.
  */
 public final class StepRecorder {
     /**
-     * Enough for hours of a small cluster, compressed. More would take heap that the agent itself
-     * needs: it has 128 MB.
+     * Enough for hours of a small cluster, compressed. More would take heap that the agent itself needs: it has 128 MB.
      */
     private static final int MAX_BYTES = 1024 * 1024;
 
@@ -65,21 +64,17 @@ public final class StepRecorder {
         stepBuffer = new StepBuffer(limitBytes);
     }
 
-    /**
-     * Records the beginning of a step, before the node takes it in. So the recording has it even if
-     * it never ends.
-     */
+    /** Records the beginning of a step, before the node takes it in. So the recording has it even if it never ends. */
     public synchronized void stepBegins(Moment now, Event event) {
         openStep = Optional.of(new Step(now, event, new ArrayList<>()));
     }
 
     /** Wraps a world, so that the node's calls to it are recorded. */
     public World recorded(World world) {
-        return WorldCall.world(
-                call -> {
-                    record(call);
-                    call.repeat(world);
-                });
+        return WorldCall.world(call -> {
+            record(call);
+            call.repeat(world);
+        });
     }
 
     private synchronized void record(WorldCall call) {
@@ -116,17 +111,14 @@ public final class StepRecorder {
      * @param cause why the dump is written
      * @throws IllegalStateException when no node has started
      */
-    public synchronized void write(OutputStream out, String version, String cause)
-            throws IOException {
-        NodeStart node =
-                nodeStart.orElseThrow(() -> new IllegalStateException("no node has started yet"));
+    public synchronized void write(OutputStream out, String version, String cause) throws IOException {
+        NodeStart node = nodeStart.orElseThrow(() -> new IllegalStateException("no node has started yet"));
         flush();
         stepBuffer.write(
                 out,
                 text -> {
                     text.print(DumpFile.FORMAT + "\n");
-                    DumpLineCodec.write(
-                            new Heading(version, cause, node, stepBuffer.missing()), text);
+                    DumpLineCodec.write(new Heading(version, cause, node, stepBuffer.missing()), text);
                     text.print('\n');
                 },
                 this::tail);

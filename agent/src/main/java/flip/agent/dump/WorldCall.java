@@ -32,14 +32,11 @@ record WorldCall(Method method, List<Object> arguments) {
 
     /** Makes a world that only passes on each call. */
     static World world(Consumer<WorldCall> calls) {
-        return (World)
-                Proxy.newProxyInstance(
-                        World.class.getClassLoader(),
-                        new Class<?>[] {World.class},
-                        (proxy, method, arguments) -> {
-                            calls.accept(new WorldCall(method, List.of(arguments)));
-                            return null;
-                        });
+        return (World) Proxy.newProxyInstance(
+                World.class.getClassLoader(), new Class<?>[] {World.class}, (proxy, method, arguments) -> {
+                    calls.accept(new WorldCall(method, List.of(arguments)));
+                    return null;
+                });
     }
 
     /** Makes the same call to another world. */
@@ -65,8 +62,7 @@ record WorldCall(Method method, List<Object> arguments) {
     /** Line for comparison, with a checksum in place of each long argument. */
     String line() {
         // A text may be cut within a surrogate pair. The file then has "?" for that half.
-        return new String(
-                text(WorldCall::brief).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        return new String(text(WorldCall::brief).getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
     /** Text for people. */
@@ -102,13 +98,10 @@ record WorldCall(Method method, List<Object> arguments) {
             return will.driver() + " " + Maps.transformValues(will.messages(), WorldCall::brief);
         }
         // A record's own text is slow: Java generates its code at the first call, in a failover.
-        String text =
-                TextSanitizer.printable(shown(argument).replace('\n', ' ').replace('\r', ' '));
+        String text = TextSanitizer.printable(shown(argument).replace('\n', ' ').replace('\r', ' '));
         return text.length() <= MAX_LENGTH
                 ? text
-                : text.substring(0, MAX_LENGTH)
-                        + "... "
-                        + sum(text.getBytes(StandardCharsets.UTF_8));
+                : text.substring(0, MAX_LENGTH) + "... " + sum(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static String sum(byte[] bytes) {

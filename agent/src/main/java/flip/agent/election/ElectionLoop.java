@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The thread {@code flip-elect}. After the first exception it runs nothing more. Netty alone would
- * log the exception, and go on with an elector that took half a step.
+ * The thread {@code flip-elect}. After the first exception it runs nothing more. Netty alone would log the exception,
+ * and go on with an elector that took half a step.
  */
 // Each task reports its own failure.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -32,10 +32,7 @@ final class ElectionLoop implements Executor {
 
     ElectionLoop(Consumer<Throwable> broken) {
         this.broken = broken;
-        loop =
-                new MultiThreadIoEventLoopGroup(
-                                1, Threads.factory("flip-elect"), NioIoHandler.newFactory())
-                        .next();
+        loop = new MultiThreadIoEventLoopGroup(1, Threads.factory("flip-elect"), NioIoHandler.newFactory()).next();
         // Without any timer, Netty wakes every second.
         loop.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.DAYS);
     }
@@ -59,13 +56,12 @@ final class ElectionLoop implements Executor {
     /** Calls a handler while a socket is ready for what the registration asks. Only on the loop. */
     @SuppressWarnings("try") // Netty closes the handle, and no try block.
     IoRegistration register(SelectableChannel socket, Consumer<SelectionKey> handler) {
-        return loop.register(
-                        new NioSelectableChannelIoHandle<>(socket) {
-                            @Override
-                            protected void handle(SelectableChannel ready, SelectionKey key) {
-                                guarded(() -> handler.accept(key));
-                            }
-                        })
+        return loop.register(new NioSelectableChannelIoHandle<>(socket) {
+                    @Override
+                    protected void handle(SelectableChannel ready, SelectionKey key) {
+                        guarded(() -> handler.accept(key));
+                    }
+                })
                 .syncUninterruptibly()
                 .getNow();
     }

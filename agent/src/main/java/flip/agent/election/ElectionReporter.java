@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Counts this server's leaders, and turns the elector's status into a report for the API.
- * Thread-safe.
- */
+/** Counts this server's leaders, and turns the elector's status into a report for the API. Thread-safe. */
 final class ElectionReporter {
     private final AtomicLong elected = new AtomicLong();
     private final AtomicLongMap<EndReason> deposed = AtomicLongMap.create();
@@ -38,7 +35,8 @@ final class ElectionReporter {
         for (EndReason reason : EndReason.values()) {
             byReason.put(Ascii.toLowerCase(reason.name()), deposed.get(reason));
         }
-        List<PathReport> paths = status.paths().stream().map(ElectionReporter::path).toList();
+        List<PathReport> paths =
+                status.paths().stream().map(ElectionReporter::path).toList();
         return new ElectionReport(
                 socket,
                 status.coordinator().map(ServerId::value).orElse(""),
@@ -65,10 +63,6 @@ final class ElectionReporter {
     }
 
     private static LeaderReport leader(Leader leader) {
-        return new LeaderReport(
-                leader.id(),
-                leader.value(),
-                leader.server().value(),
-                Long.toString(leader.token()));
+        return new LeaderReport(leader.id(), leader.value(), leader.server().value(), Long.toString(leader.token()));
     }
 }

@@ -28,12 +28,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The connections of programs. Only on the {@link ElectionLoop}.
  *
- * <p>Sockets with input take turns, at a limited rate. A turn reads one line, valid or not, or
- * accepts one connection. So each connection gets over seven turns a second in any flood, and its
- * pings need four.
+ * <p>Sockets with input take turns, at a limited rate. A turn reads one line, valid or not, or accepts one connection.
+ * So each connection gets over seven turns a second in any flood, and its pings need four.
  *
- * <p>These are the JDK's channels. Netty's would close on a failed write, and lose a {@code leave}
- * that still waits for its turn.
+ * <p>These are the JDK's channels. Netty's would close on a failed write, and lose a {@code leave} that still waits for
+ * its turn.
  */
 final class ElectionServer {
     static final int MAX_CONNECTIONS = 256;
@@ -42,10 +41,7 @@ final class ElectionServer {
     /** Most turns before the loop looks at its sockets, timers and tasks again. */
     private static final int MAX_BATCH_SIZE = 32;
 
-    /**
-     * Pause when the rate is used up. It makes few large batches of a flood, and so few questions
-     * to the node.
-     */
+    /** Pause when the rate is used up. It makes few large batches of a flood, and so few questions to the node. */
     private static final Duration THROTTLE_DELAY = Duration.ofMillis(10);
 
     private static final Duration ACCEPT_RETRY_DELAY = Duration.ofSeconds(1);
@@ -64,14 +60,12 @@ final class ElectionServer {
     private final Set<Source> ready = new LinkedHashSet<>();
 
     private final Set<Connection> unflushed = new LinkedHashSet<>();
-    private final RateLimit rate =
-            new RateLimit(Duration.ofSeconds(1).dividedBy(TURNS_PER_SECOND), TURNS_PER_SECOND);
+    private final RateLimit rate = new RateLimit(Duration.ofSeconds(1).dividedBy(TURNS_PER_SECOND), TURNS_PER_SECOND);
     private final ElectionLoop.Timer turnTimer;
     private final ElectionLoop.Timer flushTimer;
     private long lastId;
 
-    ElectionServer(
-            ElectionLoop loop, Consumer<ElectionEvent> elector, LongFunction<Duration> ttls) {
+    ElectionServer(ElectionLoop loop, Consumer<ElectionEvent> elector, LongFunction<Duration> ttls) {
         this.loop = loop;
         this.elector = elector;
         this.ttls = ttls;
@@ -109,9 +103,7 @@ final class ElectionServer {
 
     private void serve() {
         Moment now = ElectionLoop.now();
-        for (int turns = 0;
-                turns < MAX_BATCH_SIZE && !ready.isEmpty() && rate.tryAcquire(now);
-                turns++) {
+        for (int turns = 0; turns < MAX_BATCH_SIZE && !ready.isEmpty() && rate.tryAcquire(now); turns++) {
             Source next = ready.iterator().next();
             ready.remove(next);
             next.takeTurn();
@@ -182,11 +174,7 @@ final class ElectionServer {
         private final EventWriter writer;
         private final IoRegistration registration;
         private final ElectionLoop.Timer closeTimer =
-                loop.newTimer(
-                        () ->
-                                disconnect(
-                                        EventWriter.MAX_UNREAD_BYTES
-                                                + " bytes were unread for the ttl"));
+                loop.newTimer(() -> disconnect(EventWriter.MAX_UNREAD_BYTES + " bytes were unread for the ttl"));
 
         Connection(long id, SocketChannel socket) {
             this.id = id;
@@ -250,8 +238,7 @@ final class ElectionServer {
             if (!writer.isFull() && reader.hasLine()) {
                 enqueue(this);
             }
-            NioIoOps input =
-                    writer.isFull() || ready.contains(this) ? NioIoOps.NONE : NioIoOps.READ;
+            NioIoOps input = writer.isFull() || ready.contains(this) ? NioIoOps.NONE : NioIoOps.READ;
             registration.submit(writer.isBlocked() ? input.with(NioIoOps.WRITE) : input);
         }
 

@@ -29,12 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one {@link Elector} for the life of the process, on the {@link ElectionLoop}. Programs reach
- * it through the {@link ElectionServer}. The node and the other servers reach it through the {@link
- * NodeBridge}. Any thread may call the public methods.
+ * Runs one {@link Elector} for the life of the process, on the {@link ElectionLoop}. Programs reach it through the
+ * {@link ElectionServer}. The node and the other servers reach it through the {@link NodeBridge}. Any thread may call
+ * the public methods.
  *
- * <p>An exception ends the agent. A second elector in the same incarnation would not know the locks
- * of the first (E1).
+ * <p>An exception ends the agent. A second elector in the same incarnation would not know the locks of the first (E1).
  */
 public final class ElectionService implements AutoCloseable {
     /** Time from a change to the next copy of the status. */
@@ -78,14 +77,10 @@ public final class ElectionService implements AutoCloseable {
         return bridge;
     }
 
-    /**
-     * Opens the socket, or logs why it cannot. Without one, this server still coordinates and
-     * reports.
-     */
+    /** Opens the socket, or logs why it cannot. Without one, this server still coordinates and reports. */
     public void listen(ElectionSettings settings, Path dataDir) {
         Optional<GroupPrincipal> group = ElectionSocket.findGroup();
-        for (Path path :
-                ImmutableSet.of(settings.socket(), ElectionSettings.fallbackSocket(dataDir))) {
+        for (Path path : ImmutableSet.of(settings.socket(), ElectionSettings.fallbackSocket(dataDir))) {
             try {
                 ElectionSocket opened = ElectionSocket.open(path, dataDir, group);
                 socket = Optional.of(opened);
@@ -96,9 +91,7 @@ public final class ElectionService implements AutoCloseable {
                 if (settings.isConfigured()) {
                     socketFailure = Optional.ofNullable(e.getMessage());
                     Events.of(EventCode.ELECTION_SOCKET_FAILED)
-                            .publish(
-                                    "{}; correct that or elections.socket, and restart the agent",
-                                    e.getMessage());
+                            .publish("{}; correct that or elections.socket, and restart the agent", e.getMessage());
                     return;
                 }
                 log.info("{}", e.getMessage());
@@ -111,10 +104,7 @@ public final class ElectionService implements AutoCloseable {
         return socket.map(it -> it.file().path());
     }
 
-    /**
-     * Reason why the socket of {@code elections.socket} is not open. Empty if it is, or if the file
-     * names none.
-     */
+    /** Reason why the socket of {@code elections.socket} is not open. Empty if it is, or if the file names none. */
     public Optional<String> socketFailure() {
         return socketFailure;
     }
@@ -138,18 +128,14 @@ public final class ElectionService implements AutoCloseable {
                 status.paths());
     }
 
-    /**
-     * Closes all connections, and removes the socket. Its folder stays, because containers may have
-     * mounted it.
-     */
+    /** Closes all connections, and removes the socket. Its folder stays, because containers may have mounted it. */
     @Override
     public void close() {
 
-        loop.close(
-                () -> {
-                    server.disconnectAll("the agent stops");
-                    events.flush();
-                });
+        loop.close(() -> {
+            server.disconnectAll("the agent stops");
+            events.flush();
+        });
         try {
             if (socket.isPresent()) {
                 socket.get().file().remove();
@@ -172,8 +158,7 @@ public final class ElectionService implements AutoCloseable {
     /** Pings change no status. Another state of the node also comes as an event of its own. */
     private static boolean isHeartbeat(ElectionEvent event) {
         return event instanceof ElectionEvent.NodeAnswered
-                || (event instanceof ElectionEvent.Requested line
-                        && line.request() instanceof ClientRequest.Ping);
+                || (event instanceof ElectionEvent.Requested line && line.request() instanceof ClientRequest.Ping);
     }
 
     private void tick() {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The listening socket. It admits the agent's user, and the group {@code flip-elect} if the agent
- * may give files to that.
+ * The listening socket. It admits the agent's user, and the group {@code flip-elect} if the agent may give files to
+ * that.
  */
 record ElectionSocket(SocketFile file, ServerSocketChannel channel) {
     private static final String GROUP = "flip-elect";
@@ -40,60 +40,43 @@ record ElectionSocket(SocketFile file, ServerSocketChannel channel) {
      *
      * @throws IOException with one line for the operator
      */
-    static ElectionSocket open(Path path, Path dataDir, Optional<GroupPrincipal> group)
-            throws IOException {
+    static ElectionSocket open(Path path, Path dataDir, Optional<GroupPrincipal> group) throws IOException {
         Path folder = FileAccess.folderOf(path);
         // Any other folder may have files that are not meant for the group.
-        boolean sharesFolder =
-                folder.equals(ElectionSettings.SYSTEM_FOLDER) || Files.notExists(folder);
+        boolean sharesFolder = folder.equals(ElectionSettings.SYSTEM_FOLDER) || Files.notExists(folder);
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-        SocketFile.Binder binder =
-                privatePath -> {
-                    channel.bind(
-                                    UnixDomainSocketAddress.of(privatePath),
-                                    ElectionServer.MAX_CONNECTIONS)
-                            .configureBlocking(false);
-                    Files.setPosixFilePermissions(
-                            privatePath, PosixFilePermissions.fromString("rw-------"));
-                    try {
-                        if (group.isPresent()) {
-                            share(privatePath, group.get(), "rw-rw----");
-                            if (sharesFolder
-                                    && !attributes(folder)
-                                            .readAttributes()
-                                            .group()
-                                            .equals(group.get())) {
-                                share(folder, group.get(), "rwxr-x---");
-                            }
-                        }
-                    } catch (FileSystemException e) {
-                        log.info(
-                                "{} cannot be given to the group {}: {}",
-                                path,
-                                GROUP,
-                                e.getReason());
+        SocketFile.Binder binder = privatePath -> {
+            channel.bind(UnixDomainSocketAddress.of(privatePath), ElectionServer.MAX_CONNECTIONS)
+                    .configureBlocking(false);
+            Files.setPosixFilePermissions(privatePath, PosixFilePermissions.fromString("rw-------"));
+            try {
+                if (group.isPresent()) {
+                    share(privatePath, group.get(), "rw-rw----");
+                    if (sharesFolder
+                            && !attributes(folder).readAttributes().group().equals(group.get())) {
+                        share(folder, group.get(), "rwxr-x---");
                     }
-                };
+                }
+            } catch (FileSystemException e) {
+                log.info("{} cannot be given to the group {}: {}", path, GROUP, e.getReason());
+            }
+        };
         try {
-            return new ElectionSocket(
-                    SocketFile.create(path, dataDir.toAbsolutePath(), binder), channel);
+            return new ElectionSocket(SocketFile.create(path, dataDir.toAbsolutePath(), binder), channel);
         } catch (IOException e) {
             channel.close();
-            throw new IOException(
-                    "cannot make the election socket " + path + ": " + e.getMessage(), e);
+            throw new IOException("cannot make the election socket " + path + ": " + e.getMessage(), e);
         }
     }
 
     /** Looks up the group; empty if this host has none. */
     static Optional<GroupPrincipal> findGroup() {
         try {
-            return Optional.of(
-                    Threads.callWithTimeout(
-                            LOOKUP_TIMEOUT,
-                            () ->
-                                    FileSystems.getDefault()
-                                            .getUserPrincipalLookupService()
-                                            .lookupPrincipalByGroupName(GROUP)));
+            return Optional.of(Threads.callWithTimeout(
+                    LOOKUP_TIMEOUT,
+                    () -> FileSystems.getDefault()
+                            .getUserPrincipalLookupService()
+                            .lookupPrincipalByGroupName(GROUP)));
         } catch (ExecutionException | TimeoutException e) {
             if (!(e.getCause() instanceof UserPrincipalNotFoundException)) {
                 log.warn("cannot look up the group {}: {}", GROUP, e.toString());

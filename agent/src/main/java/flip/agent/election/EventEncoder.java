@@ -12,10 +12,8 @@ import java.util.Optional;
 
 /** Makes the lines for programs, each with its line feed (docs/reference/elections.md). */
 final class EventEncoder {
-    static final String TTL_BOUNDS =
-            "ttl must be a number of seconds from %s to %s"
-                    .formatted(
-                            ElectionLimits.MIN_TTL.toSeconds(), ElectionLimits.MAX_TTL.toSeconds());
+    static final String TTL_BOUNDS = "ttl must be a number of seconds from %s to %s"
+            .formatted(ElectionLimits.MIN_TTL.toSeconds(), ElectionLimits.MAX_TTL.toSeconds());
 
     private EventEncoder() {}
 
@@ -37,8 +35,7 @@ final class EventEncoder {
             json = event("left", "ref", left.ref());
         } else {
             ClientEvent.Refused refused = (ClientEvent.Refused) event;
-            String code =
-                    refused.refusal() == ClientEvent.Refusal.TOO_MANY_REFS ? "limit" : "invalid";
+            String code = refused.refusal() == ClientEvent.Refusal.TOO_MANY_REFS ? "limit" : "invalid";
             json = error(Optional.of(refused.ref()), code, describe(refused));
         }
         return line(json);

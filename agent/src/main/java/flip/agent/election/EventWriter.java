@@ -15,9 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes events to a non-blocking socket, and keeps on the heap what the socket does not take.
  *
- * <p>Two things bound that memory. While the socket is full, each ref keeps only its latest {@code
- * changed}, and its {@code selected}. All other lines are answers, and the server takes no requests
- * while {@link #isFull}.
+ * <p>Two things bound that memory. While the socket is full, each ref keeps only its latest {@code changed}, and its
+ * {@code selected}. All other lines are answers, and the server takes no requests while {@link #isFull}.
  */
 final class EventWriter {
     static final int MAX_UNREAD_BYTES = 64 * 1024;
@@ -108,11 +107,7 @@ final class EventWriter {
     }
 
     private int writeChunk() throws IOException {
-        int count =
-                socket.write(
-                        buffer.nioBuffer(
-                                buffer.readerIndex(),
-                                Math.min(CHUNK_BYTES, buffer.readableBytes())));
+        int count = socket.write(buffer.nioBuffer(buffer.readerIndex(), Math.min(CHUNK_BYTES, buffer.readableBytes())));
         buffer.skipBytes(count).discardReadBytes();
         return count;
     }

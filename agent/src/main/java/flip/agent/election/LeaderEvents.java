@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the changes of this server's leaders. Beyond a rate it only counts them, or they would
- * push failovers out of the journal.
+ * Publishes the changes of this server's leaders. Beyond a rate it only counts them, or they would push failovers out
+ * of the journal.
  */
 final class LeaderEvents {
     static final int MAX_BURST = 50;
@@ -27,13 +27,7 @@ final class LeaderEvents {
     private final Multiset<EventCode> suppressed = EnumMultiset.create(EventCode.class);
 
     void elected(Moment now, String path, Leader leader) {
-        publish(
-                now,
-                EventCode.LEADER_ELECTED,
-                path,
-                leader,
-                "",
-                "is elected, with token " + leader.token());
+        publish(now, EventCode.LEADER_ELECTED, path, leader, "", "is elected, with token " + leader.token());
     }
 
     void deposed(Moment now, String path, Leader leader, EndReason reason) {
@@ -66,20 +60,11 @@ final class LeaderEvents {
             Events.of(EventCode.LEADERS_CHANGED)
                     .with("elected", elected)
                     .with("deposed", deposed)
-                    .publish(
-                            "more leaders have changed here: {} elected, {} deposed",
-                            elected,
-                            deposed);
+                    .publish("more leaders have changed here: {} elected, {} deposed", elected, deposed);
         }
     }
 
-    private void publish(
-            Moment now,
-            EventCode code,
-            String path,
-            Leader leader,
-            String reason,
-            String predicate) {
+    private void publish(Moment now, EventCode code, String path, Leader leader, String reason, String predicate) {
         String id = TextSanitizer.printable(leader.id());
         String subject = id.isEmpty() ? "a program" : id;
         if (suppressed.isEmpty() && rate.tryAcquire(now)) {

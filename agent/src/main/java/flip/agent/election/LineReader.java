@@ -7,10 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ReadableByteChannel;
 import java.util.Optional;
 
-/**
- * Reads lines from a non-blocking socket, on demand. What does not fit its buffer waits in the
- * kernel.
- */
+/** Reads lines from a non-blocking socket, on demand. What does not fit its buffer waits in the kernel. */
 final class LineReader {
     /** Without the line feed. */
     static final int MAX_LINE_BYTES = 4096;

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries all that passes between the node's thread and that of the elections. Neither waits for
- * the other, and one that hangs costs no memory. Packets beyond a limit are dropped, and a newer
- * state replaces one that still waits.
+ * Carries all that passes between the node's thread and that of the elections. Neither waits for the other, and one
+ * that hangs costs no memory. Packets beyond a limit are dropped, and a newer state replaces one that still waits.
  */
 public final class NodeBridge {
     /** For each direction. The elector repeats what is lost. */
@@ -26,15 +25,9 @@ public final class NodeBridge {
 
     private static final Logger log = LoggerFactory.getLogger(NodeBridge.class);
 
-    /**
-     * A node, which may have ended. All nodes share one thread, and only {@code execute} may be
-     * called off it.
-     */
+    /** A node, which may have ended. All nodes share one thread, and only {@code execute} may be called off it. */
     public interface NodeAccess extends Executor {
-        /**
-         * Reads the state anew, reports a change to {@link NodeBridge#stateChanged}, and then calls
-         * back.
-         */
+        /** Reads the state anew, reports a change to {@link NodeBridge#stateChanged}, and then calls back. */
         void refreshState(Runnable done);
 
         void send(ServerId to, byte[] packet);
@@ -67,26 +60,24 @@ public final class NodeBridge {
     public void stateChanged(NodeState next) {
         state = next;
         if (!isStateQueued.getAndSet(true)) {
-            electionLoop.execute(
-                    () -> {
-                        isStateQueued.set(false);
-                        elector.accept(new ElectionEvent.NodeChanged(state));
-                    });
+            electionLoop.execute(() -> {
+                isStateQueued.set(false);
+                elector.accept(new ElectionEvent.NodeChanged(state));
+            });
         }
     }
 
     /** Takes the payload of a datagram. The caller must not change the array. */
     public void received(byte[] payload) {
         if (inbound.tryAcquire()) {
-            electionLoop.execute(
-                    () -> {
-                        inbound.release();
-                        try {
-                            elector.accept(new ElectionEvent.Received(PacketCodec.decode(payload)));
-                        } catch (WireException e) {
-                            log.debug("an election packet is dropped: {}", e.getMessage());
-                        }
-                    });
+            electionLoop.execute(() -> {
+                inbound.release();
+                try {
+                    elector.accept(new ElectionEvent.Received(PacketCodec.decode(payload)));
+                } catch (WireException e) {
+                    log.debug("an election packet is dropped: {}", e.getMessage());
+                }
+            });
         }
     }
 
@@ -104,24 +95,20 @@ public final class NodeBridge {
     void send(ServerId to, Packet packet) {
         if (node.isPresent() && outbound.tryAcquire()) {
             byte[] payload = PacketCodec.encode(packet);
-            node.get()
-                    .execute(
-                            () -> {
-                                outbound.release();
-                                node.get().send(to, payload);
-                            });
+            node.get().execute(() -> {
+                outbound.release();
+                node.get().send(to, payload);
+            });
         }
     }
 
     void locksChanged(ImmutableSortedSet<String> paths) {
         locks = paths;
         if (node.isPresent() && !areLocksQueued.getAndSet(true)) {
-            node.get()
-                    .execute(
-                            () -> {
-                                areLocksQueued.set(false);
-                                node.get().locksChanged(locks);
-                            });
+            node.get().execute(() -> {
+                areLocksQueued.set(false);
+                node.get().locksChanged(locks);
+            });
         }
     }
 }

@@ -50,8 +50,7 @@ final class RequestParser {
         try {
             return new RequestParser(readObject(new String(line, UTF_8))).request();
         } catch (IOException | JsonParseException e) {
-            throw new ProtocolException(
-                    "a line must be one JSON object, such as {\"op\":\"ping\",\"n\":1}");
+            throw new ProtocolException("a line must be one JSON object, such as {\"op\":\"ping\",\"n\":1}");
         }
     }
 
@@ -75,28 +74,17 @@ final class RequestParser {
 
     private ClientRequest request() throws InvalidRequestException {
         String op = string("op");
-        ClientRequest request =
-                switch (op) {
-                    case "join" ->
-                            new ClientRequest.Join(
-                                    number("ref"),
-                                    string("path"),
-                                    string("id"),
-                                    string("value"),
-                                    ttl());
-                    case "watch" -> new ClientRequest.Watch(number("ref"), string("path"));
-                    case "leave" -> new ClientRequest.Leave(number("ref"));
-                    case "ping" -> new ClientRequest.Ping(number("n"));
-                    default -> throw invalid("op must be join, watch, leave or ping");
-                };
+        ClientRequest request = switch (op) {
+            case "join" -> new ClientRequest.Join(number("ref"), string("path"), string("id"), string("value"), ttl());
+            case "watch" -> new ClientRequest.Watch(number("ref"), string("path"));
+            case "leave" -> new ClientRequest.Leave(number("ref"));
+            case "ping" -> new ClientRequest.Ping(number("n"));
+            default -> throw invalid("op must be join, watch, leave or ping");
+        };
         for (String name : fields.keySet()) {
             if (!known.contains(name)) {
-                throw invalid(
-                        "%s has no field %s; its fields are %s"
-                                .formatted(
-                                        op,
-                                        Ascii.truncate(name, MAX_QUOTED_LENGTH, "..."),
-                                        String.join(", ", known)));
+                throw invalid("%s has no field %s; its fields are %s"
+                        .formatted(op, Ascii.truncate(name, MAX_QUOTED_LENGTH, "..."), String.join(", ", known)));
             }
         }
         return request;
@@ -104,8 +92,7 @@ final class RequestParser {
 
     /** Returns a string, which is empty if the field is missing. */
     private String string(String name) throws InvalidRequestException {
-        if (field(name).orElse(new JsonPrimitive("")) instanceof JsonPrimitive value
-                && value.isString()) {
+        if (field(name).orElse(new JsonPrimitive("")) instanceof JsonPrimitive value && value.isString()) {
             return value.getAsString();
         }
         throw invalid(name + " must be a string");
@@ -114,8 +101,7 @@ final class RequestParser {
     private long number(String name) throws InvalidRequestException {
         return field(name)
                 .flatMap(RequestParser::wholeNumber)
-                .orElseThrow(
-                        () -> invalid(name + " must be a whole number from 0 to " + MAX_NUMBER));
+                .orElseThrow(() -> invalid(name + " must be a whole number from 0 to " + MAX_NUMBER));
     }
 
     private Duration ttl() throws InvalidRequestException {
@@ -139,14 +125,12 @@ final class RequestParser {
 
     private static Optional<Long> wholeNumber(JsonElement element) {
         return element instanceof JsonPrimitive value && value.isNumber()
-                ? Optional.ofNullable(Longs.tryParse(value.getAsString()))
-                        .filter(it -> it >= 0 && it <= MAX_NUMBER)
+                ? Optional.ofNullable(Longs.tryParse(value.getAsString())).filter(it -> it >= 0 && it <= MAX_NUMBER)
                 : Optional.empty();
     }
 
     private InvalidRequestException invalid(String message) {
         return new InvalidRequestException(
-                fields.get("ref").stream().findFirst().flatMap(RequestParser::wholeNumber),
-                message);
+                fields.get("ref").stream().findFirst().flatMap(RequestParser::wholeNumber), message);
     }
 }

@@ -37,25 +37,21 @@ final class BuiltInCheck {
                 case TCP -> tcp(URI.create("tcp://" + target));
                 case PROCESS -> unless(isRunning(), "no such process runs");
                 case PING ->
-                        unless(
-                                HostNameResolver.SYSTEM
-                                        .lookUp(target)
-                                        .get(0)
-                                        .isReachable(
-                                                Ints.saturatedCast(check.timeout().toMillis())),
-                                "no answer");
+                    unless(
+                            HostNameResolver.SYSTEM
+                                    .lookUp(target)
+                                    .get(0)
+                                    .isReachable(
+                                            Ints.saturatedCast(check.timeout().toMillis())),
+                            "no answer");
                 case FILE ->
-                        check.exists()
-                                ? unless(Files.exists(Path.of(target)), "it is missing")
-                                : unless(Files.notExists(Path.of(target)), "it exists");
+                    check.exists()
+                            ? unless(Files.exists(Path.of(target)), "it is missing")
+                            : unless(Files.notExists(Path.of(target)), "it exists");
                 case INTERFACE ->
-                        Interfaces.main(target)
-                                .map(
-                                        main ->
-                                                unless(
-                                                        Interfaces.hasCarrier(main),
-                                                        "it has no carrier"))
-                                .orElse(Optional.of("it is missing"));
+                    Interfaces.main(target)
+                            .map(main -> unless(Interfaces.hasCarrier(main), "it has no carrier"))
+                            .orElse(Optional.of("it is missing"));
                 case COMMAND, PLUGIN -> throw new AssertionError(check + " is not built in");
             };
         } catch (IOException e) {
@@ -77,10 +73,9 @@ final class BuiltInCheck {
             return true;
         }
         try (Stream<Path> all = Files.list(Path.of("/proc"))) {
-            Optional<String> found =
-                    all.map(it -> String.valueOf(it.getFileName()))
-                            .filter(it -> Character.isDigit(it.charAt(0)) && isRunning(it))
-                            .findFirst();
+            Optional<String> found = all.map(it -> String.valueOf(it.getFileName()))
+                    .filter(it -> Character.isDigit(it.charAt(0)) && isRunning(it))
+                    .findFirst();
             pid = found.orElse(pid);
             return found.isPresent();
         }
@@ -89,9 +84,7 @@ final class BuiltInCheck {
     /** A process that has ended or was stopped does not run. */
     private boolean isRunning(String process) {
         try {
-            String stat =
-                    Files.readString(
-                            Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1);
+            String stat = Files.readString(Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1);
             String start = "(" + Ascii.truncate(check.target(), NAME_LENGTH, "") + ") ";
             int at = stat.indexOf(start);
             return at > 0 && "ZXT".indexOf(stat.charAt(at + start.length())) < 0;

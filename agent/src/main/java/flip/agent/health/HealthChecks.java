@@ -21,8 +21,7 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
 /**
- * Runs the health checks of the systems that this server carries. The node judges the results. Only
- * on the event loop.
+ * Runs the health checks of the systems that this server carries. The node judges the results. Only on the event loop.
  */
 public final class HealthChecks {
 
@@ -30,8 +29,7 @@ public final class HealthChecks {
 
     private final Map<Key, Future<?>> running = new HashMap<>();
 
-    private final HttpsChecks https =
-            new HttpsChecks(System.getenv().getOrDefault("FLIP_JAVA_OPTIONS", ""));
+    private final HttpsChecks https = new HttpsChecks(System.getenv().getOrDefault("FLIP_JAVA_OPTIONS", ""));
     private Map<String, Event.Checked> hostFindings = Map.of();
     private Optional<ConfigVersion> inUse = Optional.empty();
     private final HookContext node;
@@ -66,8 +64,7 @@ public final class HealthChecks {
     private Future<?> start(Key key) {
 
         long id = key.check().id();
-        return new RunningCheck(
-                        key.check(), isHttps(key) ? https::prepare : Optional::empty, attempt(key))
+        return new RunningCheck(key.check(), isHttps(key) ? https::prepare : Optional::empty, attempt(key))
                 .begin(failure -> node.submit(new Event.Probed(key.system(), id, failure)));
     }
 
@@ -78,8 +75,7 @@ public final class HealthChecks {
         }
         return switch (check.kind()) {
             case COMMAND -> () -> command(key);
-            case PLUGIN ->
-                    () -> node.plugins().failure(check.target(), key.system(), check.timeout());
+            case PLUGIN -> () -> node.plugins().failure(check.target(), key.system(), check.timeout());
             default -> new BuiltInCheck(check)::failure;
         };
     }
@@ -90,24 +86,22 @@ public final class HealthChecks {
     }
 
     private Optional<String> command(Key key) {
-        RunOutcome outcome =
-                node.run(
-                                new Program(key.check().words()),
-                                key.check().user(),
-                                "health",
-                                key.system(),
-                                node.firstDatum(key.system()),
-                                List.of(),
-                                key.check().timeout())
-                        .join();
+        RunOutcome outcome = node.run(
+                        new Program(key.check().words()),
+                        key.check().user(),
+                        "health",
+                        key.system(),
+                        node.firstDatum(key.system()),
+                        List.of(),
+                        key.check().timeout())
+                .join();
         return Optional.of(outcome.reason()).filter(reason -> !reason.isEmpty());
     }
 
     /** Takes what a look at the interfaces and drivers of this host has found, by system. */
     public void updateHostFindings(Map<String, Event.Checked> lacking) {
         for (String system : Sets.union(hostFindings.keySet(), lacking.keySet())) {
-            Event.Checked finding =
-                    lacking.getOrDefault(system, new Event.Checked(system, Fitness.FIT, ""));
+            Event.Checked finding = lacking.getOrDefault(system, new Event.Checked(system, Fitness.FIT, ""));
             if (!finding.equals(hostFindings.get(system))) {
                 node.submit(finding);
             }

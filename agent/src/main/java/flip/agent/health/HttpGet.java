@@ -21,8 +21,8 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The request of an http check. It may block until its thread is interrupted. Only {@link
- * HttpsWorker} may use it for https.
+ * The request of an http check. It may block until its thread is interrupted. Only {@link HttpsWorker} may use it for
+ * https.
  */
 final class HttpGet {
     private static final Pattern STATUS = Pattern.compile("HTTP/\\d\\.\\d (\\d{3})");
@@ -39,20 +39,17 @@ final class HttpGet {
         URI url = URI.create(written.toASCIIString());
         boolean secure = isSecure(url.toString());
         int usualPort = secure ? 443 : 80;
-        String path =
-                (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
-                        + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
-        String request =
-                "GET "
-                        + path
-                        + " HTTP/1.1\r\nHost: "
-                        + url.getRawAuthority()
-                        + "\r\nUser-Agent: flip\r\nConnection: close\r\n\r\n";
+        String path = (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+        String request = "GET "
+                + path
+                + " HTTP/1.1\r\nHost: "
+                + url.getRawAuthority()
+                + "\r\nUser-Agent: flip\r\nConnection: close\r\n\r\n";
         try (Socket plain = connect(url, url.getPort() < 0 ? usualPort : url.getPort())) {
             Socket socket = secure ? secured(plain, url.getHost(), options) : plain;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            byte[] start =
-                    new BufferedInputStream(socket.getInputStream()).readNBytes(STATUS_BYTES);
+            byte[] start = new BufferedInputStream(socket.getInputStream()).readNBytes(STATUS_BYTES);
             Matcher status = STATUS.matcher(new String(start, StandardCharsets.US_ASCII));
             return status.matches()
                     ? Optional.of(status.group(1))
@@ -68,8 +65,7 @@ final class HttpGet {
         return SocketChannel.open(new InetSocketAddress(address, port)).socket();
     }
 
-    private static Socket secured(Socket plain, String host, HttpOptions options)
-            throws IOException {
+    private static Socket secured(Socket plain, String host, HttpOptions options) throws IOException {
         SSLSocketFactory factory = TlsTrust.socketFactory(options);
         SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();

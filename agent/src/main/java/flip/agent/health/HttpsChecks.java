@@ -21,23 +21,21 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The https checks of this host, which share a process of their own. Whoever answers for a target
- * feeds Java's parsers of certificates, and one answer can fill any heap. So the agent itself never
- * speaks TLS. Thread-safe.
+ * The https checks of this host, which share a process of their own. Whoever answers for a target feeds Java's parsers
+ * of certificates, and one answer can fill any heap. So the agent itself never speaks TLS. Thread-safe.
  */
 final class HttpsChecks {
     /** Time for the start, and for an answer after its timeout. Then the process is killed. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final List<String> JVM_OPTIONS =
-            List.of(
-                    "-Xms4m",
-                    "-Xmx32m",
-                    "-Xss256k",
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:-UsePerfData",
-                    "-Dfile.encoding=UTF-8");
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-Xms4m",
+            "-Xmx32m",
+            "-Xss256k",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
+            "-Dfile.encoding=UTF-8");
 
     private static final String ENDED = "the process for https has ended";
 
@@ -58,8 +56,7 @@ final class HttpsChecks {
                 .filter(it -> it.startsWith("-D"))
                 .forEach(command::add);
         command.addAll(JVM_OPTIONS);
-        command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), HttpsWorker.class.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), HttpsWorker.class.getName()));
     }
 
     /** Starts the process if none runs, and waits for it. Returns why that fails. */
@@ -99,8 +96,7 @@ final class HttpsChecks {
     /** A process, and the answers that it owes. */
     private static final class Worker {
         private final Process process;
-        private final Map<Long, CompletableFuture<Optional<String>>> owed =
-                new ConcurrentHashMap<>();
+        private final Map<Long, CompletableFuture<Optional<String>>> owed = new ConcurrentHashMap<>();
         private final CompletableFuture<Optional<String>> ready = new CompletableFuture<>();
         private volatile boolean ended;
 
@@ -149,11 +145,8 @@ final class HttpsChecks {
                         reason = ENDED + ": " + line; // Java itself has said something.
                     } else {
                         Optional.ofNullable(owed.get(id))
-                                .ifPresent(
-                                        it ->
-                                                it.complete(
-                                                        Optional.of(words.get(1))
-                                                                .filter(why -> !why.isEmpty())));
+                                .ifPresent(it ->
+                                        it.complete(Optional.of(words.get(1)).filter(why -> !why.isEmpty())));
                     }
                 }
             } catch (IOException e) {

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * The program that {@link HttpsChecks} starts. It reads the lines of {@link #request}, and answers
- * each with {@code ID REASON}. The reason is empty if the check passes. It ends with its input.
+ * The program that {@link HttpsChecks} starts. It reads the lines of {@link #request}, and answers each with {@code ID
+ * REASON}. The reason is empty if the check passes. It ends with its input.
  */
 final class HttpsWorker {
     /** Id of the first answer, which says that the program is ready. */
@@ -37,42 +37,29 @@ final class HttpsWorker {
     /** Returns the line that asks for one try. Only its last field may have blanks. */
     static String request(long id, String url, HttpOptions options, Duration timeout) {
         String statuses = Joiner.on(',').join(options.statuses());
-        return Joiner.on(' ')
-                        .join(
-                                id,
-                                timeout.toMillis(),
-                                url,
-                                statuses,
-                                options.insecure(),
-                                options.caFile())
-                + "\n";
+        return Joiner.on(' ').join(id, timeout.toMillis(), url, statuses, options.insecure(), options.caFile()) + "\n";
     }
 
     private static HttpOptions options(List<String> request) {
-        ImmutableList<Integer> statuses =
-                Splitter.on(',')
-                        .omitEmptyStrings()
-                        .splitToStream(request.get(3))
-                        .map(Integer::valueOf)
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<Integer> statuses = Splitter.on(',')
+                .omitEmptyStrings()
+                .splitToStream(request.get(3))
+                .map(Integer::valueOf)
+                .collect(ImmutableList.toImmutableList());
         return new HttpOptions(statuses, request.get(5), Boolean.parseBoolean(request.get(4)));
     }
 
     public static void main(String[] arguments) throws IOException {
         Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> end(fault));
         answer(String.valueOf(READY), warmUp());
-        BufferedReader input =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             List<String> words = Splitter.on(' ').limit(6).splitToList(line);
             Duration timeout = Duration.ofMillis(Long.parseLong(words.get(1)));
-            Threads.POOL.execute(
-                    () -> {
-                        answer(
-                                words.get(0),
-                                failure(URI.create(words.get(2)), options(words), timeout));
-                        endIfFull();
-                    });
+            Threads.POOL.execute(() -> {
+                answer(words.get(0), failure(URI.create(words.get(2)), options(words), timeout));
+                endIfFull();
+            });
         }
     }
 
@@ -86,9 +73,7 @@ final class HttpsWorker {
                     ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
             return Optional.empty();
         } catch (NoSuchAlgorithmException e) {
-            return Optional.of(
-                    "Java cannot read its certificates; mend that, and restart the agent: "
-                            + e.getCause());
+            return Optional.of("Java cannot read its certificates; mend that, and restart the agent: " + e.getCause());
         }
     }
 
@@ -107,11 +92,7 @@ final class HttpsWorker {
 
     private static void answer(String id, Optional<String> failure) {
         String reason = failure.map(it -> it.isEmpty() ? "it failed" : it).orElse("");
-        System.out.println(
-                id
-                        + " "
-                        + TextSanitizer.printable(
-                                Ascii.truncate(reason, MAX_REASON_LENGTH, "...")));
+        System.out.println(id + " " + TextSanitizer.printable(Ascii.truncate(reason, MAX_REASON_LENGTH, "...")));
     }
 
     /** The agent reports the last line, and starts another process at the next try. */

@@ -27,10 +27,7 @@ final class RunningCheck {
      *
      * @param preparation comes before each try, and does not count for its timeout
      */
-    RunningCheck(
-            HealthCheck check,
-            Supplier<Optional<String>> preparation,
-            Supplier<Optional<String>> attempt) {
+    RunningCheck(HealthCheck check, Supplier<Optional<String>> preparation, Supplier<Optional<String>> attempt) {
         this.check = check;
         this.preparation = preparation;
         this.attempt = attempt;

@@ -26,8 +26,7 @@ final class TlsTrust {
     private TlsTrust() {}
 
     /**
-     * Returns the socket factory for one try. It reads {@code ca_file} anew, so a replaced file
-     * counts at once.
+     * Returns the socket factory for one try. It reads {@code ca_file} anew, so a replaced file counts at once.
      *
      * @throws IOException if that file is of no use. The message quotes nothing from the file
      */
@@ -37,9 +36,7 @@ final class TlsTrust {
         }
         try {
             TrustManager[] managers =
-                    options.insecure()
-                            ? new TrustManager[] {new TrustAll()}
-                            : trustManagers(Path.of(options.caFile()));
+                    options.insecure() ? new TrustManager[] {new TrustAll()} : trustManagers(Path.of(options.caFile()));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, managers, null);
             return context.getSocketFactory();
@@ -48,8 +45,7 @@ final class TlsTrust {
         }
     }
 
-    private static TrustManager[] trustManagers(Path file)
-            throws IOException, GeneralSecurityException {
+    private static TrustManager[] trustManagers(Path file) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         for (Certificate certificate : certificates(file)) {
@@ -86,8 +82,7 @@ final class TlsTrust {
         public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket) {}
 
         @Override
-        public void checkServerTrusted(
-                X509Certificate[] chain, String authType, SSLEngine engine) {}
+        public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) {}
@@ -96,8 +91,7 @@ final class TlsTrust {
         public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket) {}
 
         @Override
-        public void checkClientTrusted(
-                X509Certificate[] chain, String authType, SSLEngine engine) {}
+        public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine) {}
 
         @Override
         public X509Certificate[] getAcceptedIssuers() {

@@ -53,8 +53,8 @@ public final class HelperMain {
     }
 
     /**
-     * Raises the priority of all threads, the collector's too. Not before the JVM has started: that
-     * would starve the agent while it releases.
+     * Raises the priority of all threads, the collector's too. Not before the JVM has started: that would starve the
+     * agent while it releases.
      */
     private static void raisePriority(Kernel kernel, Log log) {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/self/task"))) {
@@ -68,8 +68,7 @@ public final class HelperMain {
 
     private static boolean isChildOfAgent() {
         Optional<ProcessHandle> parent = ProcessHandle.current().parent();
-        return parent.isPresent()
-                && Long.toString(parent.get().pid()).equals(System.getenv("FLIP_AGENT_PID"));
+        return parent.isPresent() && Long.toString(parent.get().pid()).equals(System.getenv("FLIP_AGENT_PID"));
     }
 
     private static int serve(Kernel kernel, List<String> arguments) throws IOException {

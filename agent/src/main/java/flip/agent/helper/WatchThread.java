@@ -8,9 +8,8 @@ import flip.agent.os.Threads;
 import java.io.IOException;
 
 /**
- * Runs the watch beside the driver, which saves a JVM. The two share no pipe and no socket. So the
- * watch cannot delay a lease, or pass for a sign of life of the agent. {@code EmbeddedWatch} is the
- * agent's side.
+ * Runs the watch beside the driver, which saves a JVM. The two share no pipe and no socket. So the watch cannot delay a
+ * lease, or pass for a sign of life of the agent. {@code EmbeddedWatch} is the agent's side.
  */
 final class WatchThread {
     private WatchThread() {}
@@ -20,10 +19,7 @@ final class WatchThread {
         Kernel.Pipe requests = kernel.pipe();
         Kernel.Pipe replies = kernel.pipe();
         Threads.create("flip-watch", () -> run(kernel, requests, replies)).start();
-        agent.send(
-                "helper",
-                Integer.toString(requests.writeEnd()),
-                Integer.toString(replies.readEnd()));
+        agent.send("helper", Integer.toString(requests.writeEnd()), Integer.toString(replies.readEnd()));
     }
 
     private static void run(Kernel kernel, Kernel.Pipe requests, Kernel.Pipe replies) {
@@ -33,11 +29,7 @@ final class WatchThread {
             // The agent has opened these ends by now. Copies would hide that it is gone.
             kernel.close(requests.writeEnd());
             kernel.close(replies.readEnd());
-            new Watch(
-                            kernel,
-                            log,
-                            new LineChannel(kernel, log, requests.readEnd(), replies.writeEnd()))
-                    .run();
+            new Watch(kernel, log, new LineChannel(kernel, log, requests.readEnd(), replies.writeEnd())).run();
         } catch (IOException | RuntimeException | Error e) { // The agent starts another watch.
             log.warn("has failed: " + e);
         } finally {

@@ -1,6 +1,6 @@
 /**
- * The helper: a second process from the same jar, which must outlive a killed or hung agent. It
- * loads no Netty, picocli or logging library, so it starts fast and stays small.
+ * The helper: a second process from the same jar, which must outlive a killed or hung agent. It loads no Netty, picocli
+ * or logging library, so it starts fast and stays small.
  *
  * <p>May use its subpackages, {@code kernel} and {@code os}.
  */

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Runs {@code change} for each datum that got another owner, one at a time in each system. Changes
- * that wait are joined, so the last run always tells the present owner. Only on the event loop.
+ * Runs {@code change} for each datum that got another owner, one at a time in each system. Changes that wait are
+ * joined, so the last run always tells the present owner. Only on the event loop.
  */
 final class ChangeHooks {
     /** For each system, the data that wait, each with the owners that the last run told. */
@@ -32,8 +32,7 @@ final class ChangeHooks {
     }
 
     void moved(DatumName name, List<ServerId> previous) {
-        waiting.computeIfAbsent(name.system(), it -> new LinkedHashMap<>())
-                .putIfAbsent(name, previous);
+        waiting.computeIfAbsent(name.system(), it -> new LinkedHashMap<>()).putIfAbsent(name, previous);
     }
 
     /** Starts the runs that are due. */

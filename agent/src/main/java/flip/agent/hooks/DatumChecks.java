@@ -55,10 +55,7 @@ final class DatumChecks {
     private Optional<ConfiguredDatum> checked(DatumName name, long run) {
         return node.plan()
                 .configured(name)
-                .filter(
-                        it ->
-                                it.spec().supervision().check().isPresent()
-                                        && Objects.equals(held.get(name), run));
+                .filter(it -> it.spec().supervision().check().isPresent() && Objects.equals(held.get(name), run));
     }
 
     private void plan(DatumName name, long run) {
@@ -74,7 +71,8 @@ final class DatumChecks {
             planned.remove(run);
             return;
         }
-        if (running.count(name.system()) >= MAX_CONCURRENT || node.plan().revision().isPaused()) {
+        if (running.count(name.system()) >= MAX_CONCURRENT
+                || node.plan().revision().isPaused()) {
             node.schedule(RETRY_DELAY, () -> check(name, run));
             return;
         }
@@ -97,11 +95,7 @@ final class DatumChecks {
         planned.remove(run);
         if (!outcome.reason().isEmpty() && checked(name, run).isPresent()) {
             node.submit(
-                    new Event.Failed(
-                            name.system(),
-                            name.datum(),
-                            Step.SCRIPTS,
-                            "its check says: " + outcome.reason()));
+                    new Event.Failed(name.system(), name.datum(), Step.SCRIPTS, "its check says: " + outcome.reason()));
         }
         plan(name, run);
     }

@@ -71,26 +71,13 @@ public record HookContext(
             List<ServerId> previous,
             Duration limit) {
         Plan plan = plan();
-        Map<String, String> variables =
-                ScriptEnvironment.of(
-                        event,
-                        self,
-                        system,
-                        datum,
-                        plan.epoch(),
-                        plan.owners(new DatumName(system, datum.id())),
-                        previous);
+        Map<String, String> variables = ScriptEnvironment.of(
+                event, self, system, datum, plan.epoch(), plan.owners(new DatumName(system, datum.id())), previous);
         if (ProgramRunner.isCheck(event)) {
             return programs.run(program, user, datum, variables, limit, line -> {});
         }
-        CompletableFuture<RunOutcome> run =
-                programs.run(
-                        program,
-                        user,
-                        datum,
-                        variables,
-                        limit,
-                        line -> Events.scriptSaid(system, datum.id(), event, line));
+        CompletableFuture<RunOutcome> run = programs.run(
+                program, user, datum, variables, limit, line -> Events.scriptSaid(system, datum.id(), event, line));
         Future<?> unused = run.thenAccept(outcome -> log(event, system, datum, outcome));
         return run;
     }
@@ -98,9 +85,7 @@ public record HookContext(
     private static void log(String event, String system, Datum datum, RunOutcome outcome) {
         Latency.HOOK.record(outcome.took());
         boolean failed = !outcome.reason().isEmpty();
-        Events.scriptRan(
-                new Notice.ScriptRan(
-                        system, datum.id(), event, outcome.took(), failed, outcome.reason(), ""));
+        Events.scriptRan(new Notice.ScriptRan(system, datum.id(), event, outcome.took(), failed, outcome.reason(), ""));
     }
 
     /** Has the event loop take the outcome of a run. */

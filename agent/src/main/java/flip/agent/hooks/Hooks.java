@@ -31,8 +31,8 @@ import java.util.concurrent.Future;
 import java.util.function.Predicate;
 
 /**
- * Follows the plans and runs of a node, and starts checks of data, {@code change}, {@code fence}
- * and listeners. Only on the event loop.
+ * Follows the plans and runs of a node, and starts checks of data, {@code change}, {@code fence} and listeners. Only on
+ * the event loop.
  */
 public final class Hooks {
     private final HookContext node;
@@ -53,9 +53,7 @@ public final class Hooks {
     /** Fences that run, or whose result is on its way to the node. */
     private final Map<Fence, Future<?>> fencing = new HashMap<>();
 
-    /**
-     * Data whose planned owner has not reported its role yet, with the owners that were told last.
-     */
+    /** Data whose planned owner has not reported its role yet, with the owners that were told last. */
     private final Map<DatumName, List<ServerId>> deferred = new HashMap<>();
 
     private Optional<Plan> told = Optional.empty();
@@ -110,8 +108,7 @@ public final class Hooks {
     /**
      * Does what is due after a step of the node.
      *
-     * @param leased whether there is a lease. Before the first, the plan may be from before a
-     *     restart
+     * @param leased whether there is a lease. Before the first, the plan may be from before a restart
      */
     public void stepped(boolean leased, List<Fence> due) {
         if (!incomplete.isEmpty()) {
@@ -139,32 +136,24 @@ public final class Hooks {
     }
 
     private void compare(PlacedGroup placed) {
-        boolean hook =
-                placed.spec().supervision().change().isPresent()
-                        && placed.spec().servers().contains(node.self());
+        boolean hook = placed.spec().supervision().change().isPresent()
+                && placed.spec().servers().contains(node.self());
         if (!hook && !node.plugins().isAnyListener()) {
             return;
         }
-        boolean isGuess =
-                placed.owners().stream()
-                        .anyMatch(it -> Primaries.lacksRole(placed.spec(), node.plan().view(), it));
+        boolean isGuess = placed.owners().stream()
+                .anyMatch(it -> Primaries.lacksRole(placed.spec(), node.plan().view(), it));
         for (ConfiguredDatum datum : placed.configuredData()) {
             DatumName name = datum.name();
-            List<ServerId> previous =
-                    Optional.ofNullable(deferred.remove(name))
-                            .or(() -> told.map(it -> it.owners(name)))
-                            .orElse(ImmutableList.of());
+            List<ServerId> previous = Optional.ofNullable(deferred.remove(name))
+                    .or(() -> told.map(it -> it.owners(name)))
+                    .orElse(ImmutableList.of());
             if (isGuess) {
                 deferred.put(name, previous);
             } else if (!previous.equals(placed.owners())) {
                 node.plugins()
-                        .publish(
-                                it ->
-                                        it.assigned(
-                                                name.system(),
-                                                name.datum(),
-                                                names(placed.owners()),
-                                                names(previous)));
+                        .publish(it ->
+                                it.assigned(name.system(), name.datum(), names(placed.owners()), names(previous)));
                 if (hook) {
                     changes.moved(name, previous);
                 }
@@ -180,21 +169,15 @@ public final class Hooks {
         SystemSpec spec = Objects.requireNonNull(node.plan().systems().get(fence.system()));
         Datum first = node.firstDatum(spec.name());
         Datum target = new Datum(fence.server().value(), first.configJson(), first.environment());
-        CompletableFuture<RunOutcome> run =
-                node.run(
-                        spec.supervision().fence(),
-                        Optional.empty(),
-                        "fence",
-                        spec.name(),
-                        target,
-                        List.of(fence.server()),
-                        spec.timeout());
-        node.then(
-                run,
-                outcome ->
-                        node.submit(
-                                new Event.FenceEnded(
-                                        fence, outcome instanceof RunOutcome.Succeeded)));
+        CompletableFuture<RunOutcome> run = node.run(
+                spec.supervision().fence(),
+                Optional.empty(),
+                "fence",
+                spec.name(),
+                target,
+                List.of(fence.server()),
+                spec.timeout());
+        node.then(run, outcome -> node.submit(new Event.FenceEnded(fence, outcome instanceof RunOutcome.Succeeded)));
         return run;
     }
 }

@@ -33,8 +33,8 @@ import java.util.function.Consumer;
 /**
  * Runs the programs of checks and hooks, apart from {@code alive} and {@code down}. Thread-safe.
  *
- * <p>A program with arguments runs only if the file of this host has exactly these words. Otherwise
- * whoever has the key could make any program do anything.
+ * <p>A program with arguments runs only if the file of this host has exactly these words. Otherwise whoever has the key
+ * could make any program do anything.
  */
 public final class ProgramRunner implements AutoCloseable {
     /** Checks whose children are killed together. A search for each would cost too much. */
@@ -56,8 +56,8 @@ public final class ProgramRunner implements AutoCloseable {
     /**
      * Makes a runner.
      *
-     * @param file the configuration. It is read again for unknown words, because another server may
-     *     have been reloaded first
+     * @param file the configuration. It is read again for unknown words, because another server may have been reloaded
+     *     first
      */
     public ProgramRunner(ScriptResolver offered, Settings settings, Path file) {
         this.file = file;
@@ -82,9 +82,7 @@ public final class ProgramRunner implements AutoCloseable {
 
     /** Looks for the file of a program. This may wait for a disk. */
     public Found find(Program program) {
-        return whyNotOffered(program)
-                .<Found>map(Found.Missing::new)
-                .orElseGet(() -> all.find(program.name()));
+        return whyNotOffered(program).<Found>map(Found.Missing::new).orElseGet(() -> all.find(program.name()));
     }
 
     private Optional<String> whyNotOffered(Program program) {
@@ -96,15 +94,13 @@ public final class ProgramRunner implements AutoCloseable {
         }
         return inOwnFile.contains(program)
                 ? Optional.empty()
-                : Optional.of(
-                        "the file of this host does not have "
-                                + program.name()
-                                + " with these arguments: copy the file here");
+                : Optional.of("the file of this host does not have "
+                        + program.name()
+                        + " with these arguments: copy the file here");
     }
 
     /**
-     * Runs a program, until the result is cancelled. Without arguments of its own, it gets those of
-     * a script.
+     * Runs a program, until the result is cancelled. Without arguments of its own, it gets those of a script.
      *
      * @param environment its {@link ScriptEnvironment}
      * @param sink takes each line that the program prints
@@ -117,44 +113,31 @@ public final class ProgramRunner implements AutoCloseable {
             Duration limit,
             Consumer<String> sink) {
         List<String> arguments =
-                program.arguments().isEmpty()
-                        ? List.of(datum.id(), datum.configJson())
-                        : program.arguments();
-        ScriptRun run =
-                new ScriptRun(
-                        runs.incrementAndGet(),
-                        program.name(),
-                        arguments,
-                        environment,
-                        workingDirectory,
-                        limit,
-                        false,
-                        ScriptRun.NO_LEASE,
-                        user);
+                program.arguments().isEmpty() ? List.of(datum.id(), datum.configJson()) : program.arguments();
+        ScriptRun run = new ScriptRun(
+                runs.incrementAndGet(),
+                program.name(),
+                arguments,
+                environment,
+                workingDirectory,
+                limit,
+                false,
+                ScriptRun.NO_LEASE,
+                user);
         CompletableFuture<RunOutcome> result = new CompletableFuture<>();
-        Future<?> unused =
-                Threads.supplyAsync(() -> whyNotOffered(program))
-                        .thenCompose(
-                                refusal ->
-                                        refusal.isPresent()
-                                                ? CompletableFuture.completedFuture(
-                                                        new RunOutcome.NotStarted(refusal.get()))
-                                                : start(run, sink, result))
-                        .exceptionally(
-                                fault ->
-                                        new RunOutcome.NotStarted(
-                                                "the run failed inside flip: " + fault))
-                        .thenAccept(result::complete);
+        Future<?> unused = Threads.supplyAsync(() -> whyNotOffered(program))
+                .thenCompose(refusal -> refusal.isPresent()
+                        ? CompletableFuture.completedFuture(new RunOutcome.NotStarted(refusal.get()))
+                        : start(run, sink, result))
+                .exceptionally(fault -> new RunOutcome.NotStarted("the run failed inside flip: " + fault))
+                .thenAccept(result::complete);
         return result;
     }
 
-    private CompletableFuture<RunOutcome> start(
-            ScriptRun run, Consumer<String> sink, CompletableFuture<?> result) {
+    private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink, CompletableFuture<?> result) {
         CompletableFuture<RunOutcome> started = runner().run(run, sink);
         Future<?> unused =
-                result.handle(
-                        (outcome, fault) ->
-                                result.isCancelled() && runner().cancel(run.id(), Duration.ZERO));
+                result.handle((outcome, fault) -> result.isCancelled() && runner().cancel(run.id(), Duration.ZERO));
         if (isCheck(run.environment().getOrDefault(ScriptEnvironment.EVENT, ""))) {
             unused = started.thenRunAsync(() -> checkEnded(run.id()), Threads.POOL);
         }

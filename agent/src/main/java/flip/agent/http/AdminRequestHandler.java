@@ -70,11 +70,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
             return;
         }
         if (request.decoderResult().isFailure()) {
-            send(
-                    context,
-                    Response.error(
-                            400, "bad_request", "the request is not HTTP, or it is too long"),
-                    false);
+            send(context, Response.error(400, "bad_request", "the request is not HTTP, or it is too long"), false);
             return;
         }
         Reply reply = router.route(context.channel(), request);
@@ -86,8 +82,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
             deferred.value()
                     .thenApplyAsync(Response::ok, context.executor())
                     .exceptionally(router::failure)
-                    .thenAcceptAsync(
-                            response -> send(context, response, false), context.executor());
+                    .thenAcceptAsync(response -> send(context, response, false), context.executor());
         } else if (reply instanceof Reply.Events events) {
             stream(context, request, events);
         }
@@ -113,8 +108,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         Connections.abort(context.channel());
     }
 
-    private void stream(
-            ChannelHandlerContext context, FullHttpRequest request, Reply.Events events) {
+    private void stream(ChannelHandlerContext context, FullHttpRequest request, Reply.Events events) {
         if (request.method().equals(HttpMethod.HEAD)) {
             send(context, EventStream.EMPTY, false);
         } else if (connections.hasRoomForStream()) {
@@ -129,10 +123,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         } else {
             send(
                     context,
-                    Response.error(
-                                    503,
-                                    "too_many_streams",
-                                    "too many event streams are open; try again later")
+                    Response.error(503, "too_many_streams", "too many event streams are open; try again later")
                             .with("retry-after", "10"),
                     false);
         }
@@ -148,13 +139,11 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     /** Starts the time for a whole request. Single bytes do not extend it. */
     private void awaitRequest(ChannelHandlerContext context) {
         cancelDeadline();
-        deadline =
-                Optional.of(
-                        context.executor()
-                                .schedule(
-                                        () -> Connections.abort(context.channel()),
-                                        Connections.IDLE_TIMEOUT.toSeconds(),
-                                        TimeUnit.SECONDS));
+        deadline = Optional.of(context.executor()
+                .schedule(
+                        () -> Connections.abort(context.channel()),
+                        Connections.IDLE_TIMEOUT.toSeconds(),
+                        TimeUnit.SECONDS));
     }
 
     private void cancelDeadline() {
@@ -173,12 +162,10 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
         head.headers().set("connection", keepAlive ? "keep-alive" : "close");
         context.write(head);
         InputStream body = new ByteBufInputStream(Unpooled.wrappedBuffer(response.body()), true);
-        ChannelFuture written =
-                context.writeAndFlush(new HttpChunkedInput(new ChunkedStream(body, CHUNK_BYTES)));
+        ChannelFuture written = context.writeAndFlush(new HttpChunkedInput(new ChunkedStream(body, CHUNK_BYTES)));
         unread++;
         written.addListener(done -> unread--);
-        written.addListener(
-                keepAlive ? ChannelFutureListener.CLOSE_ON_FAILURE : ChannelFutureListener.CLOSE);
+        written.addListener(keepAlive ? ChannelFutureListener.CLOSE_ON_FAILURE : ChannelFutureListener.CLOSE);
         connections.responded(written, length);
     }
 }

@@ -21,9 +21,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Management server: HTTP over a Unix socket that only its owner may open, on a thread of its own.
- */
+/** Management server: HTTP over a Unix socket that only its owner may open, on a thread of its own. */
 public final class AdminServer implements AutoCloseable {
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(5);
     private static final Logger log = LoggerFactory.getLogger(AdminServer.class);
@@ -39,8 +37,8 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * Listens at the first path that works. Logs a line when that is not the first of the list. The
-     * last path is trusted: it is in data_dir, which has checks of its own.
+     * Listens at the first path that works. Logs a line when that is not the first of the list. The last path is
+     * trusted: it is in data_dir, which has checks of its own.
      */
     public static AdminServer bind(List<Path> sockets, AdminService source, Supplier<Tokens> tokens)
             throws IOException {
@@ -66,19 +64,15 @@ public final class AdminServer implements AutoCloseable {
         return bind(List.of(socket), source, () -> Tokens.NONE);
     }
 
-    private static AdminServer listen(Path socket, Path trusted, Connections connections)
-            throws IOException {
+    private static AdminServer listen(Path socket, Path trusted, Connections connections) throws IOException {
         EventLoopGroup group = Connections.newEventLoop("flip-admin");
-        ServerBootstrap bootstrap =
-                new ServerBootstrap()
-                        .group(group)
-                        .channel(NioServerDomainSocketChannel.class)
-                        .childHandler(connections);
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(group)
+                .channel(NioServerDomainSocketChannel.class)
+                .childHandler(connections);
         try {
             List<Channel> bound = new ArrayList<>();
-            SocketFile file =
-                    SocketFile.create(
-                            socket, trusted, path -> bound.add(bindForOwner(bootstrap, path)));
+            SocketFile file = SocketFile.create(socket, trusted, path -> bound.add(bindForOwner(bootstrap, path)));
             return new AdminServer(file, group, bound.get(0));
         } catch (IOException e) {
             shutDown(group);

@@ -9,16 +9,10 @@ import jdk.net.ExtendedSocketOptions;
 @FunctionalInterface
 interface Authenticator {
     /** Only the user of the agent and root can open the socket. The kernel says which it was. */
-    Authenticator SOCKET =
-            (channel, headers, required) -> {
-                var peer =
-                        channel.config()
-                                .getOption(NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED));
-                return new Client(
-                        peer == null ? "unknown" : peer.user().getName(),
-                        "admin",
-                        Permission.SOCKET);
-            };
+    Authenticator SOCKET = (channel, headers, required) -> {
+        var peer = channel.config().getOption(NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED));
+        return new Client(peer == null ? "unknown" : peer.user().getName(), "admin", Permission.SOCKET);
+    };
 
     /**
      * Identifies a client.

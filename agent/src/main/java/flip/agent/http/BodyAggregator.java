@@ -31,16 +31,14 @@ final class BodyAggregator extends HttpObjectAggregator {
     @Override
     protected boolean isContentLengthInvalid(HttpMessage start, int limit) {
         boolean mayBeLarge =
-                HttpUtil.isTransferEncodingChunked(start)
-                        || super.isContentLengthInvalid(start, MAX_BODY_BYTES);
+                HttpUtil.isTransferEncodingChunked(start) || super.isContentLengthInvalid(start, MAX_BODY_BYTES);
         return super.isContentLengthInvalid(start, limit)
                 || (mayBeLarge && limit > MAX_BODY_BYTES && !reserveLarge.getAsBoolean());
     }
 
     /** Lets Netty answer only with 100. Its refusals have no body, and no bound on their number. */
     @Override
-    protected @Nullable Object newContinueResponse(
-            HttpMessage start, int limit, ChannelPipeline pipeline) {
+    protected @Nullable Object newContinueResponse(HttpMessage start, int limit, ChannelPipeline pipeline) {
         return "100-continue".equalsIgnoreCase(start.headers().get("expect"))
                         && !isContentLengthInvalid(start, limit)
                         && pipeline.channel().isWritable()
@@ -50,13 +48,10 @@ final class BodyAggregator extends HttpObjectAggregator {
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage message) {
-        String detail =
-                "the body may have at most "
-                        + maxContentLength()
-                        + " bytes"
-                        + (maxContentLength() > MAX_BODY_BYTES
-                                ? ", and only one client at a time may send a long one"
-                                : "");
+        String detail = "the body may have at most "
+                + maxContentLength()
+                + " bytes"
+                + (maxContentLength() > MAX_BODY_BYTES ? ", and only one client at a time may send a long one" : "");
         context.fireUserEventTriggered(Response.error(413, "too_large", detail));
     }
 }

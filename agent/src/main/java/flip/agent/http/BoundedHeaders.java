@@ -7,8 +7,8 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds the number of headers in a request. Netty bounds only their bytes, and 8 KiB of empty ones
- * take 350 KiB of heap.
+ * Bounds the number of headers in a request. Netty bounds only their bytes, and 8 KiB of empty ones take 350 KiB of
+ * heap.
  */
 final class BoundedHeaders implements HttpHeadersFactory {
     static final int MAX_HEADERS = 100;
@@ -17,15 +17,13 @@ final class BoundedHeaders implements HttpHeadersFactory {
     public HttpHeaders newHeaders() {
         DefaultHttpHeadersFactory factory = DefaultHttpHeadersFactory.headersFactory();
         AtomicInteger count = new AtomicInteger();
-        return factory.withNameValidator(
-                        name -> {
-                            // Only once: Netty adds Content-Length even to a refused request.
-                            if (count.getAndIncrement() == MAX_HEADERS) {
-                                throw new TooLongHttpHeaderException(
-                                        "more than " + MAX_HEADERS + " headers");
-                            }
-                            factory.getNameValidator().validateName(name);
-                        })
+        return factory.withNameValidator(name -> {
+                    // Only once: Netty adds Content-Length even to a refused request.
+                    if (count.getAndIncrement() == MAX_HEADERS) {
+                        throw new TooLongHttpHeaderException("more than " + MAX_HEADERS + " headers");
+                    }
+                    factory.getNameValidator().validateName(name);
+                })
                 .newHeaders();
     }
 

@@ -32,11 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Sets up the connections of one listener, and bounds their number and memory. Only on the thread
- * of that listener.
+ * Sets up the connections of one listener, and bounds their number and memory. Only on the thread of that listener.
  *
- * <p>At the limit, a new connection displaces an idle one. So idle clients lock no health check
- * out.
+ * <p>At the limit, a new connection displaces an idle one. So idle clients lock no health check out.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Nothing depends on how a close ends.
 final class Connections extends ChannelInitializer<Channel> {
@@ -57,19 +55,16 @@ final class Connections extends ChannelInitializer<Channel> {
     /** Most input of one connection before the others have their turn. */
     private static final int READ_BYTES = 2048;
 
-    private static final HttpDecoderConfig DECODER =
-            new HttpDecoderConfig()
-                    .setMaxInitialLineLength(MAX_LINE_BYTES)
-                    .setMaxHeaderSize(MAX_HEADER_BYTES)
-                    .setHeadersFactory(new BoundedHeaders())
-                    .setTrailersFactory(new BoundedHeaders());
+    private static final HttpDecoderConfig DECODER = new HttpDecoderConfig()
+            .setMaxInitialLineLength(MAX_LINE_BYTES)
+            .setMaxHeaderSize(MAX_HEADER_BYTES)
+            .setHeadersFactory(new BoundedHeaders())
+            .setTrailersFactory(new BoundedHeaders());
 
-    private static final WriteBufferWaterMark WRITE_BUFFER =
-            new WriteBufferWaterMark(8 * 1024, 16 * 1024);
+    private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(8 * 1024, 16 * 1024);
 
     /** Direct memory is left to the packets of the node. */
-    static final ByteBufAllocator ALLOCATOR =
-            new PreferHeapByteBufAllocator(UnpooledByteBufAllocator.DEFAULT);
+    static final ByteBufAllocator ALLOCATOR = new PreferHeapByteBufAllocator(UnpooledByteBufAllocator.DEFAULT);
 
     private final AdminService service;
     private final Router router;
@@ -99,16 +94,13 @@ final class Connections extends ChannelInitializer<Channel> {
     }
 
     static Connections ofTcp(AdminService service, Supplier<Tokens> tokens, boolean hasTls) {
-        Router router =
-                new Router(new Routes(service, tokens), new TokenAuthenticator(tokens, hasTls));
+        Router router = new Router(new Routes(service, tokens), new TokenAuthenticator(tokens, hasTls));
         return new Connections(service, router, MAX_ON_TCP, BodyAggregator.MAX_BODY_BYTES);
     }
 
     /** Makes the thread of a listener. */
     static EventLoopGroup newEventLoop(String name) {
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1, Threads.factory(name), NioIoHandler.newFactory());
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, Threads.factory(name), NioIoHandler.newFactory());
         // Without any timer, Netty wakes every second.
         group.scheduleAtFixedRate(() -> {}, 1, 1, TimeUnit.DAYS);
         return group;
@@ -121,12 +113,10 @@ final class Connections extends ChannelInitializer<Channel> {
             return;
         }
         idle.put(channel, host(channel));
-        channel.closeFuture()
-                .addListener(
-                        closed -> {
-                            idle.remove(channel);
-                            busy.remove(channel);
-                        });
+        channel.closeFuture().addListener(closed -> {
+            idle.remove(channel);
+            busy.remove(channel);
+        });
         channel.config()
                 .setAllocator(ALLOCATOR)
                 .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES))
@@ -167,17 +157,13 @@ final class Connections extends ChannelInitializer<Channel> {
     /** Closes the longest idle connection of the host that has the most. */
     private boolean displaceOne() {
         Multiset<Object> hosts = HashMultiset.create(idle.values());
-        Optional<Channel> victim =
-                idle.keySet().stream()
-                        .max(Comparator.comparingInt(it -> hosts.count(idle.get(it))));
+        Optional<Channel> victim = idle.keySet().stream().max(Comparator.comparingInt(it -> hosts.count(idle.get(it))));
         victim.ifPresent(Connections::abort);
         return victim.isPresent();
     }
 
     private static Object host(Channel channel) {
-        return channel.remoteAddress() instanceof InetSocketAddress peer
-                ? peer.getAddress()
-                : "local";
+        return channel.remoteAddress() instanceof InetSocketAddress peer ? peer.getAddress() : "local";
     }
 
     private boolean reserveLarge(Channel channel) {

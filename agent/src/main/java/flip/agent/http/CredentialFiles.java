@@ -13,10 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/**
- * Reads tokens, keys and certificates. Each error is a sentence that names the file, and quotes
- * none of it.
- */
+/** Reads tokens, keys and certificates. Each error is a sentence that names the file, and quotes none of it. */
 final class CredentialFiles {
     private static final int MAX_BYTES = 64 * 1024;
 
@@ -27,8 +24,7 @@ final class CredentialFiles {
             throw new IOException(file + " does not exist");
         }
         if (!Files.isReadable(file)) {
-            throw new IOException(
-                    file + " cannot be read by user " + System.getProperty("user.name"));
+            throw new IOException(file + " cannot be read by user " + System.getProperty("user.name"));
         }
         if (!Files.isRegularFile(file) || Files.size(file) > MAX_BYTES) {
             throw new IOException(file + " must be a file of at most " + MAX_BYTES + " bytes");
@@ -63,15 +59,8 @@ final class CredentialFiles {
         }
         try {
             Files.deleteIfExists(file);
-            Files.createFile(
-                    file,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(
-                    file,
-                    SharedSecrets.random() + "\n",
-                    StandardOpenOption.WRITE,
-                    LinkOption.NOFOLLOW_LINKS);
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.writeString(file, SharedSecrets.random() + "\n", StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         } catch (IOException e) {
             throw new IOException(file + " cannot be written: " + e, e);
         }

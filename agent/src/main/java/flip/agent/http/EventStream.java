@@ -25,8 +25,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Sends events to one client, as server-sent events.
  *
- * <p>The stream has no queue. It keeps the id of the last event sent, and reads on in the journal
- * while the client takes more. So a slow client costs one write buffer.
+ * <p>The stream has no queue. It keeps the id of the last event sent, and reads on in the journal while the client
+ * takes more. So a slow client costs one write buffer.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the connection.
 final class EventStream extends ChannelInboundHandlerAdapter {
@@ -51,11 +51,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private boolean isStalled;
 
-    EventStream(
-            AdminService service,
-            Channel channel,
-            Optional<Long> afterId,
-            BooleanSupplier isAuthorized) {
+    EventStream(AdminService service, Channel channel, Optional<Long> afterId, BooleanSupplier isAuthorized) {
         this.isAuthorized = isAuthorized;
         this.service = service;
         this.channel = channel;
@@ -64,23 +60,17 @@ final class EventStream extends ChannelInboundHandlerAdapter {
 
     void start(HttpVersion version) {
         channel.pipeline().addLast(this);
-        Subscription subscription =
-                service.subscribe(
-                        event -> {
-                            lastId.compareAndSet(NO_EVENT_YET, event.id() - 1);
-                            schedule();
-                        });
+        Subscription subscription = service.subscribe(event -> {
+            lastId.compareAndSet(NO_EVENT_YET, event.id() - 1);
+            schedule();
+        });
         long seconds = HEARTBEAT_INTERVAL.toSeconds();
         Future<?> heartbeats =
-                channel.eventLoop()
-                        .scheduleWithFixedDelay(
-                                this::heartbeat, seconds, seconds, TimeUnit.SECONDS);
-        channel.closeFuture()
-                .addListener(
-                        closed -> {
-                            subscription.close();
-                            heartbeats.cancel(false);
-                        });
+                channel.eventLoop().scheduleWithFixedDelay(this::heartbeat, seconds, seconds, TimeUnit.SECONDS);
+        channel.closeFuture().addListener(closed -> {
+            subscription.close();
+            heartbeats.cancel(false);
+        });
         HttpResponse head = EMPTY.head();
         HttpUtil.setKeepAlive(head, false);
         HttpUtil.setTransferEncodingChunked(head, !version.equals(HttpVersion.HTTP_1_0));
@@ -99,8 +89,7 @@ final class EventStream extends ChannelInboundHandlerAdapter {
     /** Any thread may call this. Does not block. */
     private void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
-            channel.eventLoop()
-                    .schedule(this::sendEvents, BATCH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            channel.eventLoop().schedule(this::sendEvents, BATCH_DELAY.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -135,8 +124,6 @@ final class EventStream extends ChannelInboundHandlerAdapter {
 
     private void write(String text) {
         isStalled = false;
-        channel.writeAndFlush(
-                new DefaultHttpContent(
-                        Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8))));
+        channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8))));
     }
 }

@@ -15,9 +15,7 @@ final class HttpException extends RuntimeException {
 
     static HttpException socketOnly() {
         return new HttpException(
-                403,
-                "socket_only",
-                "only the management socket allows this: run the command on the server, as root");
+                403, "socket_only", "only the management socket allows this: run the command on the server, as root");
     }
 
     Response toResponse() {

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves the API over TCP. It shares no thread and no limit with the management socket or the node.
  *
- * <p>Nothing here stops the agent. A periodic refresh reads the tokens and the certificate, and
- * opens the port. What fails is a problem in the status until a later refresh succeeds.
+ * <p>Nothing here stops the agent. A periodic refresh reads the tokens and the certificate, and opens the port. What
+ * fails is a problem in the status until a later refresh succeeds.
  */
 public final class HttpListener implements AutoCloseable {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
@@ -71,23 +71,17 @@ public final class HttpListener implements AutoCloseable {
     HttpListener(HttpSettings settings, Path dataDir, AdminService service) {
         this.settings = settings;
         this.dataDir = dataDir;
-        this.connections = Connections.ofTcp(service, () -> tokens, settings.tls().isPresent());
+        this.connections =
+                Connections.ofTcp(service, () -> tokens, settings.tls().isPresent());
     }
 
-    /**
-     * Starts to listen, in the background. Tokens that are not configured are made in {@code
-     * dataDir}.
-     */
+    /** Starts to listen, in the background. Tokens that are not configured are made in {@code dataDir}. */
     public static HttpListener start(HttpSettings settings, Path dataDir, AdminService service) {
         // Otherwise one connection can ask for handshakes without end.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         HttpListener listener = new HttpListener(settings, dataDir, service);
-        Future<?> unused =
-                listener.refresher.scheduleWithFixedDelay(
-                        () -> listener.refresh(Instant.now()),
-                        0,
-                        REFRESH_INTERVAL.toSeconds(),
-                        TimeUnit.SECONDS);
+        Future<?> unused = listener.refresher.scheduleWithFixedDelay(
+                () -> listener.refresh(Instant.now()), 0, REFRESH_INTERVAL.toSeconds(), TimeUnit.SECONDS);
         return listener;
     }
 
@@ -115,16 +109,14 @@ public final class HttpListener implements AutoCloseable {
     void refresh(Instant now) {
         List<Problem> found = new ArrayList<>();
         try {
-            tokens =
-                    new Tokens(
-                            loadToken("admin", settings.tokenFile(), found),
-                            loadToken("read", settings.readTokenFile(), found));
+            tokens = new Tokens(
+                    loadToken("admin", settings.tokenFile(), found),
+                    loadToken("read", settings.readTokenFile(), found));
             settings.tls().ifPresent(files -> loadCertificate(files, now, found));
             if (listening.isEmpty() && (settings.tls().isEmpty() || certificate.isPresent())) {
                 bind(found);
             }
-        } catch (
-                RuntimeException e) { // It would end the refreshes, and leave revoked tokens valid.
+        } catch (RuntimeException e) { // It would end the refreshes, and leave revoked tokens valid.
             found.add(unavailable(e.toString()));
         }
         found.stream().filter(it -> !problems.contains(it)).forEach(HttpListener::publish);
@@ -132,12 +124,11 @@ public final class HttpListener implements AutoCloseable {
     }
 
     private static void publish(Problem problem) {
-        EventCode code =
-                switch (problem.code()) {
-                    case CERTIFICATE_EXPIRED -> EventCode.CERTIFICATE_EXPIRED;
-                    case CERTIFICATE_EXPIRING -> EventCode.CERTIFICATE_EXPIRING;
-                    default -> EventCode.HTTP_UNAVAILABLE;
-                };
+        EventCode code = switch (problem.code()) {
+            case CERTIFICATE_EXPIRED -> EventCode.CERTIFICATE_EXPIRED;
+            case CERTIFICATE_EXPIRING -> EventCode.CERTIFICATE_EXPIRING;
+            default -> EventCode.HTTP_UNAVAILABLE;
+        };
         Events.of(code).publish("{}", problem.message());
     }
 
@@ -149,14 +140,11 @@ public final class HttpListener implements AutoCloseable {
             }
             return CredentialFiles.readToken(file);
         } catch (IOException e) {
-            found.add(
-                    Problem.of(
-                                    ProblemCode.HTTP_UNAVAILABLE,
-                                    "the " + kind + " token is not accepted: " + e.getMessage())
-                            .withRemedy(
-                                    "Write a new one as the agent's user: `flip keygen | install -m 600 /dev/stdin "
-                                            + ShellQuoting.quoted(file)
-                                            + "`."));
+            found.add(Problem.of(
+                            ProblemCode.HTTP_UNAVAILABLE, "the " + kind + " token is not accepted: " + e.getMessage())
+                    .withRemedy("Write a new one as the agent's user: `flip keygen | install -m 600 /dev/stdin "
+                            + ShellQuoting.quoted(file)
+                            + "`."));
             return "";
         }
     }
@@ -172,17 +160,11 @@ public final class HttpListener implements AutoCloseable {
             }
         } catch (IOException e) {
             String effect =
-                    certificate.isPresent()
-                            ? "the previous certificate stays in use: "
-                            : "HTTPS is not served: ";
-            found.add(
-                    Problem.of(ProblemCode.HTTP_UNAVAILABLE, effect + e.getMessage())
-                            .withRemedy(
-                                    "Correct the files of admin.http.tls. No restart is needed."));
+                    certificate.isPresent() ? "the previous certificate stays in use: " : "HTTPS is not served: ";
+            found.add(Problem.of(ProblemCode.HTTP_UNAVAILABLE, effect + e.getMessage())
+                    .withRemedy("Correct the files of admin.http.tls. No restart is needed."));
         }
-        certificate
-                .flatMap(it -> checkDates(it.leaf(), files.certFile(), now))
-                .ifPresent(found::add);
+        certificate.flatMap(it -> checkDates(it.leaf(), files.certFile(), now)).ifPresent(found::add);
     }
 
     private static Optional<Problem> checkDates(X509Certificate leaf, Path file, Instant now) {
@@ -190,17 +172,14 @@ public final class HttpListener implements AutoCloseable {
         Instant until = leaf.getNotAfter().toInstant();
         String subject = "the certificate from " + file;
         if (now.isBefore(from) || now.isAfter(until)) {
-            String fault =
-                    now.isAfter(until) ? " expired at " + until : " is not valid before " + from;
+            String fault = now.isAfter(until) ? " expired at " + until : " is not valid before " + from;
             return Optional.of(Problem.of(ProblemCode.CERTIFICATE_EXPIRED, subject + fault));
         }
         // A certificate that lasts for days is not late until its last tenth.
         Duration notice =
                 Comparators.min(MAX_EXPIRY_NOTICE, Duration.between(from, until).dividedBy(10));
         return now.isAfter(until.minus(notice))
-                ? Optional.of(
-                        Problem.of(
-                                ProblemCode.CERTIFICATE_EXPIRING, subject + " expires at " + until))
+                ? Optional.of(Problem.of(ProblemCode.CERTIFICATE_EXPIRING, subject + " expires at " + until))
                 : Optional.empty();
     }
 
@@ -209,16 +188,14 @@ public final class HttpListener implements AutoCloseable {
         // Without a family, the JDK would take 0.0.0.0 for all of IPv6, too.
         SocketProtocolFamily family =
                 ip instanceof Inet4Address ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
-        ChannelFactory<ServerChannel> factory =
-                () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
-        ChannelFuture binding =
-                new ServerBootstrap()
-                        .group(group)
-                        .channelFactory(factory)
-                        .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
-                        .childHandler(new Initializer())
-                        .bind(ip, settings.port())
-                        .awaitUninterruptibly();
+        ChannelFactory<ServerChannel> factory = () -> new NioServerSocketChannel(SelectorProvider.provider(), family);
+        ChannelFuture binding = new ServerBootstrap()
+                .group(group)
+                .channelFactory(factory)
+                .childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
+                .childHandler(new Initializer())
+                .bind(ip, settings.port())
+                .awaitUninterruptibly();
         if (binding.isSuccess()) {
             listening = Optional.of(binding.channel());
             log.info("the page, the API and the metrics are at {}", settings.url());
@@ -228,13 +205,10 @@ public final class HttpListener implements AutoCloseable {
     }
 
     private Problem unavailable(String reason) {
-        return Problem.of(
-                        ProblemCode.HTTP_UNAVAILABLE,
-                        "cannot serve " + settings.url() + ": " + reason)
-                .withRemedy(
-                        "Free the port (`ss -ltnp sport = :"
-                                + settings.port()
-                                + "` names its user), or change admin.http and restart the agent.");
+        return Problem.of(ProblemCode.HTTP_UNAVAILABLE, "cannot serve " + settings.url() + ": " + reason)
+                .withRemedy("Free the port (`ss -ltnp sport = :"
+                        + settings.port()
+                        + "` names its user), or change admin.http and restart the agent.");
     }
 
     /** Gives each connection the certificate of the moment. */

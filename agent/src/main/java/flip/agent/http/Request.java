@@ -11,8 +11,7 @@ import java.util.Optional;
  *
  * @param parameters of the path and of the query
  */
-record Request(
-        Client client, Map<String, List<String>> parameters, HttpHeaders headers, String body) {
+record Request(Client client, Map<String, List<String>> parameters, HttpHeaders headers, String body) {
     List<String> list(String name) {
         return parameters.getOrDefault(name, List.of());
     }
@@ -22,10 +21,6 @@ record Request(
     }
 
     String text(String name) {
-        return optional(name)
-                .orElseThrow(
-                        () ->
-                                new BadRequestException(
-                                        name, "the parameter " + name + " is missing"));
+        return optional(name).orElseThrow(() -> new BadRequestException(name, "the parameter " + name + " is missing"));
     }
 }

@@ -40,9 +40,7 @@ record Response(int status, Map<String, String> headers, ByteBuffer body) implem
         return of(
                 status,
                 "application/json; charset=utf-8",
-                ByteBuffer.wrap(
-                        (TextSanitizer.printableJson(json) + "\n")
-                                .getBytes(StandardCharsets.UTF_8)));
+                ByteBuffer.wrap((TextSanitizer.printableJson(json) + "\n").getBytes(StandardCharsets.UTF_8)));
     }
 
     static Response error(int status, String code, String detail) {
@@ -51,14 +49,9 @@ record Response(int status, Map<String, String> headers, ByteBuffer body) implem
 
     static Response error(int status, String code, String detail, @Nullable String field) {
         String title = HttpResponseStatus.valueOf(status).reasonPhrase();
-        ProblemDetails details =
-                new ProblemDetails("about:blank", title, status, detail, code, field);
-        Response response =
-                json(status, ApiJson.write(details))
-                        .with("content-type", "application/problem+json");
-        return status == 401
-                ? response.with("www-authenticate", "Bearer realm=\"flip\"")
-                : response;
+        ProblemDetails details = new ProblemDetails("about:blank", title, status, detail, code, field);
+        Response response = json(status, ApiJson.write(details)).with("content-type", "application/problem+json");
+        return status == 401 ? response.with("www-authenticate", "Bearer realm=\"flip\"") : response;
     }
 
     Response with(String header, String value) {
@@ -69,8 +62,7 @@ record Response(int status, Map<String, String> headers, ByteBuffer body) implem
 
     /** Status line and headers, without the length of the body. */
     HttpResponse head() {
-        HttpResponse head =
-                new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
         headers.forEach(head.headers()::set);
         head.headers()
                 .set("cache-control", "no-store")

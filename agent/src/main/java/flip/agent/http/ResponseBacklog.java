@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Answers that clients have not read, of all connections. When they take too much memory, the
- * connection with the oldest one is closed. Only on the thread of their listener.
+ * Answers that clients have not read, of all connections. When they take too much memory, the connection with the
+ * oldest one is closed. Only on the thread of their listener.
  */
 final class ResponseBacklog {
     /** Some statuses of thousands of data. One answer is always allowed, however long it is. */

@@ -15,11 +15,7 @@ import java.util.function.Function;
  * @param query names of the parameters in the query
  */
 record Route(
-        HttpMethod method,
-        String path,
-        Permission permission,
-        Function<Request, Reply> handler,
-        List<String> query) {
+        HttpMethod method, String path, Permission permission, Function<Request, Reply> handler, List<String> query) {
     /** Returns the variables of a path; empty if the path is not of this route. */
     Optional<Map<String, List<String>>> match(String requested) {
         if (!path.endsWith("}")) {

@@ -52,34 +52,27 @@ final class Router {
 
     private Reply dispatch(Channel channel, FullHttpRequest request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-        HttpMethod method =
-                request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
+        HttpMethod method = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
         List<Route> ofPath =
                 routes.stream().filter(it -> it.match(uri.path()).isPresent()).toList();
         if (ofPath.isEmpty()) {
-            return Response.error(
-                    404, "not_found", "there is no such path; /openapi.json lists the paths");
+            return Response.error(404, "not_found", "there is no such path; /openapi.json lists the paths");
         }
         Optional<Route> found =
                 ofPath.stream().filter(it -> it.method().equals(method)).findFirst();
         if (found.isEmpty()) {
-            String allowed =
-                    ofPath.stream().map(it -> it.method().name()).collect(Collectors.joining(", "));
-            return Response.error(
-                            405,
-                            "method_not_allowed",
-                            "this path takes " + allowed + ", not " + request.method())
+            String allowed = ofPath.stream().map(it -> it.method().name()).collect(Collectors.joining(", "));
+            return Response.error(405, "method_not_allowed", "this path takes " + allowed + ", not " + request.method())
                     .with("allow", allowed.replace("GET", "GET, HEAD"));
         }
         Route route = found.get();
         Client client = authenticator.authenticate(channel, request.headers(), route.permission());
         return route.handler()
-                .apply(
-                        new Request(
-                                client,
-                                parameters(route, uri),
-                                request.headers(),
-                                request.content().toString(StandardCharsets.UTF_8)));
+                .apply(new Request(
+                        client,
+                        parameters(route, uri),
+                        request.headers(),
+                        request.content().toString(StandardCharsets.UTF_8)));
     }
 
     private static Map<String, List<String>> parameters(Route route, QueryStringDecoder uri) {
@@ -89,10 +82,8 @@ final class Router {
         }
         for (String name : uri.parameters().keySet()) {
             if (!route.query().contains(name)) {
-                String known =
-                        route.query().isEmpty() ? "none" : String.join(" and ", route.query());
-                throw new BadRequestException(
-                        name, "there is no parameter " + name + "; this path takes " + known);
+                String known = route.query().isEmpty() ? "none" : String.join(" and ", route.query());
+                throw new BadRequestException(name, "there is no parameter " + name + "; this path takes " + known);
             }
         }
         all.putAll(uri.parameters());
@@ -108,10 +99,7 @@ final class Router {
         }
         String message = String.valueOf(e.getMessage());
         if (e instanceof CommandException failed) {
-            return Response.error(
-                    failed.code().equals(CommandException.UNKNOWN) ? 504 : 409,
-                    failed.code(),
-                    message);
+            return Response.error(failed.code().equals(CommandException.UNKNOWN) ? 504 : 409, failed.code(), message);
         }
         if (e instanceof BadRequestException bad) {
             return Response.error(400, "bad_argument", message, Strings.emptyToNull(bad.field()));

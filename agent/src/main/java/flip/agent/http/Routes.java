@@ -48,17 +48,17 @@ final class Routes {
                 get("/health/{system}/{datum}", PUBLIC, this::healthOfDatum),
                 get("/metrics", PUBLIC, this::metrics),
                 get("/v1/whoami", READ, Routes::whoami),
-                get("/v1/status", READ, request -> Response.json(200, service.status().toJson())),
+                get(
+                        "/v1/status",
+                        READ,
+                        request -> Response.json(200, service.status().toJson())),
                 get("/v1/events", READ, this::events, "after"),
                 get("/v1/elections", READ, request -> Response.ok(service.elections())),
                 get("/v1/failovers", READ, request -> Response.ok(service.failovers())),
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),
                 post("/v1/orders", WRITE, this::execute),
-                get(
-                        "/v1/operations/{id}",
-                        WRITE,
-                        request -> Response.ok(service.operation(request.text("id")))),
+                get("/v1/operations/{id}", WRITE, request -> Response.ok(service.operation(request.text("id")))),
                 get("/v1/config", SOCKET, request -> Response.ok(service.config())),
                 get("/v1/keys", SOCKET, request -> new Reply.Deferred(service.keys())),
                 get("/v1/tokens", SOCKET, request -> Response.ok(tokens.get())),
@@ -70,52 +70,35 @@ final class Routes {
                 get(
                         "/v1/debug/dump",
                         SOCKET,
-                        request ->
-                                Response.of(
-                                        200, "application/gzip", ByteBuffer.wrap(service.dump()))));
+                        request -> Response.of(200, "application/gzip", ByteBuffer.wrap(service.dump()))));
     }
 
-    private static Route get(
-            String path, Permission permission, Function<Request, Reply> handler, String... query) {
+    private static Route get(String path, Permission permission, Function<Request, Reply> handler, String... query) {
         return new Route(HttpMethod.GET, path, permission, handler, List.of(query));
     }
 
-    private static Route post(
-            String path, Permission permission, Function<Request, Reply> handler) {
+    private static Route post(String path, Permission permission, Function<Request, Reply> handler) {
         return new Route(HttpMethod.POST, path, permission, handler, List.of());
     }
 
     private Response health(Request request) {
         StatusReport report = service.status();
         // Not by the verdict: for one missing datum, a load balancer would drop every server.
-        boolean hasQuorum = report.epoch() > 0 && report.quorum().have() >= report.quorum().need();
+        boolean hasQuorum =
+                report.epoch() > 0 && report.quorum().have() >= report.quorum().need();
         return verdict(
                 request,
                 hasQuorum,
                 Map.of("health", report.health()),
-                ImmutableMap.of(
-                        "health",
-                        report.health(),
-                        "outages",
-                        report.outages(),
-                        "problems",
-                        report.problems()));
+                ImmutableMap.of("health", report.health(), "outages", report.outages(), "problems", report.problems()));
     }
 
     private Response healthOfDatum(Request request) {
         StatusReport report = service.status();
-        StatusReport.DatumReport datum =
-                Optional.ofNullable(report.systems().get(request.text("system")))
-                        .flatMap(
-                                system ->
-                                        Optional.ofNullable(
-                                                system.data().get(request.text("datum"))))
-                        .orElseThrow(
-                                () ->
-                                        new HttpException(
-                                                404,
-                                                "not_found",
-                                                "no such datum is configured; write /health/SYSTEM/DATUM"));
+        StatusReport.DatumReport datum = Optional.ofNullable(report.systems().get(request.text("system")))
+                .flatMap(system -> Optional.ofNullable(system.data().get(request.text("datum"))))
+                .orElseThrow(() ->
+                        new HttpException(404, "not_found", "no such datum is configured; write /health/SYSTEM/DATUM"));
         boolean serves = report.serves(request.text("system"), request.text("datum"));
         return verdict(request, serves, Map.of("here", datum.here()), datum);
     }
@@ -131,17 +114,16 @@ final class Routes {
     }
 
     private static Response whoami(Request request) {
-        return Response.ok(
-                ImmutableMap.of("name", request.client().name(), "role", request.client().role()));
+        return Response.ok(ImmutableMap.of(
+                "name", request.client().name(), "role", request.client().role()));
     }
 
     private Reply events(Request request) {
         // The header comes first: a browser that reconnects repeats its old query.
-        Optional<Long> after =
-                Optional.ofNullable(request.headers().get("last-event-id"))
-                        .filter(id -> !id.isEmpty())
-                        .map(id -> eventId("Last-Event-ID", id))
-                        .or(() -> request.optional("after").map(id -> eventId("after", id)));
+        Optional<Long> after = Optional.ofNullable(request.headers().get("last-event-id"))
+                .filter(id -> !id.isEmpty())
+                .map(id -> eventId("Last-Event-ID", id))
+                .or(() -> request.optional("after").map(id -> eventId("after", id)));
         return request.headers().get("accept", "").contains(EventStream.CONTENT_TYPE)
                 ? new Reply.Events(after)
                 : Response.ok(service.events(after.orElse(0L)));
@@ -159,8 +141,7 @@ final class Routes {
     }
 
     private Response explain(Request request) {
-        return Response.ok(
-                service.explain(request.optional("system").orElse(""), request.text("datum")));
+        return Response.ok(service.explain(request.optional("system").orElse(""), request.text("datum")));
     }
 
     private Reply execute(Request request) {
@@ -168,11 +149,13 @@ final class Routes {
         if (!request.client().permission().includes(SOCKET) && command.isSocketOnly()) {
             throw HttpException.socketOnly();
         }
-        return new Reply.Deferred(service.execute(command, new Caller(request.client().name())));
+        return new Reply.Deferred(
+                service.execute(command, new Caller(request.client().name())));
     }
 
     /** Body of a request to recover. */
-    private record RecoverRequest(@Nullable List<String> lost, @Nullable String above) {}
+    private record RecoverRequest(
+            @Nullable List<String> lost, @Nullable String above) {}
 
     private Response recover(Request request) {
         String example = "the body must be {\"lost\": [\"ID\", ...]}";
@@ -188,11 +171,7 @@ final class Routes {
         Long above = Longs.tryParse(Objects.requireNonNullElse(body.above(), "0"));
         if (above == null || above < 0 || above > RecoveryOrder.MAX_FLOOR) {
             throw new BadRequestException(
-                    "above",
-                    "above must be an epoch from 0 to "
-                            + RecoveryOrder.MAX_FLOOR
-                            + ", not "
-                            + body.above());
+                    "above", "above must be an epoch from 0 to " + RecoveryOrder.MAX_FLOOR + ", not " + body.above());
         }
         RecoveryReport report = service.recover(body.lost(), above);
         return report.state().equals(RecoveryReport.REFUSED)

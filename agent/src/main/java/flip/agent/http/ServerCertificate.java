@@ -33,10 +33,8 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
     /** The default of 20,480 sessions would let strangers fill the heap. */
     private static final int MAX_SESSIONS = 64;
 
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END");
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]+)-----END");
+    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]+)-----END");
+    private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]+)-----END");
 
     private static final int DER_SEQUENCE = 0x30;
     private static final int DER_OCTET_STRING = 0x04;
@@ -47,8 +45,7 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
      *
      * @throws IOException when they cannot be used, with a sentence that names the file
      */
-    static ServerCertificate parse(HttpSettings.Tls files, String chainPem, String keyPem)
-            throws IOException {
+    static ServerCertificate parse(HttpSettings.Tls files, String chainPem, String keyPem) throws IOException {
         List<X509Certificate> chain = parseChain(files.certFile(), chainPem);
         PrivateKey key = parseKey(files, keyPem, chain.get(0));
         return new ServerCertificate(
@@ -57,10 +54,9 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
                         .protocols("TLSv1.3", "TLSv1.2")
                         .ciphers(
                                 null,
-                                (wanted, defaults, supported) ->
-                                        supported.stream()
-                                                .filter(ServerCertificate::isStrong)
-                                                .toArray(String[]::new))
+                                (wanted, defaults, supported) -> supported.stream()
+                                        .filter(ServerCertificate::isStrong)
+                                        .toArray(String[]::new))
                         .sessionCacheSize(MAX_SESSIONS)
                         .build(),
                 chain.get(0));
@@ -85,9 +81,7 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
             Matcher block = CERTIFICATE.matcher(pem);
             while (block.find()) {
                 byte[] der = Base64.getMimeDecoder().decode(block.group(1));
-                chain.add(
-                        (X509Certificate)
-                                factory.generateCertificate(new ByteArrayInputStream(der)));
+                chain.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(file + " has a damaged certificate", e);
@@ -98,22 +92,16 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
         return chain;
     }
 
-    private static PrivateKey parseKey(HttpSettings.Tls files, String pem, X509Certificate leaf)
-            throws IOException {
+    private static PrivateKey parseKey(HttpSettings.Tls files, String pem, X509Certificate leaf) throws IOException {
         Matcher block = KEY.matcher(pem);
         if (!block.find()) {
-            throw new IOException(
-                    files.keyFile() + " has no unencrypted private key in PEM format");
+            throw new IOException(files.keyFile() + " has no unencrypted private key in PEM format");
         }
-        String mismatch =
-                files.keyFile() + " is not the key of the first certificate in " + files.certFile();
+        String mismatch = files.keyFile() + " is not the key of the first certificate in " + files.certFile();
         try {
             byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-            PrivateKey key =
-                    KeyFactory.getInstance(leaf.getPublicKey().getAlgorithm())
-                            .generatePrivate(
-                                    new PKCS8EncodedKeySpec(
-                                            block.group(1) == null ? der : toPkcs8(der, leaf)));
+            PrivateKey key = KeyFactory.getInstance(leaf.getPublicKey().getAlgorithm())
+                    .generatePrivate(new PKCS8EncodedKeySpec(block.group(1) == null ? der : toPkcs8(der, leaf)));
             if (!isPair(key, leaf)) {
                 throw new IOException(mismatch);
             }
@@ -124,15 +112,13 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
     }
 
     /** A renewal replaces the two files one after the other. Half of it must not be used. */
-    private static boolean isPair(PrivateKey key, X509Certificate leaf)
-            throws GeneralSecurityException {
-        Signature signature =
-                Signature.getInstance(
-                        switch (key.getAlgorithm()) {
-                            case "RSA" -> "SHA256withRSA";
-                            case "EC" -> "SHA256withECDSA";
-                            default -> key.getAlgorithm();
-                        });
+    private static boolean isPair(PrivateKey key, X509Certificate leaf) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance(
+                switch (key.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> key.getAlgorithm();
+                });
         signature.initSign(key);
         signature.update(leaf.getSignature());
         byte[] signed = signature.sign();
@@ -142,8 +128,8 @@ record ServerCertificate(SslContext context, X509Certificate leaf) {
     }
 
     /**
-     * Wraps a key in PKCS #1 or SEC 1, which many tools write and the JDK cannot read. PKCS #8 adds
-     * a version and the algorithm, which is the first member of the public key (RFC 5208).
+     * Wraps a key in PKCS #1 or SEC 1, which many tools write and the JDK cannot read. PKCS #8 adds a version and the
+     * algorithm, which is the first member of the public key (RFC 5208).
      */
     private static byte[] toPkcs8(byte[] key, X509Certificate leaf) {
         byte[] publicKey = leaf.getPublicKey().getEncoded();

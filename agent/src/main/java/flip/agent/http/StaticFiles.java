@@ -13,20 +13,19 @@ final class StaticFiles {
     /** No segment begins with a dot, so no name leaves its folder. */
     private static final Pattern NAME = Pattern.compile("(?:[\\w-]+/){1,3}\\w[\\w.-]*\\.(\\w+)");
 
-    private static final Map<String, String> TYPES =
-            Map.of(
-                    "html",
-                    "text/html; charset=utf-8",
-                    "css",
-                    "text/css; charset=utf-8",
-                    "js",
-                    "text/javascript; charset=utf-8",
-                    "mjs",
-                    "text/javascript; charset=utf-8",
-                    "json",
-                    "application/json; charset=utf-8",
-                    "svg",
-                    "image/svg+xml");
+    private static final Map<String, String> TYPES = Map.of(
+            "html",
+            "text/html; charset=utf-8",
+            "css",
+            "text/css; charset=utf-8",
+            "js",
+            "text/javascript; charset=utf-8",
+            "mjs",
+            "text/javascript; charset=utf-8",
+            "json",
+            "application/json; charset=utf-8",
+            "svg",
+            "image/svg+xml");
 
     /** The versions are those of pom.xml. */
     private static final String PREACT = "/META-INF/resources/webjars/preact/10.26.4/";
@@ -34,11 +33,10 @@ final class StaticFiles {
     private static final String HTM = "/META-INF/resources/_static/htm/3.1.1/";
 
     /** Libraries of the page, and their places in their WebJars. */
-    private static final Map<String, String> LIBRARIES =
-            Map.of(
-                    "ui/preact.js", PREACT + "dist/preact.umd.js",
-                    "ui/preact-hooks.js", PREACT + "hooks/dist/hooks.umd.js",
-                    "ui/htm.js", HTM + "dist/htm.umd.js");
+    private static final Map<String, String> LIBRARIES = Map.of(
+            "ui/preact.js", PREACT + "dist/preact.umd.js",
+            "ui/preact-hooks.js", PREACT + "hooks/dist/hooks.umd.js",
+            "ui/htm.js", HTM + "dist/htm.umd.js");
 
     private StaticFiles() {}
 

@@ -18,8 +18,7 @@ import java.util.regex.Pattern;
 /** The rules of access over TCP (docs/reference/api.md, "Who may do what"). */
 final class TokenAuthenticator implements Authenticator {
     private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(.*)");
-    private static final List<String> PROXY_HEADERS =
-            List.of("forwarded", "x-forwarded-for", "x-real-ip", "via");
+    private static final List<String> PROXY_HEADERS = List.of("forwarded", "x-forwarded-for", "x-real-ip", "via");
     private static final String HINT =
             "`sudo flip token` on the server prints the admin token, and with --read the reading one";
 
@@ -47,17 +46,13 @@ final class TokenAuthenticator implements Authenticator {
         }
         if (!isConfidential) {
             throw new HttpException(
-                    403,
-                    "tls_required",
-                    "other hosts need TLS for this: set admin.http.tls, or use an SSH tunnel");
+                    403, "tls_required", "other hosts need TLS for this: set admin.http.tls, or use an SSH tunnel");
         }
         if (token.isEmpty()) {
-            String reason =
-                    required == Permission.READ && peer.isLoopbackAddress()
-                            ? ", because Host is not localhost, or a proxy has forwarded the request"
-                            : "";
-            throw new HttpException(
-                    401, "token_required", "this needs a token" + reason + ": " + HINT);
+            String reason = required == Permission.READ && peer.isLoopbackAddress()
+                    ? ", because Host is not localhost, or a proxy has forwarded the request"
+                    : "";
+            throw new HttpException(401, "token_required", "this needs a token" + reason + ": " + HINT);
         }
         throw client.permission() == Permission.READ
                 ? new HttpException(403, "read_only", "this token may only read: " + HINT)
@@ -74,11 +69,10 @@ final class TokenAuthenticator implements Authenticator {
         if (matches(token, valid.admin())) {
             return new Client("admin-token(" + address + ")", "admin", Permission.WRITE);
         }
-        boolean mayRead =
-                token.isEmpty()
-                        && peer.isLoopbackAddress()
-                        && isLoopbackName(headers.get("host", ""))
-                        && PROXY_HEADERS.stream().noneMatch(headers::contains);
+        boolean mayRead = token.isEmpty()
+                && peer.isLoopbackAddress()
+                && isLoopbackName(headers.get("host", ""))
+                && PROXY_HEADERS.stream().noneMatch(headers::contains);
         return new Client(address, "anonymous", mayRead ? Permission.READ : Permission.PUBLIC);
     }
 
@@ -86,8 +80,7 @@ final class TokenAuthenticator implements Authenticator {
     private static boolean matches(String given, String valid) {
         return !valid.isEmpty()
                 && MessageDigest.isEqual(
-                        given.getBytes(StandardCharsets.UTF_8),
-                        valid.getBytes(StandardCharsets.UTF_8));
+                        given.getBytes(StandardCharsets.UTF_8), valid.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Stops DNS rebinding, where a foreign name leads to loopback. A tunnel may have any port. */
@@ -104,9 +97,7 @@ final class TokenAuthenticator implements Authenticator {
             if (!Ascii.equalsIgnoreCase(origin, "http://" + host)
                     && !Ascii.equalsIgnoreCase(origin, "https://" + host)) {
                 throw new HttpException(
-                        403,
-                        "foreign_origin",
-                        "pages of other sites may not call this agent: Origin must match Host");
+                        403, "foreign_origin", "pages of other sites may not call this agent: Origin must match Host");
             }
         }
     }

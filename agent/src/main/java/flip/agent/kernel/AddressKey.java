@@ -11,9 +11,7 @@ public record AddressKey(int index, InetAddress address) {
     // Written out, because the first call of a record's own methods takes some 30 ms.
     @Override
     public boolean equals(Object other) {
-        return other instanceof AddressKey that
-                && index == that.index
-                && address.equals(that.address);
+        return other instanceof AddressKey that && index == that.index && address.equals(that.address);
     }
 
     @Override

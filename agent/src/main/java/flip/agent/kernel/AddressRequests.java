@@ -25,8 +25,8 @@ public final class AddressRequests {
     public static final int INFINITY_LIFE_TIME = -1;
 
     /**
-     * The route to an IPv6 subnet expires with the address that was set last. With the usual
-     * metric, 256, that would also end the route that a router has advertised.
+     * The route to an IPv6 subnet expires with the address that was set last. With the usual metric, 256, that would
+     * also end the route that a router has advertised.
      */
     private static final int EXPIRING_SUBNET_METRIC = 257;
 
@@ -37,22 +37,16 @@ public final class AddressRequests {
 
     /** Returns the request that adds an address, or updates it. */
     public static NetlinkMessage add(
-            AddressKey key,
-            int prefix,
-            AddressOptions options,
-            Optional<String> label,
-            int validSeconds) {
+            AddressKey key, int prefix, AddressOptions options, Optional<String> label, int validSeconds) {
         // No takeover can wait for duplicate address detection. The quorum has decided.
         int flags = key.address() instanceof Inet6Address ? InterfaceAddress.IFA_F_NODAD : 0;
         int scope = key.address().isLoopbackAddress() ? RT_SCOPE_HOST : scope(options.scope());
-        NetlinkMessage.Builder request =
-                NetlinkMessage.builder(Rtnetlink.RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE);
+        NetlinkMessage.Builder request = NetlinkMessage.builder(Rtnetlink.RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE);
         putAddress(request, key, prefix, flags, scope);
         if (label.isPresent()) {
             request.attribute(IFA_LABEL, label.get());
         }
-        boolean expiringIpv6 =
-                key.address() instanceof Inet6Address && validSeconds != INFINITY_LIFE_TIME;
+        boolean expiringIpv6 = key.address() instanceof Inet6Address && validSeconds != INFINITY_LIFE_TIME;
         // The route of an expiring address outlasts its removal. A single address needs none.
         if (options.noPrefixRoute() || (expiringIpv6 && prefix == 128)) {
             request.attribute(InterfaceAddress.IFA_FLAGS, flags | IFA_F_NOPREFIXROUTE);
@@ -80,8 +74,7 @@ public final class AddressRequests {
         return request.build();
     }
 
-    private static void putAddress(
-            NetlinkMessage.Builder request, AddressKey key, int prefix, int flags, int scope) {
+    private static void putAddress(NetlinkMessage.Builder request, AddressKey key, int prefix, int flags, int scope) {
         byte[] address = key.address().getAddress();
         request.u8(key.address() instanceof Inet6Address ? Kernel.AF_INET6 : Kernel.AF_INET)
                 .u8(prefix)

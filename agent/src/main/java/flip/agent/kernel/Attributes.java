@@ -6,10 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A sequence of {@code struct nlattr} (linux/netlink.h), read on demand. Damage causes a {@link
- * ProtocolException}.
- */
+/** A sequence of {@code struct nlattr} (linux/netlink.h), read on demand. Damage causes a {@link ProtocolException}. */
 public final class Attributes {
     static final int HEADER_SIZE = 4;
     private static final int NLA_TYPE_MASK = 0x3fff;

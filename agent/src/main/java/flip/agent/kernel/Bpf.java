@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One instruction of a socket filter: {@code struct sock_filter} of linux/filter.h. Loads are
- * big-endian. A jump says how many instructions it skips.
+ * One instruction of a socket filter: {@code struct sock_filter} of linux/filter.h. Loads are big-endian. A jump says
+ * how many instructions it skips.
  */
 public record Bpf(int code, int jt, int jf, int k) {
     private static final int BPF_LD_ABS = 0x20;

@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/**
- * A short-lived child that inherits chosen descriptors, which {@link ProcessBuilder} cannot pass.
- * Not thread-safe.
- */
+/** A short-lived child that inherits chosen descriptors, which {@link ProcessBuilder} cannot pass. Not thread-safe. */
 public final class ChildProcess {
     private static final Duration POLL_PERIOD = Duration.ofMillis(1);
     private final Kernel kernel;
@@ -23,14 +20,9 @@ public final class ChildProcess {
         this.pid = pid;
     }
 
-    /**
-     * Looks for a program on the PATH, and then in the system's folders, which a user's PATH may
-     * lack.
-     */
+    /** Looks for a program on the PATH, and then in the system's folders, which a user's PATH may lack. */
     public static Optional<Path> find(String name) {
-        String folders =
-                System.getenv().getOrDefault("PATH", "/usr/bin:/bin")
-                        + ":/usr/sbin:/sbin:/usr/local/sbin";
+        String folders = System.getenv().getOrDefault("PATH", "/usr/bin:/bin") + ":/usr/sbin:/sbin:/usr/local/sbin";
         for (String folder : folders.split(":", -1)) {
             File file = new File(folder, name); // A Path throws for a name outside the locale.
             if (folder.startsWith("/") && file.isFile() && file.canExecute()) {
@@ -46,9 +38,7 @@ public final class ChildProcess {
         return new ChildProcess(kernel, kernel.spawn(command, System.getenv(), descriptors));
     }
 
-    /**
-     * Returns the wait status, 0 for success, or nothing if the child still runs at the deadline.
-     */
+    /** Returns the wait status, 0 for success, or nothing if the child still runs at the deadline. */
     public OptionalInt await(Moment deadline) throws ErrnoException {
         while (!hasEnded() && kernel.now().isBefore(deadline)) {
             kernel.sleep(POLL_PERIOD);
@@ -64,10 +54,7 @@ public final class ChildProcess {
         return status.isPresent();
     }
 
-    /**
-     * Kills the child's process group. Does nothing once the child is collected, as its id may be
-     * reused.
-     */
+    /** Kills the child's process group. Does nothing once the child is collected, as its id may be reused. */
     public void kill() throws ErrnoException {
         if (status.isEmpty()) {
             kernel.kill(-pid, Kernel.SIGKILL);

@@ -11,9 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The flows that the kernel tracks (linux/netfilter/nfnetlink_conntrack.h). NAT rules see only the
- * first packet of a flow. All later packets go the same way, until the flow is deleted.
- * Thread-safe.
+ * The flows that the kernel tracks (linux/netfilter/nfnetlink_conntrack.h). NAT rules see only the first packet of a
+ * flow. All later packets go the same way, until the flow is deleted. Thread-safe.
  */
 public final class Conntrack {
     private static final int NFNL_SUBSYS_CTNETLINK = 1;
@@ -49,13 +48,11 @@ public final class Conntrack {
     private final Kernel kernel;
 
     /**
-     * A flow, with the addresses of its first packet before NAT. The ports are 0 if its protocol
-     * has none.
+     * A flow, with the addresses of its first packet before NAT. The ports are 0 if its protocol has none.
      *
      * @param status the bits IPS_*
      */
-    public record Flow(
-            int protocol, InetSocketAddress source, InetSocketAddress destination, int status) {
+    public record Flow(int protocol, InetSocketAddress source, InetSocketAddress destination, int status) {
         public boolean isUdp() {
             return protocol == SockDiag.IPPROTO_UDP;
         }
@@ -91,9 +88,7 @@ public final class Conntrack {
         }
     }
 
-    /**
-     * Deletes the matching flows whose destination NAT has changed. Takes long with a long table.
-     */
+    /** Deletes the matching flows whose destination NAT has changed. Takes long with a long table. */
     public void deleteTranslated(Filter filter) throws IOException {
         delete(IPS_DST_NAT, filter);
     }
@@ -104,29 +99,25 @@ public final class Conntrack {
     }
 
     private void delete(int status, Filter filter) throws IOException {
-        NetlinkMessage request =
-                NetlinkMessage.builder(IPCTNL_MSG_CT_GET, 0)
-                        .zeros(NFGENMSG_SIZE)
-                        .attribute(CTA_STATUS, bigEndian(status))
-                        .attribute(CTA_STATUS_MASK, bigEndian(IPS_DST_NAT))
-                        .build();
+        NetlinkMessage request = NetlinkMessage.builder(IPCTNL_MSG_CT_GET, 0)
+                .zeros(NFGENMSG_SIZE)
+                .attribute(CTA_STATUS, bigEndian(status))
+                .attribute(CTA_STATUS_MASK, bigEndian(IPS_DST_NAT))
+                .build();
         List<NetlinkMessage> batch = new ArrayList<>();
         try (NetlinkSocket list = new NetlinkSocket(kernel, NetlinkSocket.NETLINK_NETFILTER);
-                NetlinkSocket changes =
-                        new NetlinkSocket(kernel, NetlinkSocket.NETLINK_NETFILTER)) {
-            list.dump(
-                    request,
-                    entry -> {
-                        Flow flow = decode(entry);
-                        // Before Linux 5.15, the kernel ignores the status in the request.
-                        if ((flow.status() & IPS_DST_NAT) == status && filter.matches(flow)) {
-                            batch.add(deletion(entry));
-                        }
-                        if (batch.size() == MAX_BATCH_SIZE) {
-                            flush(changes, batch);
-                        }
-                        return true;
-                    });
+                NetlinkSocket changes = new NetlinkSocket(kernel, NetlinkSocket.NETLINK_NETFILTER)) {
+            list.dump(request, entry -> {
+                Flow flow = decode(entry);
+                // Before Linux 5.15, the kernel ignores the status in the request.
+                if ((flow.status() & IPS_DST_NAT) == status && filter.matches(flow)) {
+                    batch.add(deletion(entry));
+                }
+                if (batch.size() == MAX_BATCH_SIZE) {
+                    flush(changes, batch);
+                }
+                return true;
+            });
             flush(changes, batch);
         }
     }
@@ -165,13 +156,10 @@ public final class Conntrack {
     private static NetlinkMessage deletion(NetlinkMessage entry) throws IOException {
         Attributes attributes = entry.attributes(NFGENMSG_SIZE);
         // Without a tuple, the kernel would delete all flows.
-        NetlinkMessage.Builder request =
-                NetlinkMessage.builder(IPCTNL_MSG_CT_DELETE, 0)
-                        .u8(entry.u8(0))
-                        .zeros(NFGENMSG_SIZE - 1)
-                        .attribute(
-                                CTA_TUPLE_ORIG | NetlinkMessage.NLA_F_NESTED,
-                                attributes.require(CTA_TUPLE_ORIG));
+        NetlinkMessage.Builder request = NetlinkMessage.builder(IPCTNL_MSG_CT_DELETE, 0)
+                .u8(entry.u8(0))
+                .zeros(NFGENMSG_SIZE - 1)
+                .attribute(CTA_TUPLE_ORIG | NetlinkMessage.NLA_F_NESTED, attributes.require(CTA_TUPLE_ORIG));
         for (int type : List.of(CTA_ID, CTA_ZONE)) {
             Optional<byte[]> value = attributes.bytes(type);
             if (value.isPresent()) {

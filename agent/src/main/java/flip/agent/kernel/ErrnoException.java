@@ -52,15 +52,9 @@ public final class ErrnoException extends IOException {
         return errno;
     }
 
-    /**
-     * Returns whether the host lacks a resource for the moment, so that a later try may succeed.
-     */
+    /** Returns whether the host lacks a resource for the moment, so that a later try may succeed. */
     public boolean isTransient() {
-        return errno == EAGAIN
-                || errno == EMFILE
-                || errno == ENFILE
-                || errno == ENOBUFS
-                || errno == ENOMEM;
+        return errno == EAGAIN || errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM;
     }
 
     /** Returns the text of strerror(3), in English, and without native code. */

@@ -21,10 +21,7 @@ public record InterfaceAddress(AddressKey key, int prefix, int flags) {
     static final int IFA_F_TENTATIVE = 0x40;
     static final int IFA_F_PERMANENT = 0x80;
 
-    /**
-     * Reads RTM_NEWADDR or RTM_DELADDR. Returns nothing for other messages, and for other families
-     * than IP.
-     */
+    /** Reads RTM_NEWADDR or RTM_DELADDR. Returns nothing for other messages, and for other families than IP. */
     public static Optional<InterfaceAddress> decode(NetlinkMessage message) throws IOException {
         if ((message.type() != Rtnetlink.RTM_NEWADDR && message.type() != Rtnetlink.RTM_DELADDR)
                 || (message.u8(0) != Kernel.AF_INET && message.u8(0) != Kernel.AF_INET6)) {
@@ -34,13 +31,9 @@ public record InterfaceAddress(AddressKey key, int prefix, int flags) {
         // On a point-to-point link, IFA_ADDRESS is that of the peer.
         Optional<byte[]> local = attributes.bytes(IFA_LOCAL);
         InetAddress address =
-                InetAddress.getByAddress(
-                        local.isPresent() ? local.get() : attributes.require(IFA_ADDRESS));
-        return Optional.of(
-                new InterfaceAddress(
-                        new AddressKey(message.u32(4), address),
-                        message.u8(1),
-                        attributes.u32(IFA_FLAGS, message.u8(2))));
+                InetAddress.getByAddress(local.isPresent() ? local.get() : attributes.require(IFA_ADDRESS));
+        return Optional.of(new InterfaceAddress(
+                new AddressKey(message.u32(4), address), message.u8(1), attributes.u32(IFA_FLAGS, message.u8(2))));
     }
 
     /** Returns whether duplicate address detection has found another holder. */
@@ -63,12 +56,8 @@ public record InterfaceAddress(AddressKey key, int prefix, int flags) {
         return (flags & IFA_F_DEPRECATED) != 0;
     }
 
-    /**
-     * Returns whether a router advertisement may have made the address. Those of flip have
-     * IFA_F_NODAD.
-     */
+    /** Returns whether a router advertisement may have made the address. Those of flip have IFA_F_NODAD. */
     boolean isAutoconfigured() {
-        return key.address() instanceof Inet6Address
-                && (flags & (IFA_F_PERMANENT | IFA_F_NODAD)) == 0;
+        return key.address() instanceof Inet6Address && (flags & (IFA_F_PERMANENT | IFA_F_NODAD)) == 0;
     }
 }

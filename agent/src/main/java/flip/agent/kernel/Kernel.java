@@ -11,11 +11,11 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * The system calls that flip makes itself; see their pages in section 2 of the manual. Tests
- * replace this interface to inject faults.
+ * The system calls that flip makes itself; see their pages in section 2 of the manual. Tests replace this interface to
+ * inject faults.
  *
- * <p>Each new descriptor is closed on exec. An interrupted call is repeated. Structures have the
- * host's byte order. Thread-safe.
+ * <p>Each new descriptor is closed on exec. An interrupted call is repeated. Structures have the host's byte order.
+ * Thread-safe.
  */
 public interface Kernel {
     // linux/socket.h and asm-generic/socket.h
@@ -65,16 +65,15 @@ public interface Kernel {
     void attachFilter(int fd, List<Bpf> program) throws ErrnoException;
 
     /**
-     * Sends a datagram to a {@code struct sockaddr}, or to the socket's peer with {@link
-     * #NO_ADDRESS}. Fails with EAGAIN if the queue is full.
+     * Sends a datagram to a {@code struct sockaddr}, or to the socket's peer with {@link #NO_ADDRESS}. Fails with
+     * EAGAIN if the queue is full.
      */
     void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException;
 
     /**
      * Returns the next datagram, of at most 64 KiB, or nothing if none waits.
      *
-     * @param sender is filled with the {@code struct sockaddr} of the sender; may be {@link
-     *     #NO_ADDRESS}
+     * @param sender is filled with the {@code struct sockaddr} of the sender; may be {@link #NO_ADDRESS}
      */
     Optional<byte[]> recvfrom(int fd, byte[] sender) throws ErrnoException;
 
@@ -109,32 +108,25 @@ public interface Kernel {
     void close(int fd);
 
     /**
-     * Waits until a descriptor is ready, has failed or is at its end. Returns those descriptors, or
-     * none at the deadline.
+     * Waits until a descriptor is ready, has failed or is at its end. Returns those descriptors, or none at the
+     * deadline.
      */
     Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
             throws ErrnoException;
 
     /**
-     * Starts a program in a process group of its own, with default signals, and returns its id.
-     * Waits until the kernel has opened the program.
+     * Starts a program in a process group of its own, with default signals, and returns its id. Waits until the kernel
+     * has opened the program.
      *
      * @param command the path of the program, and its arguments
-     * @param descriptors become 0, 1, 2 and so on, with a gap for {@link #CLOSED}; the program
-     *     inherits no others
+     * @param descriptors become 0, 1, 2 and so on, with a gap for {@link #CLOSED}; the program inherits no others
      */
-    int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
-            throws ErrnoException;
+    int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors) throws ErrnoException;
 
-    /**
-     * Collects a child that has ended, and returns its wait status. Returns nothing while it runs.
-     */
+    /** Collects a child that has ended, and returns its wait status. Returns nothing while it runs. */
     OptionalInt waitpid(int pid) throws ErrnoException;
 
-    /**
-     * Sends a signal to a process, or with a negative id to a group. Returns false if there is
-     * none.
-     */
+    /** Sends a signal to a process, or with a negative id to a group. Returns false if there is none. */
     boolean kill(int pid, int signal) throws ErrnoException;
 
     /** Sets an attribute of this process that takes one number. */
@@ -144,14 +136,15 @@ public interface Kernel {
     void setpriority(int pid, int nice) throws ErrnoException;
 
     /**
-     * Gives the controlling terminal to a process group, even from the background: tcsetpgrp(3).
-     * Returns false if the terminal or the group is gone.
+     * Gives the controlling terminal to a process group, even from the background: tcsetpgrp(3). Returns false if the
+     * terminal or the group is gone.
      */
     boolean setForegroundGroup(int group);
 
     /** Sets an option of a socket to a number. */
     default void setsockopt(int fd, int level, int name, int value) throws ErrnoException {
-        setsockopt(fd, level, name, Structs.allocate(Integer.BYTES).putInt(value).array());
+        setsockopt(
+                fd, level, name, Structs.allocate(Integer.BYTES).putInt(value).array());
     }
 
     /** Keeps reads and writes of a descriptor from waiting. */

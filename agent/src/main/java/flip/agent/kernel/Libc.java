@@ -7,8 +7,8 @@ import com.sun.jna.Pointer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Functions of the C library, mapped directly by JNA. A result of type {@code ssize_t} is cut to an
- * int, as no buffer is larger.
+ * Functions of the C library, mapped directly by JNA. A result of type {@code ssize_t} is cut to an int, as no buffer
+ * is larger.
  */
 final class Libc {
     static {
@@ -26,20 +26,10 @@ final class Libc {
     static native int setsockopt(int fd, int level, int name, byte[] value, int length);
 
     static native int sendto(
-            int fd,
-            byte[] data,
-            NativeLong length,
-            int flags,
-            byte @Nullable [] address,
-            int addressLength);
+            int fd, byte[] data, NativeLong length, int flags, byte @Nullable [] address, int addressLength);
 
     static native int recvfrom(
-            int fd,
-            Pointer buffer,
-            NativeLong length,
-            int flags,
-            byte[] address,
-            int[] addressLength);
+            int fd, Pointer buffer, NativeLong length, int flags, byte[] address, int[] addressLength);
 
     static native int ioctl(int fd, NativeLong request, byte[] argument);
 
@@ -78,12 +68,7 @@ final class Libc {
     static native int sigaddset(byte[] signals, int signal);
 
     static native int posix_spawn(
-            int[] pid,
-            byte[] path,
-            Pointer actions,
-            Pointer attributes,
-            Pointer argv,
-            Pointer envp);
+            int[] pid, byte[] path, Pointer actions, Pointer attributes, Pointer argv, Pointer envp);
 
     static native int posix_spawn_file_actions_init(Pointer actions);
 

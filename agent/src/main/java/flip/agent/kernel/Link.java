@@ -35,14 +35,13 @@ public record Link(int index, String name, int type, int flags, String mac, Stri
             return Optional.empty();
         }
         Attributes attributes = message.attributes(IFINFOMSG_SIZE);
-        return Optional.of(
-                new Link(
-                        message.u32(4),
-                        attributes.string(IFLA_IFNAME),
-                        message.u16(2),
-                        message.u32(8),
-                        mac(attributes, IFLA_ADDRESS),
-                        mac(attributes, IFLA_PERM_ADDRESS)));
+        return Optional.of(new Link(
+                message.u32(4),
+                attributes.string(IFLA_IFNAME),
+                message.u16(2),
+                message.u32(8),
+                mac(attributes, IFLA_ADDRESS),
+                mac(attributes, IFLA_PERM_ADDRESS)));
     }
 
     public boolean isLoopback() {
@@ -59,8 +58,8 @@ public record Link(int index, String name, int type, int flags, String mac, Stri
     }
 
     /**
-     * Returns whether a notification asks to tell the neighbours, as after the failover of a bond
-     * or the migration of a virtual machine.
+     * Returns whether a notification asks to tell the neighbours, as after the failover of a bond or the migration of a
+     * virtual machine.
      */
     public static boolean asksToNotifyPeers(NetlinkMessage message) throws IOException {
         int event = message.attributes(IFINFOMSG_SIZE).u32(IFLA_EVENT, 0);

@@ -41,16 +41,24 @@ public final class LinkRequests {
     }
 
     public static NetlinkMessage setGroup(int index, int group) {
-        return request(Rtnetlink.RTM_NEWLINK, 0, index, 0).attribute(IFLA_GROUP, group).build();
+        return request(Rtnetlink.RTM_NEWLINK, 0, index, 0)
+                .attribute(IFLA_GROUP, group)
+                .build();
     }
 
     /** Deletes all links of a group. */
     public static NetlinkMessage deleteGroup(int group) {
-        return request(Rtnetlink.RTM_DELLINK, 0, 0, 0).attribute(IFLA_GROUP, group).build();
+        return request(Rtnetlink.RTM_DELLINK, 0, 0, 0)
+                .attribute(IFLA_GROUP, group)
+                .build();
     }
 
     private static NetlinkMessage.Builder request(int type, int flags, int index, int linkFlags) {
         // struct ifinfomsg: family and type, index, flags, and the mask of the flags to change
-        return NetlinkMessage.builder(type, flags).u32(0).u32(index).u32(linkFlags).u32(linkFlags);
+        return NetlinkMessage.builder(type, flags)
+                .u32(0)
+                .u32(index)
+                .u32(linkFlags)
+                .u32(linkFlags);
     }
 }

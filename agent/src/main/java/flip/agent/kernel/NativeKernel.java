@@ -28,9 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/**
- * The real kernel. The calls use no lambdas, because the first use of each would delay a release.
- */
+/** The real kernel. The calls use no lambdas, because the first use of each would delay a release. */
 public final class NativeKernel implements Kernel {
     private static final int CLOCK_BOOTTIME = 7;
     private static final int O_CLOEXEC = 0x80000;
@@ -55,26 +53,23 @@ public final class NativeKernel implements Kernel {
     /** Enough for each opaque structure of glibc and musl. */
     private static final int OPAQUE_SIZE = 1024;
 
-    private final ThreadLocal<Memory> buffers =
-            ThreadLocal.withInitial(() -> new Memory(BUFFER_SIZE));
+    private final ThreadLocal<Memory> buffers = ThreadLocal.withInitial(() -> new Memory(BUFFER_SIZE));
 
     private NativeKernel() {}
 
     /**
      * Loads the native library.
      *
-     * @throws IOException with a sentence, if this host is not supported or the library cannot be
-     *     loaded
+     * @throws IOException with a sentence, if this host is not supported or the library cannot be loaded
      */
     public static Kernel load() throws IOException {
         // MIPS and SPARC number their errors and flags differently.
         if (!Platform.isLinux() || Platform.isMIPS() || Platform.isSPARC()) {
-            throw new IOException(
-                    "the helper does not run on "
-                            + System.getProperty("os.name")
-                            + " for "
-                            + Platform.ARCH
-                            + ": use \"alive\": \"ip_up\", \"down\": \"ip_down\"");
+            throw new IOException("the helper does not run on "
+                    + System.getProperty("os.name")
+                    + " for "
+                    + Platform.ARCH
+                    + ": use \"alive\": \"ip_up\", \"down\": \"ip_down\"");
         }
         try {
             JnaLoader.load();
@@ -117,8 +112,7 @@ public final class NativeKernel implements Kernel {
     @Override
     public void attachFilter(int fd, List<Bpf> program) throws ErrnoException {
         byte[] code = Bpf.encode(program);
-        int header =
-                2 * Native.POINTER_SIZE; // struct sock_fprog, which points to the code behind it
+        int header = 2 * Native.POINTER_SIZE; // struct sock_fprog, which points to the code behind it
         Memory buffer = buffers.get();
         buffer.setShort(0, (short) program.size());
         buffer.setPointer(Native.POINTER_SIZE, buffer.share(header));
@@ -144,12 +138,8 @@ public final class NativeKernel implements Kernel {
         return received(
                 "receive",
                 Libc.recvfrom(
-                        fd,
-                        buffers.get(),
-                        new NativeLong(BUFFER_SIZE),
-                        MSG_DONTWAIT,
-                        sender,
-                        new int[] {sender.length}));
+                        fd, buffers.get(), new NativeLong(BUFFER_SIZE), MSG_DONTWAIT, sender, new int[] {sender.length
+                        }));
     }
 
     @Override
@@ -160,8 +150,7 @@ public final class NativeKernel implements Kernel {
     @Override
     public int open(Path path, int flags) throws ErrnoException {
         return check(
-                path.toString(),
-                Libc.open(Structs.cString(path.toString()), flags | O_CLOEXEC | O_NOFOLLOW, 0600));
+                path.toString(), Libc.open(Structs.cString(path.toString()), flags | O_CLOEXEC | O_NOFOLLOW, 0600));
     }
 
     @Override
@@ -229,8 +218,7 @@ public final class NativeKernel implements Kernel {
     }
 
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
             throws ErrnoException {
         int count = readable.size() + writable.size();
         ByteBuffer fds = Structs.allocate(count * POLLFD_SIZE);
@@ -261,8 +249,7 @@ public final class NativeKernel implements Kernel {
     }
 
     @Override
-    public int spawn(
-            List<String> command, Map<String, String> environment, List<Integer> descriptors)
+    public int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
             throws ErrnoException {
         List<String> variables = new ArrayList<>();
         for (Map.Entry<String, String> each : environment.entrySet()) {
@@ -285,20 +272,13 @@ public final class NativeKernel implements Kernel {
                     copies.add(fcntl(descriptors.get(target), F_DUPFD_CLOEXEC, descriptors.size()));
                     checkCode(
                             "spawn",
-                            Libc.posix_spawn_file_actions_adddup2(
-                                    actions, copies.get(copies.size() - 1), target));
+                            Libc.posix_spawn_file_actions_adddup2(actions, copies.get(copies.size() - 1), target));
                 }
                 closeFrom(descriptors.size(), actions);
                 int[] pid = new int[1];
                 checkCode(
                         "cannot start " + command.get(0),
-                        Libc.posix_spawn(
-                                pid,
-                                Structs.cString(command.get(0)),
-                                actions,
-                                attributes,
-                                argv,
-                                envp));
+                        Libc.posix_spawn(pid, Structs.cString(command.get(0)), actions, attributes, argv, envp));
                 return pid[0];
             } finally {
                 Libc.posix_spawn_file_actions_destroy(actions);
@@ -312,8 +292,7 @@ public final class NativeKernel implements Kernel {
     private static StringArray strings(List<String> texts) {
         String[] bytes = new String[texts.size()];
         for (int at = 0; at < bytes.length; at++) {
-            bytes[at] =
-                    new String(NativeStrings.encode(texts.get(at)), StandardCharsets.ISO_8859_1);
+            bytes[at] = new String(NativeStrings.encode(texts.get(at)), StandardCharsets.ISO_8859_1);
         }
         return new StringArray(bytes, StandardCharsets.ISO_8859_1.name());
     }
@@ -326,8 +305,7 @@ public final class NativeKernel implements Kernel {
         Libc.posix_spawnattr_init(attributes);
         Libc.posix_spawnattr_setsigdefault(attributes, allSignals);
         Libc.posix_spawnattr_setflags(
-                attributes,
-                (short) (POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK));
+                attributes, (short) (POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK));
         return attributes;
     }
 

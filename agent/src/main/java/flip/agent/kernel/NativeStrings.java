@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Carries any bytes in a string, as an environment need not be UTF-8. A byte above 127 becomes a
- * lone surrogate, as in Python's PEP 383. {@link Kernel#spawn} restores it.
+ * Carries any bytes in a string, as an environment need not be UTF-8. A byte above 127 becomes a lone surrogate, as in
+ * Python's PEP 383. {@link Kernel#spawn} restores it.
  */
 public final class NativeStrings {
     private static final int ESCAPE = 0xdc00;

@@ -9,9 +9,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * One message of netlink (linux/netlink.h, RFC 3549). Its payload is a fixed structure, and then
- * attributes. Offsets count from the start of the payload. Damage causes a {@link
- * ProtocolException}.
+ * One message of netlink (linux/netlink.h, RFC 3549). Its payload is a fixed structure, and then attributes. Offsets
+ * count from the start of the payload. Damage causes a {@link ProtocolException}.
  */
 public final class NetlinkMessage {
     public static final int NLM_F_REQUEST = 0x1;
@@ -55,12 +54,11 @@ public final class NetlinkMessage {
             if (length < HEADER_SIZE || length > left) {
                 throw damaged();
             }
-            messages.add(
-                    new NetlinkMessage(
-                            bytes.getChar(at + 4),
-                            bytes.getChar(at + 6),
-                            bytes.getInt(at + 8),
-                            Arrays.copyOfRange(datagram, at + HEADER_SIZE, at + length)));
+            messages.add(new NetlinkMessage(
+                    bytes.getChar(at + 4),
+                    bytes.getChar(at + 6),
+                    bytes.getInt(at + 8),
+                    Arrays.copyOfRange(datagram, at + HEADER_SIZE, at + length)));
             at += align(length);
         }
         return messages;
@@ -218,14 +216,12 @@ public final class NetlinkMessage {
         }
 
         public NetlinkMessage build() {
-            return new NetlinkMessage(
-                    type, flags, 0, Arrays.copyOf(payload.array(), payload.position()));
+            return new NetlinkMessage(type, flags, 0, Arrays.copyOf(payload.array(), payload.position()));
         }
 
         private static int checked(int length) {
             if (length > Character.MAX_VALUE) {
-                throw new IllegalArgumentException(
-                        "an attribute has " + length + " bytes, and 65535 fit");
+                throw new IllegalArgumentException("an attribute has " + length + " bytes, and 65535 fit");
             }
             return length;
         }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The wire format of {@link Nftables}: linux/netfilter/nfnetlink.h and nf_tables.h. Its numbers are
- * big-endian. Not thread-safe.
+ * The wire format of {@link Nftables}: linux/netfilter/nfnetlink.h and nf_tables.h. Its numbers are big-endian. Not
+ * thread-safe.
  */
 public final class NetlinkNftables implements Nftables, AutoCloseable {
     private static final int NFNL_SUBSYS_NFTABLES = 10;
@@ -59,8 +59,7 @@ public final class NetlinkNftables implements Nftables, AutoCloseable {
         if (requests.isEmpty()) {
             return;
         }
-        int errno =
-                socket.transact(frame(NFNL_MSG_BATCH_BEGIN), requests, frame(NFNL_MSG_BATCH_END));
+        int errno = socket.transact(frame(NFNL_MSG_BATCH_BEGIN), requests, frame(NFNL_MSG_BATCH_END));
         if (errno != 0) {
             throw new ErrnoException("the packet filter refuses it", errno);
         }
@@ -69,7 +68,8 @@ public final class NetlinkNftables implements Nftables, AutoCloseable {
     @Override
     public List<Table> tables() throws IOException {
         List<Table> tables = new ArrayList<>();
-        for (NetlinkMessage entry : socket.dump(header(NFT_MSG_GETTABLE, NFPROTO_UNSPEC).build())) {
+        for (NetlinkMessage entry :
+                socket.dump(header(NFT_MSG_GETTABLE, NFPROTO_UNSPEC).build())) {
             for (Family family : Family.values()) {
                 if (entry.u8(0) == protocol(family)) {
                     tables.add(new Table(family, tableName(entry)));
@@ -124,15 +124,15 @@ public final class NetlinkNftables implements Nftables, AutoCloseable {
         if (change instanceof AddElements add) {
             return encodeElements(NFT_MSG_NEWSETELEM, table, add.set(), add.keys(), add.timeout());
         } else if (change instanceof DeleteElements delete) {
-            return encodeElements(
-                    NFT_MSG_DELSETELEM, table, delete.set(), delete.keys(), Duration.ZERO);
+            return encodeElements(NFT_MSG_DELSETELEM, table, delete.set(), delete.keys(), Duration.ZERO);
         } else if (change instanceof FlushSet flush) {
             return List.of(request(NFT_MSG_DELSETELEM, table, flush.set()).build());
         } else if (change instanceof SetDormant set) {
             int flags = set.dormant() ? NFT_TABLE_F_DORMANT : 0;
             byte[] value = ByteBuffer.allocate(Integer.BYTES).putInt(flags).array();
-            return List.of(
-                    request(NFT_MSG_NEWTABLE, table).attribute(NFTA_TABLE_FLAGS, value).build());
+            return List.of(request(NFT_MSG_NEWTABLE, table)
+                    .attribute(NFTA_TABLE_FLAGS, value)
+                    .build());
         } else if (change instanceof DeleteTable) {
             return List.of(
                     request(NFT_MSG_NEWTABLE, table).build(),
@@ -144,15 +144,17 @@ public final class NetlinkNftables implements Nftables, AutoCloseable {
     /** Makes no message without keys, because such a deletion would flush the set. */
     private static List<NetlinkMessage> encodeElements(
             int command, Table table, String set, List<byte[]> keys, Duration timeout) {
-        byte[] millis = ByteBuffer.allocate(Long.BYTES).putLong(timeout.toMillis()).array();
+        byte[] millis =
+                ByteBuffer.allocate(Long.BYTES).putLong(timeout.toMillis()).array();
         List<NetlinkMessage> messages = new ArrayList<>();
         for (int from = 0; from < keys.size(); from += MAX_ELEMENTS_PER_MESSAGE) {
-            NetlinkMessage.Builder message =
-                    request(command, table, set).beginNested(NFTA_SET_ELEM_LIST_ELEMENTS);
+            NetlinkMessage.Builder message = request(command, table, set).beginNested(NFTA_SET_ELEM_LIST_ELEMENTS);
             int to = Math.min(keys.size(), from + MAX_ELEMENTS_PER_MESSAGE);
             for (byte[] key : keys.subList(from, to)) {
                 message.beginNested(NFTA_LIST_ELEM);
-                message.beginNested(NFTA_SET_ELEM_KEY).attribute(NFTA_DATA_VALUE, key).endNested();
+                message.beginNested(NFTA_SET_ELEM_KEY)
+                        .attribute(NFTA_DATA_VALUE, key)
+                        .endNested();
                 if (!timeout.isZero()) {
                     message.attribute(NFTA_SET_ELEM_TIMEOUT, millis);
                 }

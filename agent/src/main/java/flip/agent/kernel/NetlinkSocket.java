@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A socket to one netlink family of the kernel. It sends many requests at a time. After an
- * exception, any of them may have been carried out.
+ * A socket to one netlink family of the kernel. It sends many requests at a time. After an exception, any of them may
+ * have been carried out.
  *
- * <p>The socket is opened at its first use. It is replaced after an exchange that was not read to
- * its end, because the rest would still arrive. Not thread-safe.
+ * <p>The socket is opened at its first use. It is replaced after an exchange that was not read to its end, because the
+ * rest would still arrive. Not thread-safe.
  */
 public final class NetlinkSocket implements AutoCloseable {
     public static final int NETLINK_ROUTE = 0;
@@ -92,10 +92,7 @@ public final class NetlinkSocket implements AutoCloseable {
         return fd;
     }
 
-    /**
-     * Sets an option that only saves work. Returns false without the privilege, or on an old
-     * kernel.
-     */
+    /** Sets an option that only saves work. Returns false without the privilege, or on an old kernel. */
     private boolean trySet(int level, int name, int value) {
         try {
             kernel.setsockopt(fd, level, name, value);
@@ -117,11 +114,10 @@ public final class NetlinkSocket implements AutoCloseable {
     }
 
     /**
-     * Sends requests in one datagram, between the two messages that frame a transaction. Returns
-     * the first error number, or 0.
+     * Sends requests in one datagram, between the two messages that frame a transaction. Returns the first error
+     * number, or 0.
      */
-    public int transact(NetlinkMessage begin, List<NetlinkMessage> requests, NetlinkMessage end)
-            throws IOException {
+    public int transact(NetlinkMessage begin, List<NetlinkMessage> requests, NetlinkMessage end) throws IOException {
         List<NetlinkMessage> batch = numbered(requests, NLM_F_ACK);
         batch.add(0, begin.numbered(0, NLM_F_REQUEST));
         batch.add(end.numbered(0, NLM_F_REQUEST));
@@ -158,10 +154,7 @@ public final class NetlinkSocket implements AutoCloseable {
         return errors;
     }
 
-    /**
-     * Returns a whole table. Reads it again if it changed meanwhile, and fails with EAGAIN if it
-     * does so each time.
-     */
+    /** Returns a whole table. Reads it again if it changed meanwhile, and fails with EAGAIN if it does so each time. */
     public List<NetlinkMessage> dump(NetlinkMessage request) throws IOException {
         for (int attempt = 0; attempt < MAX_DUMP_ATTEMPTS; attempt++) {
             List<NetlinkMessage> entries = new ArrayList<>();
@@ -197,15 +190,17 @@ public final class NetlinkSocket implements AutoCloseable {
     }
 
     static ErrnoException unstableDump() {
-        return new ErrnoException(
-                "the kernel's list has changed each time while it was read", ErrnoException.EAGAIN);
+        return new ErrnoException("the kernel's list has changed each time while it was read", ErrnoException.EAGAIN);
     }
 
     /** Joins the multicast groups in a bit mask. Use the socket for nothing else then. */
     public void subscribe(int groups) throws ErrnoException {
         kernel.bind(
                 fd(),
-                Structs.allocate(12).putShort((short) Kernel.AF_NETLINK).putInt(8, groups).array());
+                Structs.allocate(12)
+                        .putShort((short) Kernel.AF_NETLINK)
+                        .putInt(8, groups)
+                        .array());
     }
 
     /** Returns the notifications that wait, up to a bound. Does not block. */

@@ -24,8 +24,7 @@ public interface Nftables {
      *
      * @param timeout counts from when the kernel reads the change; zero means without end
      */
-    record AddElements(Table table, String set, List<byte[]> keys, Duration timeout)
-            implements Change {
+    record AddElements(Table table, String set, List<byte[]> keys, Duration timeout) implements Change {
         public AddElements(Table table, String set, List<byte[]> keys) {
             this(table, set, keys, Duration.ZERO);
         }
@@ -46,8 +45,7 @@ public interface Nftables {
     /**
      * Carries out all changes, or none.
      *
-     * @throws IOException if the kernel refuses, or its answer is lost. In the latter case the
-     *     changes may be in force.
+     * @throws IOException if the kernel refuses, or its answer is lost. In the latter case the changes may be in force.
      */
     void commit(List<Change> changes) throws IOException;
 
@@ -58,8 +56,8 @@ public interface Nftables {
     List<byte[]> elements(Table table, String set) throws IOException;
 
     /**
-     * Returns bytes that change when a table is replaced, is made dormant, or gets other rules. The
-     * elements of its sets do not count.
+     * Returns bytes that change when a table is replaced, is made dormant, or gets other rules. The elements of its
+     * sets do not count.
      */
     byte[] fingerprint(Table table) throws IOException;
 }

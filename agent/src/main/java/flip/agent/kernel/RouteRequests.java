@@ -73,16 +73,12 @@ public final class RouteRequests {
         return rule(NetlinkMessage.builder(RTM_DELRULE, 0), rule, address);
     }
 
-    private static NetlinkMessage route(
-            NetlinkMessage.Builder request, Route route, InetAddress source, int index) {
+    private static NetlinkMessage route(NetlinkMessage.Builder request, Route route, InetAddress source, int index) {
         request.u8(Kernel.AF_INET) // struct rtmsg
                 .u8(route.destination().prefix())
                 .zeros(3) // rtm_src_len, rtm_tos, rtm_table
                 .u8(RTPROT_STATIC)
-                .u8(
-                        route.gateway().isPresent()
-                                ? AddressRequests.RT_SCOPE_UNIVERSE
-                                : AddressRequests.RT_SCOPE_LINK)
+                .u8(route.gateway().isPresent() ? AddressRequests.RT_SCOPE_UNIVERSE : AddressRequests.RT_SCOPE_LINK)
                 .u8(RTN_UNICAST)
                 .u32(route.onLink() ? RTNH_F_ONLINK : 0)
                 .attribute(RTA_DST, route.destination().address().getAddress())
@@ -94,8 +90,7 @@ public final class RouteRequests {
         return request.build();
     }
 
-    private static NetlinkMessage rule(
-            NetlinkMessage.Builder request, Rule rule, InetAddress address) {
+    private static NetlinkMessage rule(NetlinkMessage.Builder request, Rule rule, InetAddress address) {
         Optional<Subnet> from = rule.source(address);
         request.u8(Kernel.AF_INET) // struct fib_rule_hdr
                 .u8(rule.to().map(Subnet::prefix).orElse(0))

@@ -12,8 +12,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * The interfaces and addresses of this host (rtnetlink(7)). Lists and changes may wait for a lock
- * of the kernel; notifications never do. Not thread-safe.
+ * The interfaces and addresses of this host (rtnetlink(7)). Lists and changes may wait for a lock of the kernel;
+ * notifications never do. Not thread-safe.
  */
 public final class Rtnetlink implements AutoCloseable {
     public static final int RTM_NEWLINK = 16;
@@ -53,8 +53,8 @@ public final class Rtnetlink implements AutoCloseable {
     }
 
     /**
-     * Opens a socket on which the kernel reports changes of interfaces and addresses. It leaves out
-     * autoconfigured addresses: any neighbour can change those thousands of times a second.
+     * Opens a socket on which the kernel reports changes of interfaces and addresses. It leaves out autoconfigured
+     * addresses: any neighbour can change those thousands of times a second.
      */
     public static NetlinkSocket subscribe(Kernel kernel) throws ErrnoException {
         NetlinkSocket socket = new NetlinkSocket(kernel, NetlinkSocket.NETLINK_ROUTE);
@@ -68,14 +68,10 @@ public final class Rtnetlink implements AutoCloseable {
                             Bpf.loadByte(NetlinkMessage.HEADER_SIZE), // ifa_family
                             Bpf.jumpIfEqual(Kernel.AF_INET6, 0, 2),
                             Bpf.loadByte(NetlinkMessage.HEADER_SIZE + 2), // ifa_flags
-                            Bpf.jumpIfAnySet(
-                                    InterfaceAddress.IFA_F_PERMANENT | InterfaceAddress.IFA_F_NODAD,
-                                    0,
-                                    1),
+                            Bpf.jumpIfAnySet(InterfaceAddress.IFA_F_PERMANENT | InterfaceAddress.IFA_F_NODAD, 0, 1),
                             Bpf.ACCEPT,
                             Bpf.DROP));
-            socket.subscribe(
-                    RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_NETCONF);
+            socket.subscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR | RTMGRP_IPV4_NETCONF);
             return socket;
         } catch (ErrnoException e) {
             socket.close();
@@ -105,30 +101,25 @@ public final class Rtnetlink implements AutoCloseable {
 
     /** Lists all addresses. An IPv4 address may be on one interface with several prefixes. */
     public List<InterfaceAddress> addresses() throws IOException {
-        NetlinkMessage request =
-                NetlinkMessage.builder(RTM_GETADDR, 0)
-                        .zeros(InterfaceAddress.IFADDRMSG_SIZE)
-                        .build();
+        NetlinkMessage request = NetlinkMessage.builder(RTM_GETADDR, 0)
+                .zeros(InterfaceAddress.IFADDRMSG_SIZE)
+                .build();
         List<AddressKey> previous = null;
         for (int attempt = 0; attempt < NetlinkSocket.MAX_DUMP_ATTEMPTS; attempt++) {
             List<InterfaceAddress> addresses = new ArrayList<>();
-            NetlinkSocket.DumpResult result =
-                    socket.dump(
-                            request,
-                            entry -> {
-                                InterfaceAddress.decode(entry).ifPresent(addresses::add);
-                                return true;
-                            });
+            NetlinkSocket.DumpResult result = socket.dump(request, entry -> {
+                InterfaceAddress.decode(entry).ifPresent(addresses::add);
+                return true;
+            });
             if (result == NetlinkSocket.DumpResult.COMPLETE) {
                 return addresses;
             }
             // Each router advertisement interrupts the dump. So two dumps count that agree in all
             // other addresses.
-            List<AddressKey> stable =
-                    addresses.stream()
-                            .filter(it -> !it.isAutoconfigured())
-                            .map(InterfaceAddress::key)
-                            .toList();
+            List<AddressKey> stable = addresses.stream()
+                    .filter(it -> !it.isAutoconfigured())
+                    .map(InterfaceAddress::key)
+                    .toList();
             if (stable.equals(previous)) {
                 return addresses;
             }
@@ -153,22 +144,18 @@ public final class Rtnetlink implements AutoCloseable {
             return OptionalInt.empty();
         }
         ByteBuffer request = Structs.allocate(IFREQ_SIZE).put(text);
-        return ioctl(SIOCGIFINDEX, request)
-                ? OptionalInt.of(request.getInt(IFNAMSIZ))
-                : OptionalInt.empty();
+        return ioctl(SIOCGIFINDEX, request) ? OptionalInt.of(request.getInt(IFNAMSIZ)) : OptionalInt.empty();
     }
 
     /** Returns the present name of an interface. */
     public Optional<String> nameOf(int index) throws IOException {
         ByteBuffer request = Structs.allocate(IFREQ_SIZE).putInt(IFNAMSIZ, index);
-        return ioctl(SIOCGIFNAME, request)
-                ? Optional.of(Structs.text(request.array()))
-                : Optional.empty();
+        return ioctl(SIOCGIFNAME, request) ? Optional.of(Structs.text(request.array())) : Optional.empty();
     }
 
     /**
-     * Looks at one interface without waiting for the lock of rtnetlink. The result has no permanent
-     * MAC, and its MAC is right for Ethernet only.
+     * Looks at one interface without waiting for the lock of rtnetlink. The result has no permanent MAC, and its MAC is
+     * right for Ethernet only.
      */
     public Link link(int index) throws ErrnoException {
         ByteBuffer request = Structs.allocate(IFREQ_SIZE).putInt(IFNAMSIZ, index);
@@ -178,11 +165,8 @@ public final class Rtnetlink implements AutoCloseable {
             throw new ErrnoException("interface", ErrnoException.ENODEV);
         }
         int macOffset = IFNAMSIZ + Short.BYTES;
-        String mac =
-                HexFormat.ofDelimiter(":")
-                        .formatHex(request.array(), macOffset, macOffset + IFHWADDRLEN);
-        return new Link(
-                index, Structs.text(request.array()), request.getChar(IFNAMSIZ), flags, mac, "");
+        String mac = HexFormat.ofDelimiter(":").formatHex(request.array(), macOffset, macOffset + IFHWADDRLEN);
+        return new Link(index, Structs.text(request.array()), request.getChar(IFNAMSIZ), flags, mac, "");
     }
 
     /** Asks without an ioctl, which would load the kernel module of an unknown name. */

@@ -36,8 +36,7 @@ public final class SockDiag implements AutoCloseable {
     private static final int TCP_LISTEN = 10;
     private static final int ALL_STATES = 0xfff;
     private static final int CONNECTED_STATES =
-            ALL_STATES
-                    & ~(1 << TCP_SYN_RECV | 1 << TCP_TIME_WAIT | 1 << TCP_CLOSE | 1 << TCP_LISTEN);
+            ALL_STATES & ~(1 << TCP_SYN_RECV | 1 << TCP_TIME_WAIT | 1 << TCP_CLOSE | 1 << TCP_LISTEN);
 
     /** Most addresses in one filter. The kernel checks a filter in quadratic time. */
     private static final int MAX_CONDITIONS = 500;
@@ -49,11 +48,9 @@ public final class SockDiag implements AutoCloseable {
     /**
      * A TCP connection. An IPv6 socket that speaks IPv4 has IPv4 addresses here.
      *
-     * @param destroyRequest has the socket's cookie, so it hits no later connection between the
-     *     same ports
+     * @param destroyRequest has the socket's cookie, so it hits no later connection between the same ports
      */
-    public record Connection(
-            InetSocketAddress local, InetSocketAddress remote, NetlinkMessage destroyRequest) {}
+    public record Connection(InetSocketAddress local, InetSocketAddress remote, NetlinkMessage destroyRequest) {}
 
     /** Takes the connections of a list. */
     public interface Visitor {
@@ -65,12 +62,8 @@ public final class SockDiag implements AutoCloseable {
         socket = new NetlinkSocket(kernel, NetlinkSocket.NETLINK_SOCK_DIAG);
     }
 
-    /**
-     * Lists the TCP connections of local addresses. Returns false if the visitor has stopped the
-     * list.
-     */
-    public boolean connections(Collection<InetAddress> addresses, Visitor visitor)
-            throws IOException {
+    /** Lists the TCP connections of local addresses. Returns false if the visitor has stopped the list. */
+    public boolean connections(Collection<InetAddress> addresses, Visitor visitor) throws IOException {
         for (int family : FAMILIES) {
             List<InetAddress> wanted = new ArrayList<>();
             for (InetAddress address : addresses) {
@@ -79,17 +72,12 @@ public final class SockDiag implements AutoCloseable {
                 }
             }
             for (int from = 0; from < wanted.size(); from += MAX_CONDITIONS) {
-                byte[] filter =
-                        filter(
-                                wanted.subList(
-                                        from, Math.min(from + MAX_CONDITIONS, wanted.size())));
-                NetlinkMessage request =
-                        request(SOCK_DIAG_BY_FAMILY, family, IPPROTO_TCP, CONNECTED_STATES)
-                                .zeros(SOCKID_SIZE)
-                                .attribute(INET_DIAG_REQ_BYTECODE, filter)
-                                .build();
-                if (socket.dump(request, entry -> visitor.visit(decode(entry)))
-                        == NetlinkSocket.DumpResult.STOPPED) {
+                byte[] filter = filter(wanted.subList(from, Math.min(from + MAX_CONDITIONS, wanted.size())));
+                NetlinkMessage request = request(SOCK_DIAG_BY_FAMILY, family, IPPROTO_TCP, CONNECTED_STATES)
+                        .zeros(SOCKID_SIZE)
+                        .attribute(INET_DIAG_REQ_BYTECODE, filter)
+                        .build();
+                if (socket.dump(request, entry -> visitor.visit(decode(entry))) == NetlinkSocket.DumpResult.STOPPED) {
                     return false;
                 }
             }
@@ -113,10 +101,7 @@ public final class SockDiag implements AutoCloseable {
         return bound;
     }
 
-    /**
-     * Begins a {@code struct inet_diag_req_v2}. It asks for no details, which need the socket's
-     * lock.
-     */
+    /** Begins a {@code struct inet_diag_req_v2}. It asks for no details, which need the socket's lock. */
     private static NetlinkMessage.Builder request(int type, int family, int protocol, int states) {
         return NetlinkMessage.builder(type, NetlinkMessage.NLM_F_REQUEST)
                 .u8(family)
@@ -147,9 +132,9 @@ public final class SockDiag implements AutoCloseable {
     }
 
     /**
-     * Returns bytecode that accepts the sockets of any of these addresses. After each condition
-     * that holds, a jump leads to the end, which accepts. The last condition has no jump to skip:
-     * if it fails, it leads beyond the end, which refuses.
+     * Returns bytecode that accepts the sockets of any of these addresses. After each condition that holds, a jump
+     * leads to the end, which accepts. The last condition has no jump to skip: if it fails, it leads beyond the end,
+     * which refuses.
      */
     private static byte[] filter(List<InetAddress> addresses) {
         int size = -BC_OP_SIZE;
@@ -160,9 +145,7 @@ public final class SockDiag implements AutoCloseable {
         for (InetAddress address : addresses) {
             byte[] bytes = address.getAddress();
             int length = BC_OP_SIZE + HOSTCOND_SIZE + bytes.length;
-            code.put(INET_DIAG_BC_S_COND)
-                    .put((byte) length)
-                    .putShort((short) (length + BC_OP_SIZE));
+            code.put(INET_DIAG_BC_S_COND).put((byte) length).putShort((short) (length + BC_OP_SIZE));
             code.put((byte) (address instanceof Inet4Address ? Kernel.AF_INET : Kernel.AF_INET6))
                     .put((byte) (Byte.SIZE * bytes.length))
                     .putShort((short) 0)

@@ -13,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resets TCP connections through a child process, which starts with the first connection.
  *
- * <p>Whoever sends SOCK_DESTROY waits for the lock of the socket. Any user can hold that lock, and
- * not even SIGKILL ends the wait. A JVM with such a thread could not exit, and would keep the
- * driver's lock. So {@code dd} sends the requests: it copies them from a pipe to a netlink socket.
+ * <p>Whoever sends SOCK_DESTROY waits for the lock of the socket. Any user can hold that lock, and not even SIGKILL
+ * ends the wait. A JVM with such a thread could not exit, and would keep the driver's lock. So {@code dd} sends the
+ * requests: it copies them from a pipe to a netlink socket.
  *
- * <p>Each method may wait for the child without limit, but the JVM can exit meanwhile. Not
- * thread-safe.
+ * <p>Each method may wait for the child without limit, but the JVM can exit meanwhile. Not thread-safe.
  */
 public final class SocketDestroyer implements AutoCloseable {
     private static final int PIPE_BUF = 4096;
@@ -55,9 +54,7 @@ public final class SocketDestroyer implements AutoCloseable {
         return count;
     }
 
-    /**
-     * Runs a child without work. That checks the program, and brings it from the disk into memory.
-     */
+    /** Runs a child without work. That checks the program, and brings it from the disk into memory. */
     public static void rehearse(Kernel kernel) throws IOException {
         try (SocketDestroyer destroyer = new SocketDestroyer(kernel)) {
             destroyer.flush(destroyer.child());
@@ -78,13 +75,10 @@ public final class SocketDestroyer implements AutoCloseable {
         }
         Kernel.Pipe input = pipe();
         Kernel.Pipe errors = pipe();
-        ChildProcess process =
-                ChildProcess.start(
-                        kernel,
-                        List.of(
-                                program.get().toString(),
-                                "bs=" + BATCH_SIZE * SockDiag.DESTROY_REQUEST_SIZE),
-                        List.of(input.readEnd(), socket.fd(), errors.writeEnd()));
+        ChildProcess process = ChildProcess.start(
+                kernel,
+                List.of(program.get().toString(), "bs=" + BATCH_SIZE * SockDiag.DESTROY_REQUEST_SIZE),
+                List.of(input.readEnd(), socket.fd(), errors.writeEnd()));
         closeEnd(input.readEnd());
         closeEnd(errors.writeEnd());
         return new Child(process, input.writeEnd(), errors.readEnd());
@@ -110,8 +104,7 @@ public final class SocketDestroyer implements AutoCloseable {
     /**
      * Waits until all queued connections are reset.
      *
-     * @throws IOException if the kernel keeps one; with EOPNOTSUPP if it lacks
-     *     CONFIG_INET_DIAG_DESTROY
+     * @throws IOException if the kernel keeps one; with EOPNOTSUPP if it lacks CONFIG_INET_DIAG_DESTROY
      */
     @Override
     public void close() throws IOException {
@@ -140,10 +133,7 @@ public final class SocketDestroyer implements AutoCloseable {
         }
     }
 
-    /**
-     * The kernel answers only the requests that fail. A connection that has ended meanwhile is no
-     * failure.
-     */
+    /** The kernel answers only the requests that fail. A connection that has ended meanwhile is no failure. */
     private void checkAnswers() throws IOException {
         for (NetlinkMessage answer : socket.notifications().messages()) {
             int errno = -answer.u32(0);

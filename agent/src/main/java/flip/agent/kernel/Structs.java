@@ -42,9 +42,7 @@ public final class Structs {
                 : struct.put(address.getAddress()).array();
     }
 
-    /**
-     * Reads an address of 4 or 16 bytes. An IPv4 address that is mapped to IPv6 becomes plain IPv4.
-     */
+    /** Reads an address of 4 or 16 bytes. An IPv4 address that is mapped to IPv6 becomes plain IPv4. */
     public static InetAddress addressAt(byte[] bytes, int offset, int size) {
         try {
             return InetAddress.getByAddress(Arrays.copyOfRange(bytes, offset, offset + size));

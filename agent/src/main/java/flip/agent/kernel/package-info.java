@@ -1,6 +1,6 @@
 /**
- * The interfaces of Linux that the JDK lacks: system calls through JNA, and typed netlink.
- * Constants have the names of the kernel's headers. Nothing here decides or logs.
+ * The interfaces of Linux that the JDK lacks: system calls through JNA, and typed netlink. Constants have the names of
+ * the kernel's headers. Nothing here decides or logs.
  *
  * <p>May use the core, {@code os} and {@code config.address}.
  */

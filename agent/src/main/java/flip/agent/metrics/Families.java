@@ -27,19 +27,17 @@ final class Families {
         Labels labels = labels(metric, labelValues);
         switch (metric.type()) {
             case GAUGE ->
-                    gauges.computeIfAbsent(metric, it -> GaugeSnapshot.builder())
-                            .dataPoint(
-                                    GaugeDataPointSnapshot.builder()
-                                            .value(value.doubleValue())
-                                            .labels(labels)
-                                            .build());
+                gauges.computeIfAbsent(metric, it -> GaugeSnapshot.builder())
+                        .dataPoint(GaugeDataPointSnapshot.builder()
+                                .value(value.doubleValue())
+                                .labels(labels)
+                                .build());
             case COUNTER ->
-                    counters.computeIfAbsent(metric, it -> CounterSnapshot.builder())
-                            .dataPoint(
-                                    CounterDataPointSnapshot.builder()
-                                            .value(value.doubleValue())
-                                            .labels(labels)
-                                            .build());
+                counters.computeIfAbsent(metric, it -> CounterSnapshot.builder())
+                        .dataPoint(CounterDataPointSnapshot.builder()
+                                .value(value.doubleValue())
+                                .labels(labels)
+                                .build());
             case HISTOGRAM -> throw new AssertionError(metric + " is a histogram");
         }
     }
@@ -53,14 +51,11 @@ final class Families {
     void add(Metric metric, Latency latency, String... labelValues) {
         histograms
                 .computeIfAbsent(metric, it -> HistogramSnapshot.builder())
-                .dataPoint(
-                        HistogramDataPointSnapshot.builder()
-                                .classicHistogramBuckets(
-                                        ClassicHistogramBuckets.of(
-                                                Latency.BOUNDS, latency.counts()))
-                                .sum(latency.sumSeconds())
-                                .labels(labels(metric, labelValues))
-                                .build());
+                .dataPoint(HistogramDataPointSnapshot.builder()
+                        .classicHistogramBuckets(ClassicHistogramBuckets.of(Latency.BOUNDS, latency.counts()))
+                        .sum(latency.sumSeconds())
+                        .labels(labels(metric, labelValues))
+                        .build());
     }
 
     MetricSnapshots build() {

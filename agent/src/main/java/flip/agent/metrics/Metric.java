@@ -3,45 +3,26 @@ package flip.agent.metrics;
 import com.google.common.collect.ImmutableList;
 
 /**
- * The metrics of flip, each with its help and the names of its labels. {@code bin/reference} makes
- * the tables of docs/reference/metrics.md from these.
+ * The metrics of flip, each with its help and the names of its labels. {@code bin/reference} makes the tables of
+ * docs/reference/metrics.md from these.
  */
 enum Metric {
-    HEALTH(
-            Scope.CLUSTER,
-            Type.GAUGE,
-            "1 for the verdict of flip status: healthy, degraded or critical.",
-            "state"),
-    PROBLEMS(
-            Scope.CLUSTER, Type.GAUGE, "Problems and warnings in flip status.", "code", "severity"),
+    HEALTH(Scope.CLUSTER, Type.GAUGE, "1 for the verdict of flip status: healthy, degraded or critical.", "state"),
+    PROBLEMS(Scope.CLUSTER, Type.GAUGE, "Problems and warnings in flip status.", "code", "severity"),
     VOTERS(Scope.CLUSTER, Type.GAUGE, "Voters of the cluster."),
     QUORUM_NEEDED(Scope.CLUSTER, Type.GAUGE, "Voters that must agree."),
     QUORUM_REACHED(Scope.CLUSTER, Type.GAUGE, "Voters that this server reaches, with itself."),
     FAILURES_TOLERATED(Scope.CLUSTER, Type.GAUGE, "Servers that may still fail without an outage."),
-    SERVERS(
-            Scope.CLUSTER,
-            Type.GAUGE,
-            "Servers by their agreed state: up, down, out or unknown.",
-            "state"),
+    SERVERS(Scope.CLUSTER, Type.GAUGE, "Servers by their agreed state: up, down, out or unknown.", "state"),
     SERVER_UP(Scope.CLUSTER, Type.GAUGE, "1 if the server is up by agreement.", "server"),
     DATA(Scope.CLUSTER, Type.GAUGE, "Addresses, jobs or other data of the system.", "system"),
     DATA_UNOWNED(Scope.CLUSTER, Type.GAUGE, "Data that are on no server.", "system"),
-    DATA_UNFIT(
-            Scope.CLUSTER,
-            Type.GAUGE,
-            "Data that are held only by servers whose health checks fail.",
-            "system"),
-    DATA_UNKNOWN(
-            Scope.CLUSTER,
-            Type.GAUGE,
-            "Data that may be on no server, as without a quorum.",
-            "system"),
+    DATA_UNFIT(Scope.CLUSTER, Type.GAUGE, "Data that are held only by servers whose health checks fail.", "system"),
+    DATA_UNKNOWN(Scope.CLUSTER, Type.GAUGE, "Data that may be on no server, as without a quorum.", "system"),
     DATUM_OWNER(
             Scope.CLUSTER,
             Type.GAUGE,
-            "1 for each server that is known to hold the datum. At most "
-                    + StatusMetrics.MAX_OWNERS
-                    + " series.",
+            "1 for each server that is known to hold the datum. At most " + StatusMetrics.MAX_OWNERS + " series.",
             "system",
             "datum",
             "server"),
@@ -57,19 +38,11 @@ enum Metric {
             Type.COUNTER,
             "Time without an owner: the sum of the gaps of moves. It grows at the end of a move.",
             "system"),
-    ORDERS(
-            Scope.CLUSTER,
-            Type.GAUGE,
-            "Orders of operators that are in force: drain, ban, move or pause.",
-            "kind"),
+    ORDERS(Scope.CLUSTER, Type.GAUGE, "Orders of operators that are in force: drain, ban, move or pause.", "kind"),
     CONFIG_VERSION(Scope.CLUSTER, Type.GAUGE, "Version of the configuration in force."),
-    CONFIG_DRIFT(
-            Scope.CLUSTER,
-            Type.GAUGE,
-            "1 if the file of a server differs from the configuration in force."),
+    CONFIG_DRIFT(Scope.CLUSTER, Type.GAUGE, "1 if the file of a server differs from the configuration in force."),
     BUILD_INFO(Scope.SERVER, Type.GAUGE, "Always 1. The label is the version of flip.", "version"),
-    SERVER_INFO(
-            Scope.SERVER, Type.GAUGE, "Always 1. The label is the id of this server.", "server"),
+    SERVER_INFO(Scope.SERVER, Type.GAUGE, "Always 1. The label is the id of this server.", "server"),
     DATA_HELD(Scope.SERVER, Type.GAUGE, "Data that this server holds.", "system"),
     PRIMARY(
             Scope.SERVER,
@@ -83,28 +56,16 @@ enum Metric {
             "system"),
     LEASE_REMAINING_SECONDS(Scope.SERVER, Type.GAUGE, "Time left of this server's lease."),
     SNAPSHOT_AGE_SECONDS(Scope.SERVER, Type.GAUGE, "Age of the status that these metrics show."),
-    ROUND_TRIP_SECONDS(
-            Scope.SERVER, Type.GAUGE, "Smoothed round trip to each server that answers.", "server"),
+    ROUND_TRIP_SECONDS(Scope.SERVER, Type.GAUGE, "Smoothed round trip to each server that answers.", "server"),
     PACKETS_SENT(Scope.SERVER, Type.COUNTER, "Packets to other agents.", "transport"),
     PACKETS_RECEIVED(Scope.SERVER, Type.COUNTER, "Packets from other agents.", "transport"),
-    PACKETS_DROPPED(
-            Scope.SERVER,
-            Type.COUNTER,
-            "Packets, bursts and connections that were refused or lost.",
-            "reason"),
-    ELECTION_COORDINATOR(
-            Scope.SERVER, Type.GAUGE, "1 if this server grants the locks of elections."),
+    PACKETS_DROPPED(Scope.SERVER, Type.COUNTER, "Packets, bursts and connections that were refused or lost.", "reason"),
+    ELECTION_COORDINATOR(Scope.SERVER, Type.GAUGE, "1 if this server grants the locks of elections."),
     ELECTION_CONNECTIONS(Scope.SERVER, Type.GAUGE, "Connections to the election socket."),
     ELECTION_CANDIDATES(Scope.SERVER, Type.GAUGE, "Candidates on this server, with the leaders."),
     ELECTION_WATCHERS(Scope.SERVER, Type.GAUGE, "Watchers on this server."),
-    ELECTION_REFS_LIMIT(
-            Scope.SERVER,
-            Type.GAUGE,
-            "Limit for the sum of candidates and watchers on this server."),
-    ELECTION_LOCKS(
-            Scope.SERVER,
-            Type.GAUGE,
-            "Paths whose lock is on this server. flip status --elections names them."),
+    ELECTION_REFS_LIMIT(Scope.SERVER, Type.GAUGE, "Limit for the sum of candidates and watchers on this server."),
+    ELECTION_LOCKS(Scope.SERVER, Type.GAUGE, "Paths whose lock is on this server. flip status --elections names them."),
     LEADERS_ELECTED(Scope.SERVER, Type.COUNTER, "Leaders that began on this server."),
     LEADERS_DEPOSED(
             Scope.SERVER,

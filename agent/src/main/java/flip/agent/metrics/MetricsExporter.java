@@ -21,14 +21,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/**
- * Answers scrapes. It loads the Prometheus client and JMX, so make it at the first scrape.
- * Thread-safe.
- */
+/** Answers scrapes. It loads the Prometheus client and JMX, so make it at the first scrape. Thread-safe. */
 public final class MetricsExporter {
-    /**
-     * Scrapes within this time share one answer, so that their cost does not grow with their rate.
-     */
+    /** Scrapes within this time share one answer, so that their cost does not grow with their rate. */
     public static final Duration CACHE_TIME = Duration.ofMillis(250);
 
     private final PrometheusRegistry registry = new PrometheusRegistry();

@@ -23,10 +23,7 @@ public final class MoveCounter implements Consumer<EventRecord> {
             Map<String, String> fields = event.fields();
             String system = fields.getOrDefault("system", "");
             moves.merge(List.of(system, fields.getOrDefault("cause", "")), 1L, Long::sum);
-            gapMillis.merge(
-                    system,
-                    Math.max(0, Long.parseLong(fields.getOrDefault("gap_ms", "0"))),
-                    Long::sum);
+            gapMillis.merge(system, Math.max(0, Long.parseLong(fields.getOrDefault("gap_ms", "0"))), Long::sum);
         }
     }
 
@@ -36,11 +33,7 @@ public final class MoveCounter implements Consumer<EventRecord> {
             out.add(Metric.UNOWNED_SECONDS, gapMillis.getOrDefault(system, 0L) / 1e3, system);
             for (Failover.Cause each : Failover.Cause.values()) {
                 String cause = Families.label(each);
-                out.add(
-                        Metric.MOVES,
-                        moves.getOrDefault(List.of(system, cause), 0L),
-                        system,
-                        cause);
+                out.add(Metric.MOVES, moves.getOrDefault(List.of(system, cause), 0L), system, cause);
             }
         }
     }

@@ -65,14 +65,12 @@ final class StatusMetrics {
                     count(status.servers().values(), it -> it.state().equals(state)),
                     state);
         }
-        status.servers()
-                .forEach(
-                        (id, server) -> {
-                            out.add(Metric.SERVER_UP, server.state().equals("up"), id);
-                            if (server.reached() && server.roundTripUs() > 0) {
-                                out.add(Metric.ROUND_TRIP_SECONDS, server.roundTripUs() / 1e6, id);
-                            }
-                        });
+        status.servers().forEach((id, server) -> {
+            out.add(Metric.SERVER_UP, server.state().equals("up"), id);
+            if (server.reached() && server.roundTripUs() > 0) {
+                out.add(Metric.ROUND_TRIP_SECONDS, server.roundTripUs() / 1e6, id);
+            }
+        });
     }
 
     private void checks() {
@@ -80,12 +78,10 @@ final class StatusMetrics {
         if (self == null) {
             return; // It was removed from the cluster.
         }
-        self.checks()
-                .forEach(
-                        (system, check) -> {
-                            out.add(Metric.PRIMARY, check.role().equals("primary"), system);
-                            out.add(Metric.PENALTY, check.penalty(), system);
-                        });
+        self.checks().forEach((system, check) -> {
+            out.add(Metric.PRIMARY, check.role().equals("primary"), system);
+            out.add(Metric.PENALTY, check.penalty(), system);
+        });
     }
 
     private void data() {
@@ -138,20 +134,14 @@ final class StatusMetrics {
         out.add(Metric.ELECTION_REFS_LIMIT, elections.maxRefs());
         out.add(Metric.ELECTION_LOCKS, elections.locks());
         out.add(Metric.LEADERS_ELECTED, elections.elected());
-        elections
-                .deposed()
-                .forEach((reason, count) -> out.add(Metric.LEADERS_DEPOSED, count, reason));
+        elections.deposed().forEach((reason, count) -> out.add(Metric.LEADERS_DEPOSED, count, reason));
     }
 
     private void problems() {
         Multiset<ProblemCode> found = HashMultiset.create();
         Iterables.concat(status.problems(), status.warnings()).forEach(it -> found.add(it.code()));
         for (ProblemCode code : ProblemCode.values()) {
-            out.add(
-                    Metric.PROBLEMS,
-                    found.count(code),
-                    code.label(),
-                    Families.label(code.severity()));
+            out.add(Metric.PROBLEMS, found.count(code), code.label(), Families.label(code.severity()));
         }
         out.add(Metric.CONFIG_DRIFT, found.contains(ProblemCode.CONFIG_DRIFT));
     }

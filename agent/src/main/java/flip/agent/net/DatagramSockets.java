@@ -32,10 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * UDP sockets of this server, all with one port. Each server to which this one sends is heard on a
- * socket of its own. The kernel sorts the datagrams by sender, so a stranger's never takes the
- * place of a server's. All other senders share one socket, which is read at a limited rate. Only on
- * the event loop.
+ * UDP sockets of this server, all with one port. Each server to which this one sends is heard on a socket of its own.
+ * The kernel sorts the datagrams by sender, so a stranger's never takes the place of a server's. All other senders
+ * share one socket, which is read at a limited rate. Only on the event loop.
  */
 // Nothing depends on how a timer ends.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -49,15 +48,14 @@ final class DatagramSockets {
     private static final int MAX_CONSECUTIVE_READS = 32;
 
     /**
-     * Most reads of all sockets before the timers get their time. After that, each socket is read
-     * only once. Otherwise a flood with the addresses of many servers would delay the end of a
-     * lease.
+     * Most reads of all sockets before the timers get their time. After that, each socket is read only once. Otherwise
+     * a flood with the addresses of many servers would delay the end of a lease.
      */
     static final int MAX_BEFORE_TIMERS = 4 * MAX_CONSECUTIVE_READS;
 
     /**
-     * Most costly forgeries that are opened in {@link #MAX_CONSECUTIVE_READS} reads, on the sockets
-     * of all servers together. The count also starts anew whenever the event loop has caught up.
+     * Most costly forgeries that are opened in {@link #MAX_CONSECUTIVE_READS} reads, on the sockets of all servers
+     * together. The count also starts anew whenever the event loop has caught up.
      */
     static final int MAX_COSTLY_FORGERIES = 4;
 
@@ -65,8 +63,7 @@ final class DatagramSockets {
     private static final int INBOX_BYTES = 256 * 1024;
 
     /**
-     * Kernel's send buffer. For seconds, packets to servers that are switched off stay in it. The
-     * kernel may give less.
+     * Kernel's send buffer. For seconds, packets to servers that are switched off stay in it. The kernel may give less.
      */
     private static final int OUTBOX_BYTES = 1024 * 1024;
 
@@ -104,11 +101,7 @@ final class DatagramSockets {
     private final Set<DatagramChannel> abused = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** Opens the shared socket. Any thread may call this. */
-    DatagramSockets(
-            IoEventLoop loop,
-            InetSocketAddress at,
-            PacketHandler payloadIntake,
-            NetworkEventLog counts)
+    DatagramSockets(IoEventLoop loop, InetSocketAddress at, PacketHandler payloadIntake, NetworkEventLog counts)
             throws PortBindException {
         this.loop = loop;
         this.at = at;
@@ -117,13 +110,9 @@ final class DatagramSockets {
         try {
             // The port is shared only after the bind, so a second agent still finds it in use.
             // Other users may still get at a high port.
-            shared =
-                    open(
-                            socket ->
-                                    socket.bind(at)
-                                            .setOption(StandardSocketOptions.SO_REUSEPORT, true)
-                                            .setOption(
-                                                    StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
+            shared = open(socket -> socket.bind(at)
+                    .setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                    .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
         } catch (IOException | UnsupportedOperationException e) {
             throw PortBindException.of("udp", at, e);
         }
@@ -132,9 +121,9 @@ final class DatagramSockets {
     }
 
     /**
-     * Listens on these addresses, and sends from them, even if the port is open on all. The kernel
-     * might choose another one, even one from a forged router advertisement. The other servers
-     * would take those packets for a stranger's, and a flood could crowd them out.
+     * Listens on these addresses, and sends from them, even if the port is open on all. The kernel might choose another
+     * one, even one from a forged router advertisement. The other servers would take those packets for a stranger's,
+     * and a flood could crowd them out.
      *
      * @param newSources own address for each address of a server
      * @return whether all addresses are open
@@ -143,8 +132,7 @@ final class DatagramSockets {
         if (!shared.isOpen()) {
             return false;
         }
-        Map<InetSocketAddress, InetAddress> before =
-                Maps.toMap(ofServers.keySet(), this::sourceFor);
+        Map<InetSocketAddress, InetAddress> before = Maps.toMap(ofServers.keySet(), this::sourceFor);
         ownAddresses = own;
         sources = newSources;
         for (InetAddress former : List.copyOf(ofSources.keySet())) {
@@ -153,9 +141,7 @@ final class DatagramSockets {
             }
         }
         own.stream().filter(address -> !isOpenOn(address)).forEach(this::openShared);
-        keepOnly(
-                Sets.filter(
-                        before.keySet(), server -> sourceFor(server).equals(before.get(server))));
+        keepOnly(Sets.filter(before.keySet(), server -> sourceFor(server).equals(before.get(server))));
         return own.stream().allMatch(this::isOpenOn);
     }
 
@@ -170,16 +156,10 @@ final class DatagramSockets {
         }
         try {
             // Unless this agent has the port there already, nobody else may have it.
-            DatagramChannel opened =
-                    open(
-                            socket ->
-                                    socket.setOption(
-                                                    StandardSocketOptions.SO_REUSEPORT,
-                                                    listensOnAll)
-                                            .bind(new InetSocketAddress(address, at.getPort()))
-                                            .setOption(StandardSocketOptions.SO_REUSEPORT, true)
-                                            .setOption(
-                                                    StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
+            DatagramChannel opened = open(socket -> socket.setOption(StandardSocketOptions.SO_REUSEPORT, listensOnAll)
+                    .bind(new InetSocketAddress(address, at.getPort()))
+                    .setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                    .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
             ofSources.put(address, opened);
             listen(opened);
         } catch (IOException | UnsupportedAddressTypeException e) {
@@ -200,14 +180,9 @@ final class DatagramSockets {
         if (ownAddresses.isEmpty()) {
             return at.getAddress();
         }
-        InetAddress source =
-                Objects.requireNonNullElseGet(
-                        sources.get(to),
-                        () ->
-                                NetworkPaths.source(
-                                        ownAddresses, List.of(to.getAddress()), to.getAddress()));
-        boolean sameVersion =
-                source instanceof Inet4Address == to.getAddress() instanceof Inet4Address;
+        InetAddress source = Objects.requireNonNullElseGet(
+                sources.get(to), () -> NetworkPaths.source(ownAddresses, List.of(to.getAddress()), to.getAddress()));
+        boolean sameVersion = source instanceof Inet4Address == to.getAddress() instanceof Inet4Address;
         return sameVersion && isOpenOn(source) ? source : at.getAddress();
     }
 
@@ -241,7 +216,8 @@ final class DatagramSockets {
 
     /** Tells whether a server has this address. */
     boolean isOfServer(InetAddress address) {
-        return ofServers.keySet().stream().anyMatch(server -> server.getAddress().equals(address));
+        return ofServers.keySet().stream()
+                .anyMatch(server -> server.getAddress().equals(address));
     }
 
     void close() {
@@ -274,7 +250,8 @@ final class DatagramSockets {
     /** Until it is connected, a new socket takes datagrams of others. So a trial comes first. */
     private void requireRoute(InetSocketAddress server) throws IOException {
         try {
-            open(trial -> trial.bind(new InetSocketAddress(sourceFor(server), 0)).connect(server))
+            open(trial -> trial.bind(new InetSocketAddress(sourceFor(server), 0))
+                            .connect(server))
                     .close();
         } catch (BindException e) {
             // A user may have taken all free ports. The socket itself needs none of them.
@@ -287,11 +264,8 @@ final class DatagramSockets {
     }
 
     private DatagramChannel open(Setup setup) throws IOException {
-        DatagramChannel socket =
-                DatagramChannel.open(
-                        at.getAddress() instanceof Inet4Address
-                                ? StandardProtocolFamily.INET
-                                : StandardProtocolFamily.INET6);
+        DatagramChannel socket = DatagramChannel.open(
+                at.getAddress() instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
             socket.setOption(StandardSocketOptions.SO_RCVBUF, INBOX_BYTES).configureBlocking(false);
             setup.of(socket);
@@ -304,20 +278,18 @@ final class DatagramSockets {
 
     @SuppressWarnings("try") // Netty closes the handle, and no try block.
     private void listen(DatagramChannel socket) {
-        Future<IoRegistration> registered =
-                loop.register(
-                        new NioSelectableChannelIoHandle<>(socket) {
-                            @Override
-                            protected void handle(DatagramChannel ready, SelectionKey key) {
-                                PacketHandler.guarded(() -> read(ready, key)).run();
-                            }
-                        });
+        Future<IoRegistration> registered = loop.register(new NioSelectableChannelIoHandle<>(socket) {
+            @Override
+            protected void handle(DatagramChannel ready, SelectionKey key) {
+                PacketHandler.guarded(() -> read(ready, key)).run();
+            }
+        });
         registered.addListener(done -> registered.getNow().submit(NioIoOps.READ));
     }
 
     /**
-     * Reads what waits. An error does not end that: a connected socket reports each ICMP message,
-     * and anybody can forge those. Netty's own channel would read nothing else meanwhile.
+     * Reads what waits. An error does not end that: a connected socket reports each ICMP message, and anybody can forge
+     * those. Netty's own channel would read nothing else meanwhile.
      */
     private void read(DatagramChannel socket, SelectionKey key) {
         boolean isShared = socket == shared || ofSources.containsValue(socket);

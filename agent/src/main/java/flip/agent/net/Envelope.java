@@ -4,13 +4,11 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
 
 /**
- * Layout of a sealed packet: version, fingerprint of the key, salt of the sending process, counter,
- * ciphertext, tag. The tag also protects all that comes before the ciphertext.
+ * Layout of a sealed packet: version, fingerprint of the key, salt of the sending process, counter, ciphertext, tag.
+ * The tag also protects all that comes before the ciphertext.
  */
 final class Envelope {
-    /**
-     * Unlike any ASCII letter and any small number, so that foreign packets are noticed at once.
-     */
+    /** Unlike any ASCII letter and any small number, so that foreign packets are noticed at once. */
     static final byte VERSION = (byte) 0xF1;
 
     static final int VERSION_AT = 0;
@@ -25,10 +23,7 @@ final class Envelope {
 
     static final int NONCE_BYTES = 12;
 
-    /**
-     * The nonce is four zero bytes, then the counter with its hash: the 96 bits that GCM is made
-     * for.
-     */
+    /** The nonce is four zero bytes, then the counter with its hash: the 96 bits that GCM is made for. */
     static final int COUNTER_IN_NONCE_AT = NONCE_BYTES - COUNTER_BYTES;
 
     private Envelope() {}

@@ -14,9 +14,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens frames on a thread of its own. A megabyte takes 50 ms, also a forged one, and the event
- * loop may have a lease to end meanwhile (I3). The loop gets a few frames in each of its turns.
- * Only on the event loop.
+ * Opens frames on a thread of its own. A megabyte takes 50 ms, also a forged one, and the event loop may have a lease
+ * to end meanwhile (I3). The loop gets a few frames in each of its turns. Only on the event loop.
  */
 final class FrameOpener {
     /** Memory of the frames that wait: from all servers together, and from all strangers. */
@@ -32,15 +31,14 @@ final class FrameOpener {
     private final PacketHandler payloadIntake;
     private final Deque<Frame> ofServers = new ArrayDeque<>();
     private final Deque<Frame> ofStrangers = new ArrayDeque<>();
-    private final ThreadPoolExecutor thread =
-            new ThreadPoolExecutor(
-                    1,
-                    1,
-                    0,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(1),
-                    Threads.factory("flip-frames"),
-                    new ThreadPoolExecutor.DiscardPolicy()); // Only after the close.
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(1),
+            Threads.factory("flip-frames"),
+            new ThreadPoolExecutor.DiscardPolicy()); // Only after the close.
 
     /** Only the thread of the frames calls it. */
     private Opener opener;
@@ -70,8 +68,7 @@ final class FrameOpener {
     boolean offer(InetSocketAddress from, boolean ofServer, byte[] sealed) {
         Deque<Frame> waiting = ofServer ? ofServers : ofStrangers;
         Frame frame = new Frame(from, sealed);
-        if (waiting.stream().mapToInt(Frame::weightBytes).sum() + frame.weightBytes()
-                > MAX_WAITING_BYTES) {
+        if (waiting.stream().mapToInt(Frame::weightBytes).sum() + frame.weightBytes() > MAX_WAITING_BYTES) {
             return false;
         }
         waiting.add(frame);
@@ -110,10 +107,9 @@ final class FrameOpener {
     /** Runs on the thread of the frames. Returns the task that remains for the event loop. */
     private Runnable opened(List<Frame> batch, Opener used) {
         try {
-            List<OpenResult> results =
-                    batch.stream()
-                            .map(it -> used.open(it.sealed(), Sealer.MAX_FRAME_BYTES))
-                            .toList();
+            List<OpenResult> results = batch.stream()
+                    .map(it -> used.open(it.sealed(), Sealer.MAX_FRAME_BYTES))
+                    .toList();
             return () -> deliver(batch, results, used);
         } catch (RuntimeException | Error fault) {
             return () -> {

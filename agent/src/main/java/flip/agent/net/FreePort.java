@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A port on which an agent can listen later, for UDP and TCP. Port 0 is no way to find one. The
- * kernel checks one protocol only, and may give the port to a client before the agent starts.
+ * A port on which an agent can listen later, for UDP and TCP. Port 0 is no way to find one. The kernel checks one
+ * protocol only, and may give the port to a client before the agent starts.
  */
 public final class FreePort {
     /** Linux gives clients the ports from 32768 on, by default. */

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * One frame as it arrives: four bytes with its length, then the content. Memory is reserved for
- * what has arrived, not for what was announced.
+ * One frame as it arrives: four bytes with its length, then the content. Memory is reserved for what has arrived, not
+ * for what was announced.
  */
 final class InboundFrame {
     static final int LENGTH_BYTES = 4;

@@ -23,23 +23,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Inbound connections, which bring one frame each. Anybody can open one, so their number, their
- * time and their memory are limited. Servers and strangers have separate limits, so no stranger
- * takes the place of a server. One host may take only a part of them.
+ * Inbound connections, which bring one frame each. Anybody can open one, so their number, their time and their memory
+ * are limited. Servers and strangers have separate limits, so no stranger takes the place of a server. One host may
+ * take only a part of them.
  */
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     static final int MAX_CONNECTIONS = 64;
 
-    /**
-     * Memory of all connections: three of the longest frames, at most two of them from one source.
-     */
+    /** Memory of all connections: three of the longest frames, at most two of them from one source. */
     static final int MAX_HELD_BYTES = 3 * Sealer.MAX_FRAME_BYTES;
 
     /**
-     * Most bytes in a second from one server, and from all strangers together. To open a megabyte
-     * takes 50 ms of a core.
+     * Most bytes in a second from one server, and from all strangers together. To open a megabyte takes 50 ms of a
+     * core.
      */
     static final int MAX_BYTES_PER_SECOND = 4 * Sealer.MAX_FRAME_BYTES;
 
@@ -58,10 +56,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private long secondNanos = System.nanoTime();
 
     InboundTransfers(
-            FrameOpener frameOpener,
-            NetworkEventLog counts,
-            Duration timeout,
-            Predicate<InetAddress> isOfServer) {
+            FrameOpener frameOpener, NetworkEventLog counts, Duration timeout, Predicate<InetAddress> isOfServer) {
         this.isOfServer = isOfServer;
         this.frameOpener = frameOpener;
         this.counts = counts;
@@ -87,28 +82,26 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     }
 
     /**
-     * Source of a connection: its IPv4 address, or the first 64 bits of its IPv6 address. A host
-     * can choose the rest (RFC 7707 §2.1).
+     * Source of a connection: its IPv4 address, or the first 64 bits of its IPv6 address. A host can choose the rest
+     * (RFC 7707 §2.1).
      */
     static byte[] source(InetSocketAddress from) {
         return Arrays.copyOf(from.getAddress().getAddress(), Long.BYTES);
     }
 
     /**
-     * Keeps the limits. One source may have half of the connections, and two thirds of the memory.
-     * Among servers the oldest connections give way. Any user of their hosts can open idle ones,
-     * while a real transfer is over in a moment.
+     * Keeps the limits. One source may have half of the connections, and two thirds of the memory. Among servers the
+     * oldest connections give way. Any user of their hosts can open idle ones, while a real transfer is over in a
+     * moment.
      */
     private void makeRoom(Arrival arrival) {
         while (!arrival.ended) {
-            List<Arrival> alike =
-                    open.stream()
-                            .filter(other -> !other.ended && other.ofServer == arrival.ofServer)
-                            .toList();
-            List<Arrival> ofSource =
-                    alike.stream()
-                            .filter(other -> Arrays.equals(other.source, arrival.source))
-                            .toList();
+            List<Arrival> alike = open.stream()
+                    .filter(other -> !other.ended && other.ofServer == arrival.ofServer)
+                    .toList();
+            List<Arrival> ofSource = alike.stream()
+                    .filter(other -> Arrays.equals(other.source, arrival.source))
+                    .toList();
             boolean isSourceOver = exceeds(ofSource, MAX_CONNECTIONS / 2, MAX_HELD_BYTES / 3 * 2);
             if (!isSourceOver && !exceeds(alike, MAX_CONNECTIONS, MAX_HELD_BYTES)) {
                 return;
@@ -125,8 +118,7 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
             secondNanos = now;
             bytes.clear();
         }
-        Optional<InetAddress> server =
-                arrival.ofServer ? Optional.of(arrival.from.getAddress()) : Optional.empty();
+        Optional<InetAddress> server = arrival.ofServer ? Optional.of(arrival.from.getAddress()) : Optional.empty();
         return bytes.merge(server, more, Long::sum) > MAX_BYTES_PER_SECOND;
     }
 
@@ -138,22 +130,15 @@ final class InboundTransfers extends ChannelInitializer<SocketChannel> {
     private void admit(SocketChannel channel, Arrival arrival) {
         open.add(arrival);
         // One deadline for the whole connection. Single bytes now and then do not keep it open.
-        Future<?> deadline =
-                channel.eventLoop()
-                        .schedule(
-                                PacketHandler.guarded(arrival::timedOut),
-                                timeout.toMillis(),
-                                TimeUnit.MILLISECONDS);
-        channel.closeFuture()
-                .addListener(
-                        closed -> {
-                            deadline.cancel(false);
-                            open.remove(arrival);
-                            arrival.end(NetworkEvent.CONNECTION_CUT);
-                        });
+        Future<?> deadline = channel.eventLoop()
+                .schedule(PacketHandler.guarded(arrival::timedOut), timeout.toMillis(), TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(closed -> {
+            deadline.cancel(false);
+            open.remove(arrival);
+            arrival.end(NetworkEvent.CONNECTION_CUT);
+        });
         channel.config()
-                .setRecvByteBufAllocator(
-                        new FixedRecvByteBufAllocator(MAX_CONSECUTIVE_BYTES).maxMessagesPerRead(1));
+                .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(MAX_CONSECUTIVE_BYTES).maxMessagesPerRead(1));
         channel.pipeline().addLast(arrival);
     }
 

@@ -10,8 +10,8 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Shared secrets of a cluster. The first one seals, and all of them open. To change the key, add
- * the new one last on all servers. Then move it to the front everywhere. Then remove the old one.
+ * Shared secrets of a cluster. The first one seals, and all of them open. To change the key, add the new one last on
+ * all servers. Then move it to the front everywhere. Then remove the old one.
  */
 public final class KeyRing {
     /** Most keys. A change needs two. Each key costs time to try. */
@@ -32,14 +32,12 @@ public final class KeyRing {
 
     public static KeyRing of(List<String> secrets) {
         if (secrets.isEmpty() || secrets.size() > MAX_KEYS) {
-            throw new IllegalArgumentException(
-                    "a key ring holds 1 to " + MAX_KEYS + " keys, not " + secrets.size());
+            throw new IllegalArgumentException("a key ring holds 1 to " + MAX_KEYS + " keys, not " + secrets.size());
         }
         List<Key> keys = new ArrayList<>();
         for (String secret : secrets) {
             if (secret.isEmpty()) {
-                throw new IllegalArgumentException(
-                        "key " + (keys.size() + 1) + " of the ring is empty");
+                throw new IllegalArgumentException("key " + (keys.size() + 1) + " of the ring is empty");
             }
             keys.add(Key.of(secret));
         }
@@ -59,9 +57,7 @@ public final class KeyRing {
         return keys.get(0);
     }
 
-    /**
-     * All keys. Two of them may have the same fingerprint, so a fingerprint does not name a key.
-     */
+    /** All keys. Two of them may have the same fingerprint, so a fingerprint does not name a key. */
     List<Key> opening() {
         return keys;
     }

@@ -14,14 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Exchanges datagrams with all hosts on one interface, in one version of IP. It uses the all-hosts
- * group, which switches always flood and routers never forward. Never blocks.
+ * Exchanges datagrams with all hosts on one interface, in one version of IP. It uses the all-hosts group, which
+ * switches always flood and routers never forward. Never blocks.
  */
 public final class LinkSocket implements AutoCloseable {
     private static final byte[] ALL_HOSTS = {(byte) 224, 0, 0, 1};
-    private static final byte[] ALL_NODES = {
-        (byte) 0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1
-    };
+    private static final byte[] ALL_NODES = {(byte) 0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
     /** Most reads in one call, about what the kernel's buffer holds. */
     private static final int MAX_READS = 512;
@@ -39,12 +37,8 @@ public final class LinkSocket implements AutoCloseable {
      */
     public LinkSocket(NetworkInterface device, InetAddress own, int port) throws IOException {
         boolean ipv4 = own instanceof Inet4Address;
-        StandardProtocolFamily family =
-                ipv4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6;
-        group =
-                new InetSocketAddress(
-                        ipv4 ? InetAddress.getByAddress(ALL_HOSTS) : scoped(ALL_NODES, device),
-                        port);
+        StandardProtocolFamily family = ipv4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6;
+        group = new InetSocketAddress(ipv4 ? InetAddress.getByAddress(ALL_HOSTS) : scoped(ALL_NODES, device), port);
         source = new InetSocketAddress(ipv4 ? own : scoped(own.getAddress(), device), 0);
         receiver = DatagramChannel.open(family);
         try {

@@ -13,9 +13,8 @@ public final class ListenAddress {
     private ListenAddress() {}
 
     /**
-     * Returns the address itself, or all addresses if the host has a name. A name may get another
-     * address. And on the host itself it may mean a loopback address, as the installer of Debian
-     * writes it.
+     * Returns the address itself, or all addresses if the host has a name. A name may get another address. And on the
+     * host itself it may mean a loopback address, as the installer of Debian writes it.
      */
     public static InetAddress of(String host) throws UnknownHostException {
         List<InetAddress> found = HostNameResolver.SYSTEM.lookUp(host);
@@ -27,18 +26,17 @@ public final class ListenAddress {
     }
 
     /**
-     * Returns the address from which an agent sends: its own, if it listens on all addresses and
-     * this host has that one. Otherwise the one on which it listens.
+     * Returns the address from which an agent sends: its own, if it listens on all addresses and this host has that
+     * one. Otherwise the one on which it listens.
      *
      * @param own address that the server's {@code ip} means on this host
      */
     public static InetAddress source(InetAddress listening, InetAddress own) {
         // Loopback reaches no other host. A link-local address reaches only those on its link.
-        boolean usable =
-                listening.isAnyLocalAddress()
-                        && !own.isLoopbackAddress()
-                        && !own.isLinkLocalAddress()
-                        && (own instanceof Inet4Address || !(listening instanceof Inet4Address));
+        boolean usable = listening.isAnyLocalAddress()
+                && !own.isLoopbackAddress()
+                && !own.isLinkLocalAddress()
+                && (own instanceof Inet4Address || !(listening instanceof Inet4Address));
         return usable && PortBindException.isOfThisHost(own) ? own : listening;
     }
 }

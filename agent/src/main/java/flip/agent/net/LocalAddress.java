@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 /** Address on which this agent listens. The host may lose it. Thread-safe. */
 final class LocalAddress {
     /**
-     * Time for which the host's answer is kept. A question lists all addresses, which takes 10 ms
-     * with 3,000 of them. Each failed send asks, and a recorded ping from port 0 causes one.
+     * Time for which the host's answer is kept. A question lists all addresses, which takes 10 ms with 3,000 of them.
+     * Each failed send asks, and a recorded ping from port 0 causes one.
      */
     private static final Duration CACHE_TTL = Duration.ofSeconds(1);
 
@@ -27,8 +27,6 @@ final class LocalAddress {
     Optional<String> trouble() {
         return isHere.get()
                 ? Optional.empty()
-                : Optional.of(
-                        address.getHostAddress()
-                                + ", on which this agent listens, is gone from this host");
+                : Optional.of(address.getHostAddress() + ", on which this agent listens, is gone from this host");
     }
 }

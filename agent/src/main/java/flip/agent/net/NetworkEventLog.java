@@ -14,9 +14,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Counts network events, and logs the unusual ones. The first is logged at once, then there is at
- * most one line a minute for each kind of event. Memory is limited by the number of kinds, whatever
- * arrives. Only the event loop counts. Any thread may take a snapshot.
+ * Counts network events, and logs the unusual ones. The first is logged at once, then there is at most one line a
+ * minute for each kind of event. Memory is limited by the number of kinds, whatever arrives. Only the event loop
+ * counts. Any thread may take a snapshot.
  */
 final class NetworkEventLog {
     static final Duration PERIOD = Duration.ofMinutes(1);
@@ -64,12 +64,10 @@ final class NetworkEventLog {
 
     private void logIfDue(NetworkEvent kind, Unlogged unlogged) {
         long now = nanoTime.getAsLong();
-        if (unlogged.count > 0
-                && (!unlogged.everLogged || now - unlogged.loggedAt >= PERIOD.toNanos())) {
+        if (unlogged.count > 0 && (!unlogged.everLogged || now - unlogged.loggedAt >= PERIOD.toNanos())) {
             long seconds = (now - unlogged.firstAt) / 1_000_000_000;
             String since = seconds < 2 ? "" : ", in the last " + seconds + " s";
-            kind.logText(unlogged.count, unlogged.peers())
-                    .ifPresent(text -> log.accept(text + since));
+            kind.logText(unlogged.count, unlogged.peers()).ifPresent(text -> log.accept(text + since));
             unlogged.logged(now);
         }
     }

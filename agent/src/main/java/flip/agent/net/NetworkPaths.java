@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Paths between servers with several addresses. Each datagram is sent on all paths, so a path is
- * lost when its copies stay away while others arrive. That only informs the status, and orders the
- * attempts over TCP. Only on the event loop.
+ * Paths between servers with several addresses. Each datagram is sent on all paths, so a path is lost when its copies
+ * stay away while others arrive. That only informs the status, and orders the attempts over TCP. Only on the event
+ * loop.
  */
 public final class NetworkPaths {
     /** A path is lost when only other paths have brought datagrams for so long. */
@@ -38,10 +38,7 @@ public final class NetworkPaths {
 
         /** Text for the status and the log. */
         public String sentence() {
-            return "a network path is lost: nothing arrives from "
-                    + InetAddresses.toAddrString(from)
-                    + " of "
-                    + server;
+            return "a network path is lost: nothing arrives from " + InetAddresses.toAddrString(from) + " of " + server;
         }
     }
 
@@ -61,24 +58,18 @@ public final class NetworkPaths {
     }
 
     /**
-     * Chooses the sender's address for one address of a receiver. Lists of equal length are paired
-     * by position, unless an address is in the same /24 or /64. Otherwise the longest common prefix
-     * wins. Routes play no part, so the receiver can compute the same.
+     * Chooses the sender's address for one address of a receiver. Lists of equal length are paired by position, unless
+     * an address is in the same /24 or /64. Otherwise the longest common prefix wins. Routes play no part, so the
+     * receiver can compute the same.
      */
-    static InetAddress source(
-            List<InetAddress> sender, List<InetAddress> receiver, InetAddress to) {
-        InetAddress closest =
-                Collections.max(sender, Comparator.comparingInt(it -> commonPrefixBits(it, to)));
-        boolean sameNetwork =
-                commonPrefixBits(closest, to) >= (to instanceof Inet4Address ? 24 : 64);
-        return sameNetwork || sender.size() != receiver.size()
-                ? closest
-                : sender.get(receiver.indexOf(to));
+    static InetAddress source(List<InetAddress> sender, List<InetAddress> receiver, InetAddress to) {
+        InetAddress closest = Collections.max(sender, Comparator.comparingInt(it -> commonPrefixBits(it, to)));
+        boolean sameNetwork = commonPrefixBits(closest, to) >= (to instanceof Inet4Address ? 24 : 64);
+        return sameNetwork || sender.size() != receiver.size() ? closest : sender.get(receiver.indexOf(to));
     }
 
     private static int commonPrefixBits(InetAddress one, InetAddress other) {
-        BigInteger difference =
-                InetAddresses.toBigInteger(one).xor(InetAddresses.toBigInteger(other));
+        BigInteger difference = InetAddresses.toBigInteger(one).xor(InetAddresses.toBigInteger(other));
         return one.getAddress().length * Byte.SIZE - difference.bitLength();
     }
 
@@ -100,18 +91,11 @@ public final class NetworkPaths {
             if (address.equals(from)) {
                 gaps.remove(path);
                 if (before.isLoss()) {
-                    log.info(
-                            "the network path from {} of {} works again",
-                            InetAddresses.toAddrString(from),
-                            server);
+                    log.info("the network path from {} of {} works again", InetAddresses.toAddrString(from), server);
                 }
             } else {
                 // The first datagrams may be late copies of those that this path has brought.
-                Gap gap =
-                        new Gap(
-                                before.missed() + 1,
-                                before.missed() <= MAX_LAG ? now : before.firstNanos(),
-                                now);
+                Gap gap = new Gap(before.missed() + 1, before.missed() <= MAX_LAG ? now : before.firstNanos(), now);
                 gaps.put(path, gap);
                 if (gap.isLoss() && !before.isLoss()) {
                     log.warn("{}", path.sentence());
@@ -129,10 +113,7 @@ public final class NetworkPaths {
     List<LostPath> lost() {
         long now = nanoTime.getAsLong();
         return gaps.entrySet().stream()
-                .filter(
-                        it ->
-                                it.getValue().isLoss()
-                                        && now - it.getValue().lastNanos() < RETENTION.toNanos())
+                .filter(it -> it.getValue().isLoss() && now - it.getValue().lastNanos() < RETENTION.toNanos())
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -14,15 +14,13 @@ import javax.crypto.spec.GCMParameterSpec;
 /**
  * Opens packets that a {@link Sealer} has sealed with a key of our ring, and refuses all others.
  *
- * <p>A repeated datagram is opened again. Only the core can tell, by the sequence number inside,
- * that it is old.
+ * <p>A repeated datagram is opened again. Only the core can tell, by the sequence number inside, that it is old.
  *
  * <p>Only for one thread, because the cipher is reused for each datagram.
  */
 public final class Opener {
     /**
-     * Most keys of senders that are kept: more than a large cluster has processes. A forgotten key
-     * is derived again.
+     * Most keys of senders that are kept: more than a large cluster has processes. A forgotten key is derived again.
      */
     static final int MAX_SUB_KEYS = 256;
 
@@ -42,10 +40,7 @@ public final class Opener {
         subKeys.clear();
     }
 
-    /**
-     * Opens the whole array. A packet longer than {@code limitBytes} is refused without a look
-     * inside.
-     */
+    /** Opens the whole array. A packet longer than {@code limitBytes} is refused without a look inside. */
     public OpenResult open(byte[] sealed, int limitBytes) {
         if (sealed.length > limitBytes) {
             return refused(NetworkEvent.REFUSED_TOO_LONG);
@@ -66,8 +61,7 @@ public final class Opener {
                 }
             }
         }
-        return refused(
-                known ? NetworkEvent.REFUSED_NOT_AUTHENTIC : NetworkEvent.REFUSED_UNKNOWN_KEY);
+        return refused(known ? NetworkEvent.REFUSED_NOT_AUTHENTIC : NetworkEvent.REFUSED_UNKNOWN_KEY);
     }
 
     /** Tells whether a packet has the salt of an earlier valid one, and so needs no new key. */
@@ -94,21 +88,11 @@ public final class Opener {
 
     private Optional<byte[]> open(byte[] sealed, SecretKey subKey) {
         byte[] nonce = new byte[Envelope.NONCE_BYTES];
-        System.arraycopy(
-                sealed,
-                Envelope.COUNTER_AT,
-                nonce,
-                Envelope.COUNTER_IN_NONCE_AT,
-                Envelope.COUNTER_BYTES);
+        System.arraycopy(sealed, Envelope.COUNTER_AT, nonce, Envelope.COUNTER_IN_NONCE_AT, Envelope.COUNTER_BYTES);
         try {
-            cipher.init(
-                    Cipher.DECRYPT_MODE,
-                    subKey,
-                    new GCMParameterSpec(Envelope.TAG_BYTES * 8, nonce));
+            cipher.init(Cipher.DECRYPT_MODE, subKey, new GCMParameterSpec(Envelope.TAG_BYTES * 8, nonce));
             cipher.updateAAD(sealed, 0, Envelope.HEADER_BYTES);
-            return Optional.of(
-                    cipher.doFinal(
-                            sealed, Envelope.HEADER_BYTES, sealed.length - Envelope.HEADER_BYTES));
+            return Optional.of(cipher.doFinal(sealed, Envelope.HEADER_BYTES, sealed.length - Envelope.HEADER_BYTES));
         } catch (AEADBadTagException e) {
             return Optional.empty();
         } catch (GeneralSecurityException e) {

@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Outbound frames, each over its own connection. A frame over the limits is dropped and counted, as
- * a network may do. Its sender will send it again. A frame that fails is tried at the next address
- * of its server. Copies on all paths at once would let a lost path use up the limits.
+ * Outbound frames, each over its own connection. A frame over the limits is dropped and counted, as a network may do.
+ * Its sender will send it again. A frame that fails is tried at the next address of its server. Copies on all paths at
+ * once would let a lost path use up the limits.
  */
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -33,8 +33,8 @@ final class OutboundTransfers {
     static final int MAX_TRANSFERS = 64;
 
     /**
-     * Most transfers to one server. A server that accepts connections but reads nothing must not
-     * take the places of the others.
+     * Most transfers to one server. A server that accepts connections but reads nothing must not take the places of the
+     * others.
      */
     static final int MAX_TRANSFERS_PER_SERVER = 4;
 
@@ -58,14 +58,9 @@ final class OutboundTransfers {
     /** When a transfer to an address last failed. Datagrams may arrive where TCP does not. */
     private final Map<InetSocketAddress, Long> failedNanos = new HashMap<>();
 
-    /**
-     * Sends from the address that {@code source} names for each receiver, even on a host with many.
-     */
+    /** Sends from the address that {@code source} names for each receiver, even on a host with many. */
     OutboundTransfers(
-            EventLoop loop,
-            NetworkEventLog counts,
-            Duration timeout,
-            Function<InetSocketAddress, InetAddress> source) {
+            EventLoop loop, NetworkEventLog counts, Duration timeout, Function<InetSocketAddress, InetAddress> source) {
         this.loop = loop;
         this.counts = counts;
         this.timeout = timeout;
@@ -73,15 +68,16 @@ final class OutboundTransfers {
     }
 
     /**
-     * Starts a transfer, or counts it as dropped. A stranger can choose the unlisted addresses. So
-     * they all count as one server, and take nothing from the limits of listed ones.
+     * Starts a transfer, or counts it as dropped. A stranger can choose the unlisted addresses. So they all count as
+     * one server, and take nothing from the limits of listed ones.
      */
     void send(List<InetSocketAddress> addresses, byte[] payload, boolean listed, Sealer sealer) {
         int bytes = payload.length + Sealer.OVERHEAD_BYTES;
         List<Transfer> alike =
                 underWay.keySet().stream().filter(it -> it.listed == listed).toList();
-        List<Transfer> toServer =
-                alike.stream().filter(it -> !listed || addresses.contains(it.to)).toList();
+        List<Transfer> toServer = alike.stream()
+                .filter(it -> !listed || addresses.contains(it.to))
+                .toList();
         if (alike.size() >= MAX_TRANSFERS
                 || heldBytes(alike) + bytes > MAX_HELD_BYTES
                 || toServer.size() >= MAX_TRANSFERS_PER_SERVER
@@ -90,8 +86,9 @@ final class OutboundTransfers {
             return;
         }
         failedNanos.values().removeIf(at -> System.nanoTime() - at > FAILURE_RETENTION.toNanos());
-        List<InetSocketAddress> ordered =
-                addresses.stream().sorted(Comparator.comparing(failedNanos::containsKey)).toList();
+        List<InetSocketAddress> ordered = addresses.stream()
+                .sorted(Comparator.comparing(failedNanos::containsKey))
+                .toList();
         // Sealing comes last, because a megabyte holds the event loop up for 50 ms.
         new Transfer(ordered, sealer.seal(payload), listed).begin();
     }
@@ -119,51 +116,40 @@ final class OutboundTransfers {
         }
 
         void begin() {
-            Bootstrap bootstrap =
-                    new Bootstrap()
-                            .group(loop)
-                            .channel(NioSocketChannel.class)
-                            .option(
-                                    ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                                    (int) CONNECT_TIMEOUT.toMillis())
-                            .option(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
-                            .disableResolver()
-                            .handler(this);
+            Bootstrap bootstrap = new Bootstrap()
+                    .group(loop)
+                    .channel(NioSocketChannel.class)
+                    .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
+                    .option(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES)
+                    .disableResolver()
+                    .handler(this);
             InetSocketAddress local = new InetSocketAddress(source.apply(to), 0);
             ChannelFuture connected =
-                    local.getAddress().isAnyLocalAddress()
-                            ? bootstrap.connect(to)
-                            : bootstrap.connect(to, local);
+                    local.getAddress().isAnyLocalAddress() ? bootstrap.connect(to) : bootstrap.connect(to, local);
             underWay.put(this, connected.channel());
             Future<?> deadline =
-                    loop.schedule(
-                            PacketHandler.guarded(this::fail),
-                            timeout.toMillis(),
-                            TimeUnit.MILLISECONDS);
+                    loop.schedule(PacketHandler.guarded(this::fail), timeout.toMillis(), TimeUnit.MILLISECONDS);
             connected.channel().closeFuture().addListener(closed -> deadline.cancel(false));
-            connected.addListener(
-                    outcome -> {
-                        // If not even a socket could be opened, Netty calls this on a thread of its
-                        // own.
-                        if (!outcome.isSuccess()) {
-                            loop.execute(PacketHandler.guarded(this::fail));
-                        }
-                    });
+            connected.addListener(outcome -> {
+                // If not even a socket could be opened, Netty calls this on a thread of its
+                // own.
+                if (!outcome.isSuccess()) {
+                    loop.execute(PacketHandler.guarded(this::fail));
+                }
+            });
         }
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
             ctx.write(ctx.alloc().buffer(InboundFrame.LENGTH_BYTES).writeInt(sealed.length));
-            ctx.writeAndFlush(Unpooled.wrappedBuffer(sealed))
-                    .addListener(
-                            written -> {
-                                if (written.isSuccess()) {
-                                    failedNanos.remove(to);
-                                    end(NetworkEvent.TRANSFER_SENT);
-                                } else {
-                                    fail();
-                                }
-                            });
+            ctx.writeAndFlush(Unpooled.wrappedBuffer(sealed)).addListener(written -> {
+                if (written.isSuccess()) {
+                    failedNanos.remove(to);
+                    end(NetworkEvent.TRANSFER_SENT);
+                } else {
+                    fail();
+                }
+            });
         }
 
         /** The other side has nothing to send on this connection, so nothing is read. */

@@ -24,10 +24,7 @@ final class PacketHandler {
         return sealed.length > MAX_CHEAP_BYTES || !opener.hasKnownSalt(sealed);
     }
 
-    /**
-     * Takes a datagram, and tells whether its seal was valid. Frames go to the {@link FrameOpener}
-     * first.
-     */
+    /** Takes a datagram, and tells whether its seal was valid. Frames go to the {@link FrameOpener} first. */
     boolean received(InetSocketAddress from, byte[] sealed) {
         OpenResult openResult = opener.open(sealed, Sealer.MAX_DATAGRAM_BYTES);
         opened(from, Transport.DATAGRAM, openResult);
@@ -39,16 +36,14 @@ final class PacketHandler {
         if (openResult instanceof OpenResult.Refused refused) {
             counts.count(refused.why(), from);
         } else if (openResult instanceof OpenResult.Payload payload) {
-            counts.count(
-                    datagram ? NetworkEvent.DATAGRAM_RECEIVED : NetworkEvent.TRANSFER_RECEIVED);
+            counts.count(datagram ? NetworkEvent.DATAGRAM_RECEIVED : NetworkEvent.TRANSFER_RECEIVED);
             payloadReceiver.received(from, way, payload.bytes());
         }
     }
 
     /**
-     * Tells whether an exception on a channel is an error of the network. Any other exception is a
-     * fault in flip. Netty would log it and go on, so it goes to the thread's handler of uncaught
-     * exceptions, which stops the agent.
+     * Tells whether an exception on a channel is an error of the network. Any other exception is a fault in flip. Netty
+     * would log it and go on, so it goes to the thread's handler of uncaught exceptions, which stops the agent.
      */
     static boolean isNetworkError(Throwable thrown) {
         if (thrown instanceof IOException) {

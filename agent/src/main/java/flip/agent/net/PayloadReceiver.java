@@ -14,8 +14,8 @@ public interface PayloadReceiver {
     }
 
     /**
-     * Called on the event loop for each payload. An exception counts as a fault in flip, and goes
-     * to the thread's handler of uncaught exceptions.
+     * Called on the event loop for each payload. An exception counts as a fault in flip, and goes to the thread's
+     * handler of uncaught exceptions.
      *
      * @param from address of the sender
      * @param way by which the payload arrived

@@ -7,10 +7,7 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Locale;
 
-/**
- * Exception: the port cannot be opened. The message is one line that says what is wrong, why, and
- * what to do.
- */
+/** Exception: the port cannot be opened. The message is one line that says what is wrong, why, and what to do. */
 public final class PortBindException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -22,14 +19,10 @@ public final class PortBindException extends IOException {
 
     static PortBindException of(String protocol, InetSocketAddress at, Throwable cause) {
         return new PortBindException(
-                "cannot listen on " + protocol + " " + text(at) + ": " + why(protocol, at, cause),
-                cause);
+                "cannot listen on " + protocol + " " + text(at) + ": " + why(protocol, at, cause), cause);
     }
 
-    /**
-     * Finds the reason. The system is asked first, because the text of the error depends on the
-     * locale.
-     */
+    /** Finds the reason. The system is asked first, because the text of the error depends on the locale. */
     private static String why(String protocol, InetSocketAddress at, Throwable cause) {
         if (at.isUnresolved()) {
             return "this name has no address; set `ip` of this server to an address";
@@ -55,8 +48,7 @@ public final class PortBindException extends IOException {
 
     static boolean isOfThisHost(InetAddress address) {
         try {
-            return address.isAnyLocalAddress()
-                    || NetworkInterface.getByInetAddress(address) != null;
+            return address.isAnyLocalAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
             return true; // The system does not tell, so another error must do.
         }

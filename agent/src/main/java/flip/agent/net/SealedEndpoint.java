@@ -26,12 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Port of this server. Short payloads travel as sealed datagrams, longer ones as sealed frames over
- * TCP.
+ * Port of this server. Short payloads travel as sealed datagrams, longer ones as sealed frames over TCP.
  *
- * <p>Only the {@link FrameOpener} works beside the event loop, and {@link #send} may be called only
- * on the loop. Packets may be lost, as on any network. A loss that is noticed is counted, and
- * throws nothing.
+ * <p>Only the {@link FrameOpener} works beside the event loop, and {@link #send} may be called only on the loop.
+ * Packets may be lost, as on any network. A loss that is noticed is counted, and throws nothing.
  */
 // The result of a close or a write is checked where it matters. Elsewhere the close future tells.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -83,10 +81,8 @@ public final class SealedEndpoint implements AutoCloseable {
         PacketHandler payloadIntake = new PacketHandler(opener, payloadReceiver, counts);
         this.udp = new DatagramSockets((IoEventLoop) loop, at, payloadIntake, counts);
         this.frameOpener = new FrameOpener(loop, keys, payloadIntake);
-        this.inboundTransfers =
-                new InboundTransfers(frameOpener, counts, transferTimeout, udp::isOfServer);
-        this.outboundTransfers =
-                new OutboundTransfers(loop, counts, transferTimeout, udp::sourceFor);
+        this.inboundTransfers = new InboundTransfers(frameOpener, counts, transferTimeout, udp::isOfServer);
+        this.outboundTransfers = new OutboundTransfers(loop, counts, transferTimeout, udp::sourceFor);
 
         try {
             this.tcp = awaitBound("tcp", connections().bind(at));
@@ -97,22 +93,15 @@ public final class SealedEndpoint implements AutoCloseable {
         }
         long period = NetworkEventLog.PERIOD.toMillis();
         this.flushing =
-                loop.scheduleAtFixedRate(
-                        PacketHandler.guarded(counts::flush),
-                        period,
-                        period,
-                        TimeUnit.MILLISECONDS);
+                loop.scheduleAtFixedRate(PacketHandler.guarded(counts::flush), period, period, TimeUnit.MILLISECONDS);
     }
 
     /**
-     * Opens the port at this address. Waits for the event loop, so do not call it there. The
-     * receiver may be called before this method returns.
+     * Opens the port at this address. Waits for the event loop, so do not call it there. The receiver may be called
+     * before this method returns.
      */
     public static SealedEndpoint bind(
-            EventLoopGroup group,
-            InetSocketAddress at,
-            KeyRing keys,
-            PayloadReceiver payloadReceiver)
+            EventLoopGroup group, InetSocketAddress at, KeyRing keys, PayloadReceiver payloadReceiver)
             throws PortBindException {
         return bind(group, at, keys, payloadReceiver, TRANSFER_TIMEOUT);
     }
@@ -131,16 +120,17 @@ public final class SealedEndpoint implements AutoCloseable {
     }
 
     /**
-     * Seals and sends a payload to one server. A datagram goes to each of its addresses, and the
-     * receiver's replay window drops the copies. A frame goes to the first address that takes it.
-     * Only on the event loop. The array may be reused.
+     * Seals and sends a payload to one server. A datagram goes to each of its addresses, and the receiver's replay
+     * window drops the copies. A frame goes to the first address that takes it. Only on the event loop. The array may
+     * be reused.
      *
-     * @param listed whether the roster has a server at that address. Any other address may be that
-     *     of a stranger with a recorded packet, so the limits for strangers still hold for it
+     * @param listed whether the roster has a server at that address. Any other address may be that of a stranger with a
+     *     recorded packet, so the limits for strangers still hold for it
      */
     public void send(List<InetSocketAddress> addresses, byte[] payload, boolean listed) {
         if (!loop.inEventLoop()) {
-            throw new AssertionError("send was called on " + Thread.currentThread().getName());
+            throw new AssertionError(
+                    "send was called on " + Thread.currentThread().getName());
         }
         if (addresses.isEmpty()) {
             return;
@@ -156,8 +146,7 @@ public final class SealedEndpoint implements AutoCloseable {
     }
 
     /**
-     * Listens on the addresses by which the other servers know this one, and sends from them. Only
-     * on the event loop.
+     * Listens on the addresses by which the other servers know this one, and sends from them. Only on the event loop.
      *
      * @param sources own address for each address of a server
      * @return whether all are open. If not, call this again later
@@ -167,8 +156,7 @@ public final class SealedEndpoint implements AutoCloseable {
         if (at.getAddress().isAnyLocalAddress() || !tcp.isOpen()) {
             return isComplete;
         }
-        Map<InetAddress, ChannelFuture> former =
-                Maps.filterKeys(furtherTcp, address -> !addresses.contains(address));
+        Map<InetAddress, ChannelFuture> former = Maps.filterKeys(furtherTcp, address -> !addresses.contains(address));
         former.values().forEach(binding -> binding.channel().close());
         former.clear();
         furtherTcp.values().removeIf(binding -> binding.cause() != null);
@@ -182,14 +170,11 @@ public final class SealedEndpoint implements AutoCloseable {
 
     private ChannelFuture bindTcp(InetAddress address) {
         InetSocketAddress local = new InetSocketAddress(address, at.getPort());
-        return connections()
-                .bind(local)
-                .addListener(
-                        done -> {
-                            if (!done.isSuccess()) {
-                                loop.execute(() -> counts.count(NetworkEvent.BIND_FAILED, local));
-                            }
-                        });
+        return connections().bind(local).addListener(done -> {
+            if (!done.isSuccess()) {
+                loop.execute(() -> counts.count(NetworkEvent.BIND_FAILED, local));
+            }
+        });
     }
 
     /** Puts all other addresses under the limits for strangers. Only on the event loop. */
@@ -198,8 +183,8 @@ public final class SealedEndpoint implements AutoCloseable {
     }
 
     /**
-     * Seals with a new salt from now on, because this virtual machine may have been copied, or
-     * reset to an earlier state. Only on the event loop.
+     * Seals with a new salt from now on, because this virtual machine may have been copied, or reset to an earlier
+     * state. Only on the event loop.
      */
     public void renewSalt() {
         sealer = new Sealer(keys, new SecureRandom());
@@ -220,19 +205,15 @@ public final class SealedEndpoint implements AutoCloseable {
      */
     public byte[] sealedDatagram(byte[] payload) {
         if (payload.length > Sealer.MAX_DATAGRAM_PAYLOAD_BYTES) {
-            throw new IllegalArgumentException(
-                    "one datagram carries at most "
-                            + Sealer.MAX_DATAGRAM_PAYLOAD_BYTES
-                            + " bytes, not "
-                            + payload.length);
+            throw new IllegalArgumentException("one datagram carries at most "
+                    + Sealer.MAX_DATAGRAM_PAYLOAD_BYTES
+                    + " bytes, not "
+                    + payload.length);
         }
         return sealer.seal(payload);
     }
 
-    /**
-     * Opens a datagram that came by another socket; empty if it is not of this cluster. Only on the
-     * event loop.
-     */
+    /** Opens a datagram that came by another socket; empty if it is not of this cluster. Only on the event loop. */
     public Optional<byte[]> openDatagram(byte[] sealed) {
         return opener.open(sealed, Sealer.MAX_DATAGRAM_BYTES) instanceof OpenResult.Payload payload
                 ? Optional.of(payload.bytes())
@@ -284,11 +265,7 @@ public final class SealedEndpoint implements AutoCloseable {
                 counts.count(NetworkEvent.SEND_DROPPED, to);
             }
         } catch (IOException | UnsupportedAddressTypeException e) {
-            counts.count(
-                    problem().isEmpty()
-                            ? NetworkEvent.SEND_FAILED
-                            : NetworkEvent.SEND_WITHOUT_ADDRESS,
-                    to);
+            counts.count(problem().isEmpty() ? NetworkEvent.SEND_FAILED : NetworkEvent.SEND_WITHOUT_ADDRESS, to);
         }
     }
 
@@ -297,10 +274,7 @@ public final class SealedEndpoint implements AutoCloseable {
         return own.trouble();
     }
 
-    /**
-     * Uses the ciphers once, because the first use loads their classes. No datagram should wait for
-     * that.
-     */
+    /** Uses the ciphers once, because the first use loads their classes. No datagram should wait for that. */
     private static void warmUp(Sealer sealer, Opener opener) {
         OpenResult openResult = opener.open(sealer.seal(new byte[1]), Sealer.MAX_DATAGRAM_BYTES);
         if (!(openResult instanceof OpenResult.Payload)) {
@@ -319,8 +293,7 @@ public final class SealedEndpoint implements AutoCloseable {
     private Channel awaitBound(String protocol, ChannelFuture binding) throws PortBindException {
         if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())) {
             binding.channel().close();
-            throw PortBindException.of(
-                    protocol, at, new IllegalStateException("no answer within " + BIND_TIMEOUT));
+            throw PortBindException.of(protocol, at, new IllegalStateException("no answer within " + BIND_TIMEOUT));
         }
         Throwable cause = binding.cause();
         if (cause != null) {

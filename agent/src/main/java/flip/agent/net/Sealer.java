@@ -14,17 +14,16 @@ import javax.crypto.spec.GCMParameterSpec;
 /**
  * Seals payloads with the first key of a ring.
  *
- * <p>No nonce is ever used twice with one key, even across restarts, and nothing is stored for
- * that. Each sealer draws a salt of 16 bytes, and derives its own key with it. The nonce under that
- * key begins with a counter. Two sealers share a key only if their 128 random bits are equal.
+ * <p>No nonce is ever used twice with one key, even across restarts, and nothing is stored for that. Each sealer draws
+ * a salt of 16 bytes, and derives its own key with it. The nonce under that key begins with a counter. Two sealers
+ * share a key only if their 128 random bits are equal.
  *
- * <p>A virtual machine that is copied, or reset to an earlier running state, goes on with the same
- * salt and counter. So the rest of the nonce is a keyed hash of the payload, like the synthetic IV
- * of RFC 5297. Two different payloads with one counter share a nonce with a chance of 2^-40. Equal
- * ones give equal packets, which reveals nothing.
+ * <p>A virtual machine that is copied, or reset to an earlier running state, goes on with the same salt and counter. So
+ * the rest of the nonce is a keyed hash of the payload, like the synthetic IV of RFC 5297. Two different payloads with
+ * one counter share a nonce with a chance of 2^-40. Equal ones give equal packets, which reveals nothing.
  *
- * <p>The key of that hash never leaves this process. A holder of the shared key could otherwise
- * predict the nonce, and so choose the bytes that this server sends to another program.
+ * <p>The key of that hash never leaves this process. A holder of the shared key could otherwise predict the nonce, and
+ * so choose the bytes that this server sends to another program.
  *
  * <p>Only for the thread of the event loop, because the cipher is reused for each payload.
  */
@@ -104,10 +103,7 @@ public final class Sealer {
         ByteBuffer.wrap(nonce).putLong(Envelope.COUNTER_IN_NONCE_AT, unique);
         System.arraycopy(header, 0, into, 0, header.length);
         try {
-            cipher.init(
-                    Cipher.ENCRYPT_MODE,
-                    subKey,
-                    new GCMParameterSpec(Envelope.TAG_BYTES * 8, nonce));
+            cipher.init(Cipher.ENCRYPT_MODE, subKey, new GCMParameterSpec(Envelope.TAG_BYTES * 8, nonce));
             cipher.updateAAD(header);
             return header.length + cipher.doFinal(payload, 0, payload.length, into, header.length);
         } catch (GeneralSecurityException e) {

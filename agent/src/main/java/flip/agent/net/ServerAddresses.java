@@ -39,10 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Network addresses of each server. A server in the roster in force is reached where the roster
- * says. Others are reached at their last known address ({@link UnlistedAddresses}). Names are
- * looked up again and again on threads of their own, because a name server that hangs must not stop
- * the node.
+ * Network addresses of each server. A server in the roster in force is reached where the roster says. Others are
+ * reached at their last known address ({@link UnlistedAddresses}). Names are looked up again and again on threads of
+ * their own, because a name server that hangs must not stop the node.
  */
 public final class ServerAddresses implements AutoCloseable {
     /** Most warnings about other addresses of one server. Somebody may send from thousands. */
@@ -96,10 +95,7 @@ public final class ServerAddresses implements AutoCloseable {
     /** Names that had no usable address at the last look-up. */
     private final Set<String> troubled = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Starts the look-ups. It has no thread without names, unless the agent listens on all
-     * addresses.
-     */
+    /** Starts the look-ups. It has no thread without names, unless the agent listens on all addresses. */
     private final ScheduledExecutorService clock =
             new ScheduledThreadPoolExecutor(1, THREADS, new ThreadPoolExecutor.DiscardPolicy());
 
@@ -109,8 +105,7 @@ public final class ServerAddresses implements AutoCloseable {
     /**
      * Starts with all servers that have an address. Those with a name follow a little later.
      *
-     * @param own address on which this server listens. Only addresses of the same family can be
-     *     reached from it
+     * @param own address on which this server listens. Only addresses of the same family can be reached from it
      */
     public ServerAddresses(Roster roster, InetAddress own) {
         this(roster, own, ServerAddresses::lookUp);
@@ -138,9 +133,7 @@ public final class ServerAddresses implements AutoCloseable {
         if (!newRoster.equals(roster)) {
             for (Server server : roster.servers()) {
                 if (newRoster.find(server.id()).isEmpty()) {
-                    of(server.id()).stream()
-                            .findFirst()
-                            .ifPresent(at -> unlistedAddresses.removed(server.id(), at));
+                    of(server.id()).stream().findFirst().ifPresent(at -> unlistedAddresses.removed(server.id(), at));
                 }
             }
             // A server with a new name keeps its address until the name is looked up.
@@ -158,7 +151,9 @@ public final class ServerAddresses implements AutoCloseable {
 
     private void take(Roster from) {
         found.keySet()
-                .retainAll(from.servers().stream().flatMap(it -> it.hosts().stream()).toList());
+                .retainAll(from.servers().stream()
+                        .flatMap(it -> it.hosts().stream())
+                        .toList());
         for (Server server : from.servers()) {
             if (isAddress(server)) {
                 for (String host : server.hosts()) {
@@ -183,8 +178,7 @@ public final class ServerAddresses implements AutoCloseable {
                 return; // A driver sends it from any address.
             }
             paths.received(sender, from.getAddress());
-            if (!resolved(listed.get()).contains(from.getAddress())
-                    && IpAddress.isLiteral(name(listed.get()))) {
+            if (!resolved(listed.get()).contains(from.getAddress()) && IpAddress.isLiteral(name(listed.get()))) {
                 compare(listed.get(), from.getAddress());
             }
         } else {
@@ -195,9 +189,7 @@ public final class ServerAddresses implements AutoCloseable {
     /** Warns, once for each address, when somebody else may speak as a server. */
     private void compare(Server server, InetAddress from) {
         InetAddress own = IpAddress.parse(name(server)).orElseThrow().inetAddress();
-        if (!own.equals(from)
-                && elsewhere.get(server.id()).size() < MAX_WARNINGS
-                && elsewhere.put(server.id(), from)) {
+        if (!own.equals(from) && elsewhere.get(server.id()).size() < MAX_WARNINGS && elsewhere.put(server.id(), from)) {
             log.warn(
                     "{} speaks as server {}, whose address is {}: if it is another machine, stop"
                             + " its agent, and remove its copy of `data_dir`",
@@ -231,8 +223,7 @@ public final class ServerAddresses implements AutoCloseable {
 
     /** Sends to a server. Without an address, the payload is lost. Only on the event loop. */
     public void send(SealedEndpoint endpoint, ServerId self, ServerId to, byte[] payload) {
-        boolean isRetryDue =
-                bindRetryNanos.isPresent() && System.nanoTime() - bindRetryNanos.getAsLong() >= 0;
+        boolean isRetryDue = bindRetryNanos.isPresent() && System.nanoTime() - bindRetryNanos.getAsLong() >= 0;
         if (hasChanged.getAndSet(false) || isRetryDue) {
             configure(endpoint, self);
         }
@@ -245,17 +236,13 @@ public final class ServerAddresses implements AutoCloseable {
         List<InetAddress> own = roster.find(self).map(this::resolved).orElse(List.of());
         Set<InetSocketAddress> servers = new HashSet<>();
         Map<InetSocketAddress, InetAddress> sources = new HashMap<>();
-        ImmutableSetMultimap.Builder<ServerId, InetAddress> expected =
-                ImmutableSetMultimap.builder();
+        ImmutableSetMultimap.Builder<ServerId, InetAddress> expected = ImmutableSetMultimap.builder();
         for (Server server : roster.servers()) {
             List<InetAddress> theirs = resolved(server);
             theirs.forEach(to -> servers.add(new InetSocketAddress(to, server.port())));
             if (!own.isEmpty() && !theirs.isEmpty()) {
-                theirs.forEach(
-                        to ->
-                                sources.put(
-                                        new InetSocketAddress(to, server.port()),
-                                        NetworkPaths.source(own, theirs, to)));
+                theirs.forEach(to ->
+                        sources.put(new InetSocketAddress(to, server.port()), NetworkPaths.source(own, theirs, to)));
                 own.forEach(to -> expected.put(server.id(), NetworkPaths.source(theirs, own, to)));
             }
         }
@@ -271,7 +258,9 @@ public final class ServerAddresses implements AutoCloseable {
     }
 
     private List<InetAddress> resolved(Server server) {
-        return server.hosts().stream().flatMap(host -> Stream.ofNullable(found.get(host))).toList();
+        return server.hosts().stream()
+                .flatMap(host -> Stream.ofNullable(found.get(host)))
+                .toList();
     }
 
     /** The host that may need a look-up. A server with several has only addresses. */
@@ -341,14 +330,8 @@ public final class ServerAddresses implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor pool() {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        MAX_CONCURRENT,
-                        MAX_CONCURRENT,
-                        1,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        THREADS);
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                MAX_CONCURRENT, MAX_CONCURRENT, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), THREADS);
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

@@ -13,28 +13,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Last address of each server that the roster in force does not have: where an older roster had it,
- * or where its messages came from. A server that was removed from the configuration must hear of
- * that, because until then it holds data that belong to others.
+ * Last address of each server that the roster in force does not have: where an older roster had it, or where its
+ * messages came from. A server that was removed from the configuration must hear of that, because until then it holds
+ * data that belong to others.
  *
- * <p>Only messages with a valid seal arrive here. A recorded message that is sent again from
- * elsewhere must not divert any answer. So only a newer message changes an address. A message is
- * newer if it echoes a later sequence number of this process. With equal echoes, its own number
- * decides. A message from before this process started echoes nothing of it. Such a message counts
- * only while no better one is known. The first message of a server after a restart is like that,
- * too.
+ * <p>Only messages with a valid seal arrive here. A recorded message that is sent again from elsewhere must not divert
+ * any answer. So only a newer message changes an address. A message is newer if it echoes a later sequence number of
+ * this process. With equal echoes, its own number decides. A message from before this process started echoes nothing of
+ * it. Such a message counts only while no better one is known. The first message of a server after a restart is like
+ * that, too.
  *
- * <p>An attacker can still divert the answers to a server until that server sends its next message.
- * That takes a message that was held back, or one that was recorded before the removal. So an
- * address that only a message tells gets few answers to each message, as in QUIC (RFC 9000 §8).
+ * <p>An attacker can still divert the answers to a server until that server sends its next message. That takes a
+ * message that was held back, or one that was recorded before the removal. So an address that only a message tells gets
+ * few answers to each message, as in QUIC (RFC 9000 §8).
  *
  * <p>Only on the event loop.
  */
 final class UnlistedAddresses {
     /**
-     * Most servers that are kept: more than are usually removed at a time. Beyond that, those that
-     * were heard last are kept. The others get an answer, too, at the moment when they send a
-     * message.
+     * Most servers that are kept: more than are usually removed at a time. Beyond that, those that were heard last are
+     * kept. The others get an answer, too, at the moment when they send a message.
      */
     static final int MAX_SERVERS = 64;
 
@@ -65,11 +63,9 @@ final class UnlistedAddresses {
     /**
      * Address of one server, and how it is known.
      *
-     * @param proven true if the server has heard this process at that address, or the roster had it
-     *     there
+     * @param proven true if the server has heard this process at that address, or the roster had it there
      */
-    private record KnownAddress(
-            InetSocketAddress at, boolean proven, long echo, long sequenceNumber) {
+    private record KnownAddress(InetSocketAddress at, boolean proven, long echo, long sequenceNumber) {
         /** Tells whether a newer message proves its address better. */
         boolean isReplacedBy(KnownAddress now) {
             if (!proven || !now.proven) {
@@ -93,8 +89,7 @@ final class UnlistedAddresses {
         Header header = message.header();
         boolean proven = header.echo() >= first && header.echo() <= last;
         KnownAddress now = new KnownAddress(from, proven, header.echo(), header.sequenceNumber());
-        Entry entry =
-                Objects.requireNonNullElse(known.remove(header.sender()), new Entry(now, Set.of()));
+        Entry entry = Objects.requireNonNullElse(known.remove(header.sender()), new Entry(now, Set.of()));
         if (entry.address.isReplacedBy(now)) {
             entry.address = now;
         }
@@ -116,10 +111,7 @@ final class UnlistedAddresses {
     /** Address of a server; empty if none is known, or if that has had its answers. */
     Optional<InetSocketAddress> of(ServerId server) {
         return Optional.ofNullable(known.get(server))
-                .filter(
-                        entry ->
-                                entry.answers < MAX_ANSWERS
-                                        || entry.listed.contains(entry.address.at()))
+                .filter(entry -> entry.answers < MAX_ANSWERS || entry.listed.contains(entry.address.at()))
                 .map(entry -> entry.address.at());
     }
 

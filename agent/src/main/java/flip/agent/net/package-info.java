@@ -1,6 +1,5 @@
 /**
- * The network: sealed datagrams, sealed frames over TCP for long payloads, and the addresses of the
- * other servers.
+ * The network: sealed datagrams, sealed frames over TCP for long payloads, and the addresses of the other servers.
  *
  * <p>May use the core and {@code os}.
  */

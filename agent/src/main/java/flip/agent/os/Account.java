@@ -39,25 +39,17 @@ public record Account(String name, int uid, int gid, String home) {
         Account account = RECENT.getIfPresent(user);
         if (account == null) {
             List<String> entry = entry(user, "passwd", user.name());
-            String gid =
-                    user.group().isPresent()
-                            ? entry(user, "group", user.group().get()).get(2)
-                            : entry.get(3);
-            account =
-                    new Account(
-                            entry.get(0),
-                            Integer.parseUnsignedInt(entry.get(2)),
-                            Integer.parseUnsignedInt(gid),
-                            entry.get(5));
+            String gid = user.group().isPresent()
+                    ? entry(user, "group", user.group().get()).get(2)
+                    : entry.get(3);
+            account = new Account(
+                    entry.get(0), Integer.parseUnsignedInt(entry.get(2)), Integer.parseUnsignedInt(gid), entry.get(5));
             RECENT.put(user, account);
         }
         return account;
     }
 
-    /**
-     * Like {@link #lookUp}, but also throws unless this process may start and kill that user's
-     * programs.
-     */
+    /** Like {@link #lookUp}, but also throws unless this process may start and kill that user's programs. */
     public static Account forLaunch(RunAs user) throws IOException {
         Account account = lookUp(user);
         if (!account.isCurrent()) {
@@ -88,34 +80,30 @@ public record Account(String name, int uid, int gid, String home) {
     }
 
     /**
-     * Returns a command that runs a program as this user, in the root folder. The program keeps the
-     * process id and the process group, unlike with su.
+     * Returns a command that runs a program as this user, in the root folder. The program keeps the process id and the
+     * process group, unlike with su.
      */
     public List<String> command(List<String> program) {
         List<String> command = new ArrayList<>();
         if (!isCurrent()) {
-            command.addAll(
-                    List.of(
-                            "setpriv",
-                            "--reuid=" + Integer.toUnsignedString(uid),
-                            "--regid=" + Integer.toUnsignedString(gid),
-                            "--init-groups",
-                            "--inh-caps=-all"));
+            command.addAll(List.of(
+                    "setpriv",
+                    "--reuid=" + Integer.toUnsignedString(uid),
+                    "--regid=" + Integer.toUnsignedString(gid),
+                    "--init-groups",
+                    "--inh-caps=-all"));
         }
         command.addAll(List.of("/bin/sh", "-c", "cd / && exec \"$@\"", "user " + name));
         command.addAll(program);
         return command;
     }
 
-    static void requirePrivileges(RunAs user, String ownUid, String capabilitiesHex)
-            throws IOException {
+    static void requirePrivileges(RunAs user, String ownUid, String capabilitiesHex) throws IOException {
         if (!ownUid.equals("0")) {
             throw error(user, "flip does not run as root. Start it as root, or remove \"user\"");
         }
         if ((Long.parseUnsignedLong(capabilitiesHex, 16) & CAPABILITIES) != CAPABILITIES) {
-            throw error(
-                    user,
-                    "flip needs CAP_SETUID, CAP_SETGID and CAP_KILL. Add them to its unit or container");
+            throw error(user, "flip needs CAP_SETUID, CAP_SETGID and CAP_KILL. Add them to its unit or container");
         }
     }
 

@@ -12,23 +12,21 @@ public final class DurationSyntax {
     /** Longest duration. Sums of a few of these fit every clock. */
     public static final Duration MAX_DURATION = Duration.ofDays(30);
 
-    private static final Pattern SPELLING =
-            Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?) ?(ms|s|min|m|h|d)");
+    private static final Pattern SPELLING = Pattern.compile("(\\d{1,15}(?:\\.\\d{1,9})?) ?(ms|s|min|m|h|d)");
 
-    private static final Map<String, Duration> UNITS =
-            Map.of(
-                    "ms",
-                    Duration.ofMillis(1),
-                    "s",
-                    Duration.ofSeconds(1),
-                    "m",
-                    Duration.ofMinutes(1),
-                    "min",
-                    Duration.ofMinutes(1),
-                    "h",
-                    Duration.ofHours(1),
-                    "d",
-                    Duration.ofDays(1));
+    private static final Map<String, Duration> UNITS = Map.of(
+            "ms",
+            Duration.ofMillis(1),
+            "s",
+            Duration.ofSeconds(1),
+            "m",
+            Duration.ofMinutes(1),
+            "min",
+            Duration.ofMinutes(1),
+            "h",
+            Duration.ofHours(1),
+            "d",
+            Duration.ofDays(1));
 
     private DurationSyntax() {}
 
@@ -37,8 +35,7 @@ public final class DurationSyntax {
         Matcher matcher = SPELLING.matcher(text);
         if (matcher.matches()) {
             Duration unit = UNITS.getOrDefault(matcher.group(2), Duration.ZERO);
-            return millis(
-                    new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.toMillis())));
+            return millis(new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit.toMillis())));
         }
         return Optional.empty();
     }

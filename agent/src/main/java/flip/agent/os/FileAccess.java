@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Owner and mode of a file, and what they allow other users. Root and the user of this process are
- * trusted, and so is the group of this process to read.
+ * Owner and mode of a file, and what they allow other users. Root and the user of this process are trusted, and so is
+ * the group of this process to read.
  *
  * @param path of the file
  * @param owner number of the user. A name may need another server to look it up
@@ -30,12 +30,8 @@ public record FileAccess(Path path, int owner, int group, int mode) {
     public static Optional<FileAccess> of(Path path, LinkOption... options) {
         try {
             Map<String, Object> found = Files.readAttributes(path, "unix:uid,gid,mode", options);
-            return Optional.of(
-                    new FileAccess(
-                            path,
-                            number(found, "uid"),
-                            number(found, "gid"),
-                            number(found, "mode") & PERMISSIONS));
+            return Optional.of(new FileAccess(
+                    path, number(found, "uid"), number(found, "gid"), number(found, "mode") & PERMISSIONS));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -51,9 +47,8 @@ public record FileAccess(Path path, int owner, int group, int mode) {
     }
 
     /**
-     * Finds the part of a path through which other users can change it: its end, or a folder above.
-     * Folders above the configuration do not count. Whoever can change them chooses the
-     * configuration anyway.
+     * Finds the part of a path through which other users can change it: its end, or a folder above. Folders above the
+     * configuration do not count. Whoever can change them chooses the configuration anyway.
      */
     public static Optional<FileAccess> openPart(Path path, Path configuration) {
         Path trusted = folderOf(configuration);
@@ -70,14 +65,8 @@ public record FileAccess(Path path, int owner, int group, int mode) {
         // In a sticky folder, such as /tmp, users can replace only their own files and links.
         return of(path, LinkOption.NOFOLLOW_LINKS)
                 .filter(FileAccess::isForeign)
-                .or(
-                        () ->
-                                of(parent)
-                                        .filter(
-                                                it ->
-                                                        !trusted.startsWith(parent)
-                                                                && it.isWrittenByOthers()
-                                                                && (it.mode & STICKY) == 0))
+                .or(() -> of(parent)
+                        .filter(it -> !trusted.startsWith(parent) && it.isWrittenByOthers() && (it.mode & STICKY) == 0))
                 .or(() -> openAbove(parent, trusted));
     }
 
@@ -114,12 +103,7 @@ public record FileAccess(Path path, int owner, int group, int mode) {
     public String remedy() {
         String chmod = "chmod go-w " + ShellQuoting.quoted(path);
         return isForeign()
-                ? "chown -h "
-                        + System.getProperty("user.name")
-                        + " "
-                        + ShellQuoting.quoted(path)
-                        + " && "
-                        + chmod
+                ? "chown -h " + System.getProperty("user.name") + " " + ShellQuoting.quoted(path) + " && " + chmod
                 : chmod;
     }
 

@@ -17,10 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Look-up of host names that always ends. The C library waits for ever for a name server that
- * accepts a TCP connection and stays silent. Java cannot end that call, and all later look-ups of
- * the name wait behind it. So the program {@code getent} looks that name up until the call returns.
- * A program can be ended. Thread-safe.
+ * Look-up of host names that always ends. The C library waits for ever for a name server that accepts a TCP connection
+ * and stays silent. Java cannot end that call, and all later look-ups of the name wait behind it. So the program
+ * {@code getent} looks that name up until the call returns. A program can be ended. Thread-safe.
  */
 public final class HostNameResolver {
     /** The names of this host's resolver. Dead name servers fail a look-up within 30 s. */
@@ -81,15 +80,13 @@ public final class HostNameResolver {
     }
 
     private Call begin(String host) {
-        FutureTask<InetAddress[]> answer =
-                new FutureTask<>(
-                        () -> {
-                            try {
-                                return resolver.lookUp(host);
-                            } finally {
-                                calls.remove(host);
-                            }
-                        });
+        FutureTask<InetAddress[]> answer = new FutureTask<>(() -> {
+            try {
+                return resolver.lookUp(host);
+            } finally {
+                calls.remove(host);
+            }
+        });
         Threads.create("flip-look-up", answer).start();
         return new Call(answer, System.nanoTime() + timeout.toNanos());
     }
@@ -97,21 +94,17 @@ public final class HostNameResolver {
     /** Reads lines such as {@code 10.0.0.1 STREAM name}. */
     private static List<InetAddress> byProgram(String host) throws UnknownHostException {
         // A time limit of its own also ends the program after the agent was killed.
-        ProcessLauncher.Result ended =
-                ProcessLauncher.run(List.of("timeout", "8", "getent", "ahosts", host));
-        List<InetAddress> found =
-                ended.output()
-                        .lines()
-                        .map(line -> WORDS.splitToList(line).get(0))
-                        .filter(InetAddresses::isInetAddress)
-                        .distinct()
-                        .map(InetAddresses::forString)
-                        .toList();
+        ProcessLauncher.Result ended = ProcessLauncher.run(List.of("timeout", "8", "getent", "ahosts", host));
+        List<InetAddress> found = ended.output()
+                .lines()
+                .map(line -> WORDS.splitToList(line).get(0))
+                .filter(InetAddresses::isInetAddress)
+                .distinct()
+                .map(InetAddresses::forString)
+                .toList();
         if (found.isEmpty()) {
             throw new UnknownHostException(
-                    host
-                            + ": a look-up hangs, and getent finds no address: "
-                            + ended.errorMessage());
+                    host + ": a look-up hangs, and getent finds no address: " + ended.errorMessage());
         }
         return found;
     }

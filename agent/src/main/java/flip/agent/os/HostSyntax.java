@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
 /** Checks network addresses and host names. */
 public final class HostSyntax {
     private static final Pattern NUMBERS = Pattern.compile("[\\d.]+");
-    private static final Pattern NAME =
-            Pattern.compile("(?=.{1,253}$)[A-Za-z0-9_][\\w-]*+(?:\\.[\\w-]++)*+\\.?");
+    private static final Pattern NAME = Pattern.compile("(?=.{1,253}$)[A-Za-z0-9_][\\w-]*+(?:\\.[\\w-]++)*+\\.?");
 
     private HostSyntax() {}
 
@@ -25,9 +24,7 @@ public final class HostSyntax {
         if (host.indexOf(':') >= 0 || NUMBERS.matcher(host).matches()) {
             return Optional.of("is not an address");
         }
-        return NAME.matcher(host).matches()
-                ? Optional.empty()
-                : Optional.of("is neither an address nor a host name");
+        return NAME.matcher(host).matches() ? Optional.empty() : Optional.of("is neither an address nor a host name");
     }
 
     /** Writes an address in one way, so that two spellings of it are equal. */

@@ -34,8 +34,8 @@ public final class Interfaces {
     private Interfaces() {}
 
     /**
-     * Main name of the interface with that name, which may be an alternative one; empty if there is
-     * none. Where nobody can say so, the interface counts as there.
+     * Main name of the interface with that name, which may be an alternative one; empty if there is none. Where nobody
+     * can say so, the interface counts as there.
      */
     public static Optional<String> main(String name) {
         if (NO_NAME.matcher(name).matches()) {
@@ -55,19 +55,15 @@ public final class Interfaces {
         return links.lines()
                 .map(line -> LINK_WORDS.splitToList(line))
                 .filter(words -> words.size() > 1)
-                .filter(
-                        words ->
-                                words.get(1).equals(name)
-                                        || Collections.indexOfSubList(
-                                                        words, List.of("altname", name))
-                                                > 0)
+                .filter(words ->
+                        words.get(1).equals(name) || Collections.indexOfSubList(words, List.of("altname", name)) > 0)
                 .map(words -> words.get(1))
                 .findFirst();
     }
 
     /**
-     * Tells whether an interface is up and has a carrier, that is, whether its cable leads to
-     * something. Where nobody can say so, it has one.
+     * Tells whether an interface is up and has a carrier, that is, whether its cable leads to something. Where nobody
+     * can say so, it has one.
      *
      * @param main its main name
      */
@@ -87,7 +83,8 @@ public final class Interfaces {
     public static boolean answersArp(String main) {
         try {
             // As in 0x1003.
-            String flags = Files.readString(DEVICES.resolve(main).resolve("flags")).strip();
+            String flags =
+                    Files.readString(DEVICES.resolve(main).resolve("flags")).strip();
             return (Integer.decode(flags) & (LOOPBACK | WITHOUT_ARP)) == 0;
         } catch (IOException | NumberFormatException e) {
             return false; // Nobody knows.
@@ -95,8 +92,8 @@ public final class Interfaces {
     }
 
     /**
-     * Tells whether an interface answers questions for an IPv4 address that this host has on
-     * another interface, such as lo. That is how Linux does it, unless arp_ignore is set.
+     * Tells whether an interface answers questions for an IPv4 address that this host has on another interface, such as
+     * lo. That is how Linux does it, unless arp_ignore is set.
      */
     public static boolean answersForOthers(String main) {
         return !NO_NAME.matcher(main).matches()
@@ -113,25 +110,19 @@ public final class Interfaces {
         }
     }
 
-    /**
-     * Tells whether a route to other hosts leads out of an interface. Where nobody can say so,
-     * there is one.
-     */
+    /** Tells whether a route to other hosts leads out of an interface. Where nobody can say so, there is one. */
     public static boolean hasRoute(String main, boolean ipv4) {
         try (Stream<String> routes = Files.lines(ipv4 ? ROUTES : ROUTES_OF_IPV6)) {
-            return routes.map(
-                            line ->
-                                    Splitter.on(CharMatcher.whitespace())
-                                            .omitEmptyStrings()
-                                            .splitToList(line))
+            return routes.map(line -> Splitter.on(CharMatcher.whitespace())
+                            .omitEmptyStrings()
+                            .splitToList(line))
                     .anyMatch(
                             ipv4
                                     ? words -> words.get(0).equals(main)
-                                    : words ->
-                                            words.get(words.size() - 1).equals(main)
-                                                    // Neither link-local nor multicast.
-                                                    && !words.get(0).matches("(fe[89ab]|ff).*")
-                                                    && !words.get(1).equals("80"));
+                                    : words -> words.get(words.size() - 1).equals(main)
+                                            // Neither link-local nor multicast.
+                                            && !words.get(0).matches("(fe[89ab]|ff).*")
+                                            && !words.get(1).equals("80"));
         } catch (IOException | UncheckedIOException e) {
             return true;
         }

@@ -8,20 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An IPv4 or IPv6 address, read from text (RFC 4291, section 2.2). Two spellings of one address are
- * equal.
+ * An IPv4 or IPv6 address, read from text (RFC 4291, section 2.2). Two spellings of one address are equal.
  *
- * <p>Reading looks up neither names nor interfaces, because all servers must read a configuration
- * alike.
+ * <p>Reading looks up neither names nor interfaces, because all servers must read a configuration alike.
  *
  * @param inetAddress the address without its zone
- * @param zone the interface after {@code %}, as in {@code fe80::1%eth0} (RFC 4007); empty without
- *     one
+ * @param zone the interface after {@code %}, as in {@code fe80::1%eth0} (RFC 4007); empty without one
  */
 public record IpAddress(InetAddress inetAddress, String zone) {
     /** Only ASCII: Guava also reads the digits of other scripts, and {@code ip} does not. */
-    private static final Pattern LITERAL =
-            Pattern.compile("([\\p{XDigit}:.]+)(?:%(\\p{Graph}{1,15}))?");
+    private static final Pattern LITERAL = Pattern.compile("([\\p{XDigit}:.]+)(?:%(\\p{Graph}{1,15}))?");
 
     /** Reads an address. The result is empty for any other text, such as a host name. */
     public static Optional<IpAddress> parse(String text) {
@@ -41,16 +37,14 @@ public record IpAddress(InetAddress inetAddress, String zone) {
         return parse(text).isPresent();
     }
 
-    /**
-     * Reads the address of a datum such as {@code 10.0.0.50/24}. The prefix length is not checked.
-     */
+    /** Reads the address of a datum such as {@code 10.0.0.50/24}. The prefix length is not checked. */
     public static Optional<IpAddress> ofDatum(String datum) {
         return parse(datum.split("/", 2)[0]);
     }
 
     /**
-     * Reads an address that {@code ip_up} and {@code ip_driver} can hold. It has no zone, and is no
-     * IPv4 address written as IPv6.
+     * Reads an address that {@code ip_up} and {@code ip_driver} can hold. It has no zone, and is no IPv4 address
+     * written as IPv6.
      */
     public static Optional<IpAddress> parseVirtual(String text) {
         return parse(text)

@@ -14,8 +14,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Loads the native library of JNA. An installation has it beside the jar. Otherwise it is unpacked
- * for a moment. JNA could do that itself, but has only one try, and fails on a full or noexec disk.
+ * Loads the native library of JNA. An installation has it beside the jar. Otherwise it is unpacked for a moment. JNA
+ * could do that itself, but has only one try, and fails on a full or noexec disk.
  */
 public final class JnaLoader {
     private static final String RESOURCES = "com/sun/jna/";
@@ -42,13 +42,11 @@ public final class JnaLoader {
             loadFrom(installed);
             return;
         }
-        Path folder =
-                unpack(
-                        List.of(
-                                Path.of(System.getProperty("java.io.tmpdir")),
-                                jar().resolveSibling(""),
-                                Path.of("/dev/shm"),
-                                Path.of("/var/tmp")));
+        Path folder = unpack(List.of(
+                Path.of(System.getProperty("java.io.tmpdir")),
+                jar().resolveSibling(""),
+                Path.of("/dev/shm"),
+                Path.of("/var/tmp")));
         try {
             loadFrom(folder);
         } finally {
@@ -61,9 +59,8 @@ public final class JnaLoader {
         try (ZipFile zip = new ZipFile(jar().toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().matches(RESOURCES + "linux-[\\w-]+/" + FILE)) {
-                    Path file =
-                            jar().resolveSibling(INSTALL_FOLDER)
-                                    .resolve(entry.getName().substring(RESOURCES.length()));
+                    Path file = jar().resolveSibling(INSTALL_FOLDER)
+                            .resolve(entry.getName().substring(RESOURCES.length()));
                     Path fresh =
                             Files.createDirectories(file.resolveSibling("")).resolve(FILE + ".new");
                     write(fresh, zip.getInputStream(entry).readAllBytes());
@@ -99,11 +96,9 @@ public final class JnaLoader {
     /** Returns a new private folder with the library, in the first parent that allows programs. */
     static Path unpack(List<Path> parents) throws IOException {
         byte[] library = read();
-        IOException failure =
-                new IOException(
-                        "cannot unpack the native library, as "
-                                + parents
-                                + " are read-only, full or noexec: install flip's package");
+        IOException failure = new IOException("cannot unpack the native library, as "
+                + parents
+                + " are read-only, full or noexec: install flip's package");
         for (Path parent : parents) {
             try {
                 return unpack(library, parent);
@@ -117,11 +112,9 @@ public final class JnaLoader {
     private static Path unpack(byte[] library, Path parent) throws IOException {
         // Not createTempDirectory: its SecureRandom is slow to start. This fails if the name is
         // taken.
-        Path folder =
-                Files.createDirectory(
-                        parent.resolve("flip-jna" + System.nanoTime()),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rwx------")));
+        Path folder = Files.createDirectory(
+                parent.resolve("flip-jna" + System.nanoTime()),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         try {
             write(folder.resolve(FILE), library);
             if (!Files.isExecutable(folder.resolve(FILE))) {
@@ -135,13 +128,10 @@ public final class JnaLoader {
     }
 
     private static byte[] read() throws IOException {
-        try (InputStream in =
-                Platform.class.getResourceAsStream(Platform.RESOURCE_PREFIX + "/" + FILE)) {
+        try (InputStream in = Platform.class.getResourceAsStream(Platform.RESOURCE_PREFIX + "/" + FILE)) {
             if (in == null) {
                 throw new IOException(
-                        "flip has no native library for "
-                                + Platform.RESOURCE_PREFIX
-                                + ": use scripts on this host");
+                        "flip has no native library for " + Platform.RESOURCE_PREFIX + ": use scripts on this host");
             }
             return in.readAllBytes();
         }

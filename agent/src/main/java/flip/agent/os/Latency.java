@@ -10,28 +10,27 @@ import java.util.stream.IntStream;
 /**
  * Histogram of durations since the start of the process. Any thread may record, and never waits.
  *
- * <p>The Prometheus client only exports these counts. Its own histograms would load it at each
- * start, and would make the node's thread share a lock with the scrapes.
+ * <p>The Prometheus client only exports these counts. Its own histograms would load it at each start, and would make
+ * the node's thread share a lock with the scrapes.
  */
 public final class Latency {
     /** Inclusive upper bounds of the buckets, in seconds. */
-    public static final ImmutableList<Double> BOUNDS =
-            ImmutableList.of(
-                    0.001,
-                    0.0025,
-                    0.005,
-                    0.01,
-                    0.025,
-                    0.05,
-                    0.1,
-                    0.25,
-                    0.5,
-                    1.0,
-                    2.5,
-                    5.0,
-                    10.0,
-                    30.0,
-                    Double.POSITIVE_INFINITY);
+    public static final ImmutableList<Double> BOUNDS = ImmutableList.of(
+            0.001,
+            0.0025,
+            0.005,
+            0.01,
+            0.025,
+            0.05,
+            0.1,
+            0.25,
+            0.5,
+            1.0,
+            2.5,
+            5.0,
+            10.0,
+            30.0,
+            Double.POSITIVE_INFINITY);
 
     public static final Latency ALIVE = new Latency();
     public static final Latency DOWN = new Latency();

@@ -61,12 +61,11 @@ public final class ProcFs {
         List<String> fields = stat(folder(process));
         return fields.size() <= MEMORY
                 ? Optional.empty()
-                : Optional.of(
-                        new Status(
-                                fields.get(0).equals("T"),
-                                Integer.parseInt(fields.get(2)),
-                                Integer.parseInt(fields.get(5)),
-                                Integer.parseInt(fields.get(16))));
+                : Optional.of(new Status(
+                        fields.get(0).equals("T"),
+                        Integer.parseInt(fields.get(2)),
+                        Integer.parseInt(fields.get(5)),
+                        Integer.parseInt(fields.get(16))));
     }
 
     /** Returns the first value of a line in {@code /proc/self/status}, or "". */
@@ -85,8 +84,7 @@ public final class ProcFs {
     }
 
     /**
-     * Returns the descendants of a process. Unlike the JDK, this reads no other process: any user
-     * can make that hang.
+     * Returns the descendants of a process. Unlike the JDK, this reads no other process: any user can make that hang.
      */
     public static Set<ProcessHandle> descendants(ProcessHandle root) {
         Set<ProcessHandle> found = new LinkedHashSet<>();
@@ -102,9 +100,7 @@ public final class ProcFs {
         }
     }
 
-    /**
-     * Returns the children of a process. Where the kernel has no list of children, all descendants.
-     */
+    /** Returns the children of a process. Where the kernel has no list of children, all descendants. */
     public static List<ProcessHandle> children(ProcessHandle parent) {
         if (!parent.isAlive()) {
             return List.of(); // Its number may be another's.
@@ -123,10 +119,7 @@ public final class ProcFs {
         return children;
     }
 
-    /**
-     * Returns the numbered folders in a folder. None where this is not a Linux, or the process is
-     * gone.
-     */
+    /** Returns the numbered folders in a folder. None where this is not a Linux, or the process is gone. */
     public static List<Path> numbered(Path folder) {
         List<Path> all = new ArrayList<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, "[0-9]*")) {
@@ -138,19 +131,16 @@ public final class ProcFs {
     }
 
     /**
-     * Returns whether a process can still do anything. The kernel lists an ended process until its
-     * parent has asked for the exit code. For an orphan, that is the first process of the host or
-     * container, and some of those never ask.
+     * Returns whether a process can still do anything. The kernel lists an ended process until its parent has asked for
+     * the exit code. For an orphan, that is the first process of the host or container, and some of those never ask.
      */
     public static boolean canStillAct(ProcessHandle process) {
         if (!process.isAlive()) {
             return false;
         }
         try {
-            String stat =
-                    Files.readString(
-                            Path.of("/proc", Long.toString(process.pid()), "stat"),
-                            StandardCharsets.ISO_8859_1);
+            String stat = Files.readString(
+                    Path.of("/proc", Long.toString(process.pid()), "stat"), StandardCharsets.ISO_8859_1);
             return !ENDED.matcher(stat.substring(stat.lastIndexOf(')') + 1)).lookingAt();
         } catch (IOException e) {
             // The process has gone, or this system has no such files. Then the JDK's answer counts.
@@ -159,8 +149,8 @@ public final class ProcFs {
     }
 
     /**
-     * Reads the environment of a process. The kernel shows none while the process starts another
-     * program, as the child of a script does at once.
+     * Reads the environment of a process. The kernel shows none while the process starts another program, as the child
+     * of a script does at once.
      */
     public static String environment(Path process) {
         int seenWithout = 0;

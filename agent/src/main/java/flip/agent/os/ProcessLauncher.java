@@ -23,12 +23,11 @@ import org.apache.commons.exec.PumpStreamHandler;
 
 /**
  * The one place where flip sets up processes, and decides what they inherit. There are three kinds:
- * {@linkplain #userProgram programs of the user}, {@linkplain #helper helpers of flip}, and
- * {@linkplain #run short commands}.
+ * {@linkplain #userProgram programs of the user}, {@linkplain #helper helpers of flip}, and {@linkplain #run short
+ * commands}.
  */
 public final class ProcessLauncher {
-    private static final String DEFAULT_PATH =
-            "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /** Short commands take milliseconds, so one that takes longer hangs. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -40,18 +39,15 @@ public final class ProcessLauncher {
     static final int NOT_STARTED = 127;
     static final int INTERRUPTED = 130;
 
-    private static final Set<String> NOTIFY_VARIABLES =
-            Set.of("NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC");
+    private static final Set<String> NOTIFY_VARIABLES = Set.of("NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC");
 
     private ProcessLauncher() {}
 
     /**
      * Result of a short command.
      *
-     * @param code its exit code; 124 after the timeout, 127 if it could not start, 130 after an
-     *     interrupt
-     * @param output the first 256 KiB of its standard output and error, or why it did not run to
-     *     its end
+     * @param code its exit code; 124 after the timeout, 127 if it could not start, 130 after an interrupt
+     * @param output the first 256 KiB of its standard output and error, or why it did not run to its end
      */
     public record Result(int code, String output) {
         public boolean isOk() {
@@ -60,16 +56,13 @@ public final class ProcessLauncher {
 
         /** The first line that the program printed, or its exit code. */
         public String errorMessage() {
-            return output.lines()
-                    .filter(line -> !line.isBlank())
-                    .findFirst()
-                    .orElse("exit code " + code);
+            return output.lines().filter(line -> !line.isBlank()).findFirst().orElse("exit code " + code);
         }
     }
 
     /**
-     * Prepares a script or a driver. It inherits no {@code FLIP_} variable, and none of systemd's
-     * notifications, because it would take those for its own.
+     * Prepares a script or a driver. It inherits no {@code FLIP_} variable, and none of systemd's notifications,
+     * because it would take those for its own.
      */
     public static ProcessBuilder userProgram(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
@@ -79,17 +72,14 @@ public final class ProcessLauncher {
         return builder;
     }
 
-    /**
-     * Prepares a process that is part of flip. It inherits all variables, and its standard error
-     * joins its output.
-     */
+    /** Prepares a process that is part of flip. It inherits all variables, and its standard error joins its output. */
     public static ProcessBuilder helper(List<String> command) {
         return new ProcessBuilder(command).redirectErrorStream(true);
     }
 
     /**
-     * Runs a short command to its end, in the root folder. It is killed after 10 s, or when the
-     * calling thread is interrupted.
+     * Runs a short command to its end, in the root folder. It is killed after 10 s, or when the calling thread is
+     * interrupted.
      */
     public static Result run(List<String> command) {
         return run(command, TIMEOUT);
@@ -103,9 +93,7 @@ public final class ProcessLauncher {
             // that ignores it, or for a child that holds the output.
             return Threads.callWithTimeout(timeout, () -> execute(command, killer));
         } catch (TimeoutException e) {
-            return new Result(
-                    TIMED_OUT,
-                    command.get(0) + " did not end within " + timeout.toSeconds() + " s");
+            return new Result(TIMED_OUT, command.get(0) + " did not end within " + timeout.toSeconds() + " s");
         } catch (ExecutionException | OutOfMemoryError e) { // Also when the host is out of threads.
             return new Result(
                     NOT_STARTED,
@@ -126,14 +114,12 @@ public final class ProcessLauncher {
         command.stream().skip(1).forEach(argument -> line.addArgument(argument, false));
         Map<String, String> environment = new HashMap<>(System.getenv());
         // The path of an unprivileged user may lack these folders.
-        environment.put(
-                "PATH", environment.getOrDefault("PATH", DEFAULT_PATH) + ":/usr/sbin:/sbin");
+        environment.put("PATH", environment.getOrDefault("PATH", DEFAULT_PATH) + ":/usr/sbin:/sbin");
         BoundedOutput output = new BoundedOutput();
-        DefaultExecutor executor =
-                DefaultExecutor.builder()
-                        .setExecuteStreamHandler(new PumpStreamHandler(output))
-                        .setWorkingDirectory(Path.of("/"))
-                        .get();
+        DefaultExecutor executor = DefaultExecutor.builder()
+                .setExecuteStreamHandler(new PumpStreamHandler(output))
+                .setWorkingDirectory(Path.of("/"))
+                .get();
         executor.setExitValues(null);
         executor.setProcessDestroyer(killer);
         return new Result(executor.execute(line, environment), output.text());

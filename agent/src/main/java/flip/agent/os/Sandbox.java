@@ -10,18 +10,14 @@ public final class Sandbox {
     private static final String DROP_IN = "see /usr/share/flip/own-scripts.conf";
 
     /** The mount is read-only, but its file system is not. After a disk error, both are. */
-    private static final Pattern PROTECT_SYSTEM =
-            Pattern.compile("(?m)^(\\S+ ){4}/ ro\\b.* - \\S+ \\S+ rw");
+    private static final Pattern PROTECT_SYSTEM = Pattern.compile("(?m)^(\\S+ ){4}/ ro\\b.* - \\S+ \\S+ rw");
 
     private static final Pattern READ_ONLY = Pattern.compile("(?i)read-only file system");
-    private static final Pattern HOME =
-            Pattern.compile("(?<![\\w/.-])/(home|root|run/user)(?![\\w.-])");
+    private static final Pattern HOME = Pattern.compile("(?<![\\w/.-])/(home|root|run/user)(?![\\w.-])");
     private static final Pattern NO_ACCESS =
-            Pattern.compile(
-                    "(?i)no such file|no script|not found|nonexistent|permission denied|can't cd|read-only");
-    private static final Pattern SUDO =
-            Pattern.compile(
-                    "\\b(sudo|su|runuser): .*(no new privileges|in a container|effective uid|not permitted|audit plugin|Authentication failure|System error)");
+            Pattern.compile("(?i)no such file|no script|not found|nonexistent|permission denied|can't cd|read-only");
+    private static final Pattern SUDO = Pattern.compile(
+            "\\b(sudo|su|runuser): .*(no new privileges|in a container|effective uid|not permitted|audit plugin|Authentication failure|System error)");
 
     private final String mounts;
     private final boolean noNewPrivileges;
@@ -41,30 +37,20 @@ public final class Sandbox {
     }
 
     /**
-     * Adds cause and remedy to an error that one of the limits explains. They come first, because
-     * status cuts long reasons.
+     * Adds cause and remedy to an error that one of the limits explains. They come first, because status cuts long
+     * reasons.
      */
     public String explain(String error) {
         if (noNewPrivileges && SUDO.matcher(error).find()) {
-            return ERROR_PREFIX
-                    + "forbids sudo and su (write \"user\", or "
-                    + DROP_IN
-                    + "): "
-                    + error;
+            return ERROR_PREFIX + "forbids sudo and su (write \"user\", or " + DROP_IN + "): " + error;
         }
         if (mounts.contains("/inaccessible/dir /home ")
                 && HOME.matcher(error).find()
                 && NO_ACCESS.matcher(error).find()) {
-            return ERROR_PREFIX
-                    + "hides home folders (move the file, or "
-                    + DROP_IN
-                    + "): "
-                    + error;
+            return ERROR_PREFIX + "hides home folders (move the file, or " + DROP_IN + "): " + error;
         }
         if (READ_ONLY.matcher(error).find() && PROTECT_SYSTEM.matcher(mounts).find()) {
-            return ERROR_PREFIX
-                    + "forbids writing there (add ReadWritePaths= with `systemctl edit flip`): "
-                    + error;
+            return ERROR_PREFIX + "forbids writing there (add ReadWritePaths= with `systemctl edit flip`): " + error;
         }
         return error;
     }

@@ -12,10 +12,7 @@ import java.util.List;
 public final class ShellQuoting {
     private ShellQuoting() {}
 
-    /**
-     * The command {@code flip} with these words, of which none is an option. Empty ones are left
-     * out.
-     */
+    /** The command {@code flip} with these words, of which none is an option. Empty ones are left out. */
     public static String flip(String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         int dashed = Iterables.indexOf(all, word -> word.startsWith("-"));

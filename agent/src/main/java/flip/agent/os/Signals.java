@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sets what happens at a signal of the operating system. The class is looked up by name, because
- * the JDK has no supported way. Every version so far has had this one.
+ * Sets what happens at a signal of the operating system. The class is looked up by name, because the JDK has no
+ * supported way. Every version so far has had this one.
  */
 public final class Signals {
     /** Shortest time between two actions. It leaves the processor and the log to other work. */
@@ -27,20 +27,15 @@ public final class Signals {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> receiver = Class.forName("sun.misc.SignalHandler");
-            InvocationHandler invoked =
-                    (proxy, method, arguments) -> {
-                        once.run(); // The only method that anybody calls.
-                        return null;
-                    };
+            InvocationHandler invoked = (proxy, method, arguments) -> {
+                once.run(); // The only method that anybody calls.
+                return null;
+            };
             Method install = signal.getMethod("handle", signal, receiver);
-            Object former =
-                    install.invoke(
-                            null,
-                            signal.getConstructor(String.class).newInstance(name),
-                            Proxy.newProxyInstance(
-                                    Signals.class.getClassLoader(),
-                                    new Class<?>[] {receiver},
-                                    invoked));
+            Object former = install.invoke(
+                    null,
+                    signal.getConstructor(String.class).newInstance(name),
+                    Proxy.newProxyInstance(Signals.class.getClassLoader(), new Class<?>[] {receiver}, invoked));
             return !receiver.getField("SIG_IGN").get(null).equals(former);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("this Java cannot handle signals", e);
@@ -48,8 +43,8 @@ public final class Signals {
     }
 
     /**
-     * Wraps an action so that one thread runs it, and at most one more waits. Java starts a thread
-     * for each signal. The one that waits acts for all that came meanwhile.
+     * Wraps an action so that one thread runs it, and at most one more waits. Java starts a thread for each signal. The
+     * one that waits acts for all that came meanwhile.
      */
     static Runnable oneAtATime(Runnable action) {
         AtomicBoolean waiting = new AtomicBoolean();

@@ -15,14 +15,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/**
- * The file of a Unix socket on which this agent listens. It never replaces that of a running agent.
- */
+/** The file of a Unix socket on which this agent listens. It never replaces that of a running agent. */
 public final class SocketFile {
-    /**
-     * Longest path. The kernel has room for 107 bytes, and the path under which a socket is created
-     * may be longer.
-     */
+    /** Longest path. The kernel has room for 107 bytes, and the path under which a socket is created may be longer. */
     public static final int MAX_PATH_BYTES = 100;
 
     private static final String PRIVATE_NAME = "s";
@@ -44,8 +39,7 @@ public final class SocketFile {
     }
 
     /**
-     * Creates a socket and its folder. The socket appears at its path only after the binder has set
-     * its permissions.
+     * Creates a socket and its folder. The socket appears at its path only after the binder has set its permissions.
      *
      * @param trusted an absolute path. The folders on the way to it are not checked
      * @throws IOException with the reason as a clause for the operator
@@ -86,8 +80,7 @@ public final class SocketFile {
      */
     public static void prepare(Path socket, Path trusted) throws IOException {
         if (socket.toString().getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
-            throw new IOException(
-                    "the path is too long, with more than " + MAX_PATH_BYTES + " bytes");
+            throw new IOException("the path is too long, with more than " + MAX_PATH_BYTES + " bytes");
         }
         Path folder = Optional.ofNullable(socket.toAbsolutePath().getParent()).orElse(socket);
         makeFolder(folder, trusted);
@@ -98,8 +91,8 @@ public final class SocketFile {
     }
 
     /**
-     * Creates a folder and those above it, from the root down. Below a folder such as /tmp, another
-     * user may have been first. That user could lead all later steps to any file.
+     * Creates a folder and those above it, from the root down. Below a folder such as /tmp, another user may have been
+     * first. That user could lead all later steps to any file.
      */
     private static void makeFolder(Path folder, Path trusted) throws IOException {
         Path parent = folder.getParent();
@@ -109,9 +102,7 @@ public final class SocketFile {
         makeFolder(parent, trusted);
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(
-                    folder,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwxr-x---")));
+                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-x---")));
         }
         if (!trusted.startsWith(folder)
                 && FileAccess.of(parent).filter(FileAccess::isWrittenByOthers).isPresent()
@@ -129,21 +120,19 @@ public final class SocketFile {
     }
 
     /**
-     * Creates a private folder beside the socket. A new socket may be opened by everybody, so it is
-     * made there, where nobody else gets at it.
+     * Creates a private folder beside the socket. A new socket may be opened by everybody, so it is made there, where
+     * nobody else gets at it.
      */
     static Path privatePath(Path socket) throws IOException {
-        Path folder =
-                socket.toAbsolutePath()
-                        .resolveSibling("." + Long.toString(ProcessHandle.current().pid(), 36));
+        Path folder = socket.toAbsolutePath()
+                .resolveSibling("." + Long.toString(ProcessHandle.current().pid(), 36));
         // A killed agent with the same process id may have left them.
         if (isOwnFolder(folder)) {
             Files.deleteIfExists(folder.resolve(PRIVATE_NAME));
         }
         Files.deleteIfExists(folder);
         Files.createDirectory(
-                folder,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         return folder.resolve(PRIVATE_NAME);
     }
 
@@ -156,9 +145,8 @@ public final class SocketFile {
     }
 
     private static Object fileId(Path file) throws IOException {
-        Object fileId =
-                Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
-                        .fileKey();
+        Object fileId = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
+                .fileKey();
         return fileId == null ? file : fileId;
     }
 

@@ -8,9 +8,8 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * Folder for the pipes and locks that this process opens by name. Hosts clean {@code /tmp}. A user
- * can then put a link under such a name, between any check and the use. Only root can write to
- * {@code /run}.
+ * Folder for the pipes and locks that this process opens by name. Hosts clean {@code /tmp}. A user can then put a link
+ * under such a name, between any check and the use. Only root can write to {@code /run}.
  */
 public final class TemporaryFolder {
     private static final Set<PosixFilePermission> SHARED =

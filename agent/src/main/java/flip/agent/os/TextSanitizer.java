@@ -10,9 +10,7 @@ public final class TextSanitizer {
 
     private TextSanitizer() {}
 
-    /**
-     * Removes control characters, so that no script can recolour, rewrite or forge lines of a log.
-     */
+    /** Removes control characters, so that no script can recolour, rewrite or forge lines of a log. */
     public static String printable(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (isControl(text.charAt(i))) {
@@ -29,8 +27,8 @@ public final class TextSanitizer {
     }
 
     /**
-     * Escapes the control characters that JSON allows in a string, and each mark of a severity such
-     * as {@code <0>}. The value stays the same.
+     * Escapes the control characters that JSON allows in a string, and each mark of a severity such as {@code <0>}. The
+     * value stays the same.
      */
     public static String printableJson(String json) {
         StringBuilder clean = new StringBuilder(json.length());
@@ -55,8 +53,8 @@ public final class TextSanitizer {
     }
 
     /**
-     * The journal reads this mark at the start of a line, and cuts long lines anywhere. It sends a
-     * line with 0 to all terminals.
+     * The journal reads this mark at the start of a line, and cuts long lines anywhere. It sends a line with 0 to all
+     * terminals.
      */
     private static boolean isSeverity(String text, int at) {
         return SEVERITY.matcher(text).region(at, text.length()).lookingAt();

@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes all threads of flip, and has a shared pool for work that may hang.
  *
- * <p>Every thread is a daemon, so none keeps the process from ending. An uncaught exception goes to
- * the log.
+ * <p>Every thread is a daemon, so none keeps the process from ending. An uncaught exception goes to the log.
  */
 public final class Threads {
     private static final ThreadFactory FACTORY = factory("flip-worker");
@@ -31,8 +30,7 @@ public final class Threads {
     public static final ExecutorService POOL = Executors.newCachedThreadPool(FACTORY);
 
     /** Only starts work, and never waits for it. */
-    static final ScheduledExecutorService TIMER =
-            Executors.newSingleThreadScheduledExecutor(FACTORY);
+    static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor(FACTORY);
 
     /** Exit code for an internal error, from sysexits.h. */
     private static final int EX_SOFTWARE = 70;
@@ -54,27 +52,22 @@ public final class Threads {
 
     /** Returns an executor with one thread of its own. After its shutdown it drops new tasks. */
     public static ScheduledThreadPoolExecutor scheduler(String name) {
-        return new ScheduledThreadPoolExecutor(
-                1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
+        return new ScheduledThreadPoolExecutor(1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
     }
 
     private static void logFailure(Thread thread, Throwable failure) {
         try {
             // Not a field: most commands never log, and should not wait for the log to start.
-            LoggerFactory.getLogger(Threads.class)
-                    .error("thread {} has failed", thread.getName(), failure);
+            LoggerFactory.getLogger(Threads.class).error("thread {} has failed", thread.getName(), failure);
         } catch (LinkageError e) {
             haltForMissingCode(e);
         }
     }
 
-    /**
-     * Ends a process that cannot even load the code of its log. The service manager starts another.
-     */
+    /** Ends a process that cannot even load the code of its log. The service manager starts another. */
     public static void haltForMissingCode(LinkageError cause) {
         try {
-            System.err.println(
-                    "flip: cannot load its code, and ends. Was the jar overwritten? " + cause);
+            System.err.println("flip: cannot load its code, and ends. Was the jar overwritten? " + cause);
         } finally {
             Runtime.getRuntime().halt(EX_SOFTWARE);
         }
@@ -97,17 +90,15 @@ public final class Threads {
     }
 
     /**
-     * Runs a task on another thread when a child process has ended. {@link Process#onExit} is only
-     * the last resort: it needs Java's common pool. That pool may have a single thread, and a
-     * plugin may block it.
+     * Runs a task on another thread when a child process has ended. {@link Process#onExit} is only the last resort: it
+     * needs Java's common pool. That pool may have a single thread, and a plugin may block it.
      */
     public static void onExit(Process process, Runnable task) {
         try {
-            POOL.execute(
-                    () -> {
-                        awaitExit(process);
-                        task.run();
-                    });
+            POOL.execute(() -> {
+                awaitExit(process);
+                task.run();
+            });
         } catch (OutOfMemoryError noThread) {
             Future<?> unused = process.onExit().thenRun(task);
         }

@@ -13,9 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A connected Unix datagram socket, which the JDK lacks. The first one loads JNA. Not thread-safe.
- */
+/** A connected Unix datagram socket, which the JDK lacks. The first one loads JNA. Not thread-safe. */
 public final class UnixDatagramSocket implements Closeable {
     private static final short AF_UNIX = 1;
 
@@ -25,8 +23,7 @@ public final class UnixDatagramSocket implements Closeable {
 
         void connect(int socket, byte[] address, int length) throws LastErrorException;
 
-        void send(int socket, byte[] message, NativeLong length, int flags)
-                throws LastErrorException;
+        void send(int socket, byte[] message, NativeLong length, int flags) throws LastErrorException;
 
         void close(int socket);
     }
@@ -50,7 +47,10 @@ public final class UnixDatagramSocket implements Closeable {
             name[0] = 0;
         }
         byte[] address = new byte[Short.BYTES + name.length + (isAbstract ? 0 : 1)];
-        ByteBuffer.wrap(address).order(ByteOrder.nativeOrder()).putShort(AF_UNIX).put(name);
+        ByteBuffer.wrap(address)
+                .order(ByteOrder.nativeOrder())
+                .putShort(AF_UNIX)
+                .put(name);
         UnixDatagramSocket socket = null;
         try {
             socket = new UnixDatagramSocket(libc());

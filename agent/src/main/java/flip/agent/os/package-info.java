@@ -1,6 +1,6 @@
 /**
- * The operating system: threads, processes, signals, file permissions, interfaces, IP addresses and
- * host names. Also the escaping of text for shells and terminals.
+ * The operating system: threads, processes, signals, file permissions, interfaces, IP addresses and host names. Also
+ * the escaping of text for shells and terminals.
  *
  * <p>May use the core.
  */

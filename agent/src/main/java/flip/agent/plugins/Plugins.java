@@ -40,9 +40,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The plugins of this host. A driver or listener that throws is switched off until the agent
- * restarts. One that hangs is switched off until its call returns, because the network may have
- * been the cause. Thread-safe.
+ * The plugins of this host. A driver or listener that throws is switched off until the agent restarts. One that hangs
+ * is switched off until its call returns, because the network may have been the cause. Thread-safe.
  */
 public final class Plugins {
     /** Time to load a jar, for a start or stop, and for a call of a listener. */
@@ -109,9 +108,8 @@ public final class Plugins {
         requireTrusted(folder);
         requireTrusted(jar);
         Map<String, Plugin> found = new TreeMap<>();
-        for (Plugin plugin :
-                ServiceLoader.load(
-                        Plugin.class, new URLClassLoader(new URL[] {jar.toUri().toURL()}))) {
+        for (Plugin plugin : ServiceLoader.load(
+                Plugin.class, new URLClassLoader(new URL[] {jar.toUri().toURL()}))) {
             found.put(plugin.name(), plugin);
         }
         if (found.isEmpty()) {
@@ -127,10 +125,10 @@ public final class Plugins {
         if (link.isEmpty() || target.isEmpty()) {
             throw new IOException("cannot find the owner of " + path);
         }
-        Optional<FileAccess> open =
-                link.filter(FileAccess::isForeign).or(() -> target.filter(FileAccess::isOpen));
+        Optional<FileAccess> open = link.filter(FileAccess::isForeign).or(() -> target.filter(FileAccess::isOpen));
         if (open.isPresent()) {
-            throw new IOException("other users can change it: run `" + open.get().remedy() + "`");
+            throw new IOException(
+                    "other users can change it: run `" + open.get().remedy() + "`");
         }
     }
 
@@ -151,13 +149,10 @@ public final class Plugins {
         if (off.containsKey(name)) {
             return;
         }
-        call(
-                        name,
-                        callTimeout,
-                        () -> {
-                            plugin.start(context);
-                            return plugin;
-                        })
+        call(name, callTimeout, () -> {
+                    plugin.start(context);
+                    return plugin;
+                })
                 .ifPresent(it -> started.put(name, it));
         if (late.remove(name) != null) {
             switchOff(name, "it did not start within " + callTimeout.toSeconds() + " s");
@@ -170,22 +165,14 @@ public final class Plugins {
                 .forEach((name, plugin) -> start(name, plugin, new NoAgent()));
     }
 
-    /**
-     * Stops all plugins that have started, side by side. A listener first gets its pending calls.
-     */
+    /** Stops all plugins that have started, side by side. A listener first gets its pending calls. */
     public void stop() {
         CountDownLatch done = new CountDownLatch(started.size());
         started.forEach(
-                (name, plugin) ->
-                        listeners
-                                .getOrDefault(name, Threads.POOL)
-                                .execute(() -> stop(name, plugin, done)));
+                (name, plugin) -> listeners.getOrDefault(name, Threads.POOL).execute(() -> stop(name, plugin, done)));
         if (!Uninterruptibles.awaitUninterruptibly(done, callTimeout)) {
             Events.of(EventCode.PLUGIN_FAILED)
-                    .publish(
-                            "these plugins did not stop within {} s: {}",
-                            callTimeout.toSeconds(),
-                            started.keySet());
+                    .publish("these plugins did not stop within {} s: {}", callTimeout.toSeconds(), started.keySet());
         }
     }
 
@@ -196,10 +183,7 @@ public final class Plugins {
         } catch (Exception e) {
             Events.of(EventCode.PLUGIN_FAILED)
                     .with("plugin", name)
-                    .publish(
-                            "plugin {} failed to stop: {}",
-                            name,
-                            TextSanitizer.printable(e.toString()));
+                    .publish("plugin {} failed to stop: {}", name, TextSanitizer.printable(e.toString()));
         } finally {
             started.remove(name);
             done.countDown();
@@ -253,28 +237,22 @@ public final class Plugins {
 
     private void publish(String name, Consumer<Plugin.Listener> news) {
         String part = name + " (listener)";
-        if (!off.containsKey(name)
-                && !isOff(part)
-                && byName.get(name) instanceof Plugin.Listener listener) {
+        if (!off.containsKey(name) && !isOff(part) && byName.get(name) instanceof Plugin.Listener listener) {
             call(part, callTimeout, Executors.callable(() -> news.accept(listener), true));
         }
     }
 
-    /**
-     * Has a plugin do the work of a script. One that is switched off still releases what it has.
-     */
+    /** Has a plugin do the work of a script. One that is switched off still releases what it has. */
     public CompletableFuture<RunOutcome> run(ScriptRun run) {
         return Threads.supplyAsync(() -> outcome(run));
     }
 
     /** Interrupts a call of a driver. */
     public void cancel(long run) {
-        working.computeIfPresent(
-                run,
-                (id, thread) -> {
-                    thread.interrupt();
-                    return null;
-                });
+        working.computeIfPresent(run, (id, thread) -> {
+            thread.interrupt();
+            return null;
+        });
     }
 
     private Optional<String> drive(Plugin.Driver driver, ScriptRun run, String what) {
@@ -288,9 +266,7 @@ public final class Plugins {
             if (Thread.currentThread().isInterrupted()) {
                 return Optional.of("ended early"); // A later call may have overtaken this one.
             }
-            return run.releases()
-                    ? driver.down(datum, run.environment())
-                    : driver.alive(datum, run.environment());
+            return run.releases() ? driver.down(datum, run.environment()) : driver.alive(datum, run.environment());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("ended early");
@@ -305,8 +281,7 @@ public final class Plugins {
         String datum = run.arguments().get(0);
         String what = name + " " + run.environment().get(ScriptEnvironment.SYSTEM) + " " + datum;
         if (!(byName.get(name) instanceof Plugin.Driver driver)) {
-            return new RunOutcome.NotStarted(
-                    "no plugin has the driver " + name + ": put its jar into plugins_dir");
+            return new RunOutcome.NotStarted("no plugin has the driver " + name + ": put its jar into plugins_dir");
         }
         if (run.leaseLeft().get().isNegative()) {
             return new RunOutcome.Unleased(Duration.ZERO, "the lease is over");
@@ -316,9 +291,8 @@ public final class Plugins {
         }
         Stopwatch watch = Stopwatch.createStarted();
 
-        Optional<String> failure =
-                call(name, run.timeLimit(), () -> drive(driver, run, what))
-                        .orElse(Optional.of("plugin " + name + " is switched off"));
+        Optional<String> failure = call(name, run.timeLimit(), () -> drive(driver, run, what))
+                .orElse(Optional.of("plugin " + name + " is switched off"));
         return failure.isPresent()
                 ? new RunOutcome.Failed(watch.elapsed(), TextSanitizer.printable(failure.get()))
                 : new RunOutcome.Succeeded(watch.elapsed());
@@ -338,9 +312,8 @@ public final class Plugins {
         } catch (ExecutionException e) {
             switchOff(name, TextSanitizer.printable(String.valueOf(e.getCause())));
         } catch (TimeoutException e) {
-            String sentence =
-                    "plugin %s is switched off while a call hangs: it did not answer within %d ms"
-                            .formatted(name, limit.toMillis());
+            String sentence = "plugin %s is switched off while a call hangs: it did not answer within %d ms"
+                    .formatted(name, limit.toMillis());
             if (late.putIfAbsent(name, sentence) == null) {
                 Events.of(EventCode.PLUGIN_FAILED).with("plugin", name).publish("{}", sentence);
             }
@@ -363,8 +336,7 @@ public final class Plugins {
     private boolean isOff(String name) {
         long now = System.nanoTime();
         return off.containsKey(name)
-                || calls.stream()
-                        .anyMatch(it -> it.name().equals(name) && now - it.dueNanos() >= 0);
+                || calls.stream().anyMatch(it -> it.name().equals(name) && now - it.dueNanos() >= 0);
     }
 
     private void switchOff(String name, String why) {

@@ -9,18 +9,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The only clock of the node. It never goes back. It stands still while the host is suspended, or
- * its virtual machine is paused. Only the time of day is corrected afterwards. So this class also
- * watches for jumps of that.
+ * The only clock of the node. It never goes back. It stands still while the host is suspended, or its virtual machine
+ * is paused. Only the time of day is corrected afterwards. So this class also watches for jumps of that.
  */
 public final class AgentClock {
     /** Longest time between two readings that still tells when the reading between them was. */
     private static final long BRACKET_NANOS = 1_000_000;
 
-    /**
-     * Most attempts at a reading. On a very busy host the next check compares a longer time
-     * instead.
-     */
+    /** Most attempts at a reading. On a very busy host the next check compares a longer time instead. */
     private static final int MAX_READINGS = 5;
 
     /** Shortest suspension that the uptime can show, because it has only two decimals. */
@@ -38,10 +34,7 @@ public final class AgentClock {
     private long wallAt;
 
     public AgentClock() {
-        this(
-                System::nanoTime,
-                () -> System.currentTimeMillis() * 1_000_000,
-                Path.of("/proc/uptime"));
+        this(System::nanoTime, () -> System.currentTimeMillis() * 1_000_000, Path.of("/proc/uptime"));
     }
 
     /**
@@ -71,8 +64,8 @@ public final class AgentClock {
     }
 
     /**
-     * Tells whether the wall clock has run ahead since the last check: by more than the limit, or
-     * because the host was suspended. Called before each use of a lease.
+     * Tells whether the wall clock has run ahead since the last check: by more than the limit, or because the host was
+     * suspended. Called before each use of a lease.
      */
     boolean wallRanAhead(Duration limit) {
         for (int reading = 0; reading < MAX_READINGS; reading++) {
@@ -103,16 +96,12 @@ public final class AgentClock {
     }
 
     /**
-     * Returns a function that tells the time left until then, by whichever clock shows the least.
-     * Other threads call it right before they act. They may be the first to run after a suspension,
-     * before any check.
+     * Returns a function that tells the time left until then, by whichever clock shows the least. Other threads call it
+     * right before they act. They may be the first to run after a suspension, before any check.
      */
     Supplier<Duration> left(Moment until) {
         long untilWall = wallAt + until.nanos() - monotonicAt;
         return () ->
-                Duration.ofNanos(
-                        Math.min(
-                                until.nanos() - nanoTime.getAsLong(),
-                                untilWall - wallNanos.getAsLong()));
+                Duration.ofNanos(Math.min(until.nanos() - nanoTime.getAsLong(), untilWall - wallNanos.getAsLong()));
     }
 }

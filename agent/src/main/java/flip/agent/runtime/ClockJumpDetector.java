@@ -5,9 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Thread that notices when the time of day jumps past the end of the lease while no event comes.
- * The host may have slept, and others may have taken over. The thread waits for a time of day, so
- * the kernel wakes it with the jump.
+ * Thread that notices when the time of day jumps past the end of the lease while no event comes. The host may have
+ * slept, and others may have taken over. The thread waits for a time of day, so the kernel wakes it with the jump.
  */
 final class ClockJumpDetector implements AutoCloseable {
     /** Two readings differ by up to a millisecond, because the time of day is rounded. */

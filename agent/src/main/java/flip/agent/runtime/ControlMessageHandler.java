@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Messages about keys and validation. They pass the node by, because a dump has all that the node
- * sees. Their header names only the sender. Only on the event loop.
+ * Messages about keys and validation. They pass the node by, because a dump has all that the node sees. Their header
+ * names only the sender. Only on the event loop.
  *
  * @param roster servers in force. A server that was removed gets no key
  * @param network sends a message to the configured address of a server
@@ -42,24 +42,23 @@ record ControlMessageHandler(
     }
 
     void send(ServerId to, Message.Body body) {
-        Header header =
-                new Header(
-                        self,
-                        0,
-                        0,
-                        0,
-                        0,
-                        0,
-                        0,
-                        0,
-                        0,
-                        new ConfigVersion(0, 0),
-                        Header.Wants.OUT,
-                        false,
-                        ImmutableSet.of(),
-                        Duration.ZERO,
-                        ReleaseProgress.NONE,
-                        OverdueGroups.NONE);
+        Header header = new Header(
+                self,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                new ConfigVersion(0, 0),
+                Header.Wants.OUT,
+                false,
+                ImmutableSet.of(),
+                Duration.ZERO,
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
         network.accept(to, new Message(header, body));
     }
 }

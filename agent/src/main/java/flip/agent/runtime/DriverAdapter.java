@@ -35,10 +35,7 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Passes the node's runs to the drivers, and renews the leases of what they hold. Only on the event
- * loop.
- */
+/** Passes the node's runs to the drivers, and renews the leases of what they hold. Only on the event loop. */
 final class DriverAdapter {
     /** Timers may fire early by this much. */
     private static final Duration SLACK = Duration.ofMillis(2);
@@ -62,10 +59,9 @@ final class DriverAdapter {
 
     private record Held(String driver, Moment until) {
         /**
-         * Tells whether there was a lease that has ended: the event loop paused, and others may
-         * have taken over. The driver then releases the data. If it paused, too, it does so before
-         * it serves again. Only a lease of the quorum, or a new {@code alive}, starts another
-         * lease.
+         * Tells whether there was a lease that has ended: the event loop paused, and others may have taken over. The
+         * driver then releases the data. If it paused, too, it does so before it serves again. Only a lease of the
+         * quorum, or a new {@code alive}, starts another lease.
          */
         boolean isOver(Moment now) {
             return !until.equals(Moment.NEVER) && !until.isAfter(now);
@@ -78,11 +74,7 @@ final class DriverAdapter {
      * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
      */
-    DriverAdapter(
-            DriverRegistry drivers,
-            Settings settings,
-            AgentClock clock,
-            Supplier<Moment> quorumLease) {
+    DriverAdapter(DriverRegistry drivers, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
         this.drivers = drivers;
         this.self = settings.self();
         this.clusterSpec = settings.clusterSpec();
@@ -105,9 +97,9 @@ final class DriverAdapter {
     }
 
     /**
-     * How long a driver may stay silent before it counts as hung: (L - G) / 2, at least 100 ms.
-     * When nothing on this server goes on, that is half of what is left of a lease, at least. So a
-     * hang is noticed before the lease ends, unless L - G is so short that the 100 ms apply.
+     * How long a driver may stay silent before it counts as hung: (L - G) / 2, at least 100 ms. When nothing on this
+     * server goes on, that is half of what is left of a lease, at least. So a hang is noticed before the lease ends,
+     * unless L - G is so short that the 100 ms apply.
      */
     private Duration answerLimit() {
         Timing timing = clusterSpec.configuration().timing();
@@ -115,17 +107,9 @@ final class DriverAdapter {
         return Comparators.max(half, MIN_ANSWER_TIMEOUT);
     }
 
-    /**
-     * Has a driver carry out a run, after it got a lease. The outcome, and a later loss, go to the
-     * callbacks.
-     */
+    /** Has a driver carry out a run, after it got a lease. The outcome, and a later loss, go to the callbacks. */
     void run(Run run, BiConsumer<Long, RunOutcome> ended, Consumer<Event> lost) {
-        log.debug(
-                "{} {}: driver {} gets the request {}",
-                run.system(),
-                run.datum(),
-                run.script(),
-                run.verb());
+        log.debug("{} {}: driver {} gets the request {}", run.system(), run.datum(), run.script(), run.verb());
         if (run.verb() == Verb.ALIVE) {
             Moment now = clock.now();
             SystemStep step = new SystemStep(run.system(), run.step());
@@ -139,8 +123,7 @@ final class DriverAdapter {
         drivers.run(
                 run,
                 runOutcome -> ended.accept(run.id(), runOutcome),
-                reason ->
-                        lost.accept(new Event.Lost(run.system(), run.datum(), run.step(), reason)));
+                reason -> lost.accept(new Event.Lost(run.system(), run.datum(), run.step(), reason)));
     }
 
     /**
@@ -217,8 +200,7 @@ final class DriverAdapter {
         Moment until = lease.until();
         // A lease of the quorum is passed on at once. It may be shorter than the agent's own from
         // before a change to stop. A lease of the agent's own is renewed now and then.
-        boolean due =
-                lease.own() ? !ownDue(held).isAfter(now.plus(SLACK)) : !until.equals(held.until());
+        boolean due = lease.own() ? !ownDue(held).isAfter(now.plus(SLACK)) : !until.equals(held.until());
         if (!until.isAfter(now) || !due || (lease.own() && held.isOver(now))) {
             return held;
         }

@@ -23,8 +23,7 @@ record FailoverPublisher(EventJournal journal) implements FailoverTracker.Listen
     @Override
     public void stalled(Failover failover) {
         journal.put(failover);
-        event(EventCode.FAILOVER_STALLED, failover)
-                .publish("{}; {}", failover.summary(), failover.gapText());
+        event(EventCode.FAILOVER_STALLED, failover).publish("{}; {}", failover.summary(), failover.gapText());
     }
 
     private static Events.Builder event(EventCode code, Failover failover) {

@@ -25,10 +25,7 @@ final class FailoverTimeline {
     private final Map<Stage, Mark> marks = new EnumMap<>(Stage.class);
     private final Moment agreed;
 
-    /**
-     * Time of day of the agreement. All others derive from it, so a clock that is set changes no
-     * gap.
-     */
+    /** Time of day of the agreement. All others derive from it, so a clock that is set changes no gap. */
     private final Instant agreedAt;
 
     FailoverTimeline(Moment agreed, Instant agreedAt) {
@@ -82,27 +79,22 @@ final class FailoverTimeline {
         return !start().equals(agreed) || !isMeasured(Stage.ACQUIRED);
     }
 
-    /**
-     * Names the setting behind the longest wait of a failover that has ended; empty if there is
-     * none.
-     */
+    /** Names the setting behind the longest wait of a failover that has ended; empty if there is none. */
     String advice(Cause cause, SystemSpec spec, Timing timing) {
         Moment free = Moment.later(agreed, at(Stage.RELEASED));
         Duration detection = agreed.since(start());
         Duration release = free.since(agreed);
         // The report of another server waits for the next ping.
-        Duration acquisition =
-                at(Stage.ACQUIRED)
-                        .since(free)
-                        .minus(
-                                isMeasured(Stage.ACQUIRED)
-                                        ? Duration.ZERO
-                                        : timing.gossipInterval());
+        Duration acquisition = at(Stage.ACQUIRED)
+                .since(free)
+                .minus(isMeasured(Stage.ACQUIRED) ? Duration.ZERO : timing.gossipInterval());
         if (cause == Cause.SERVER_DOWN && detection.compareTo(acquisition) >= 0) {
             return detection.compareTo(timing.longestBinding().multipliedBy(2).plus(NOTABLE)) > 0
                     ? "The servers agreed late. Look for a lost quorum, a pause, or a slow disk."
                     : "Most of the gap is ping_timeout (%d ms) plus guard (%d ms). Shorter ones fail over sooner, but need a steady network."
-                            .formatted(timing.pingTimeout().toMillis(), timing.guard().toMillis());
+                            .formatted(
+                                    timing.pingTimeout().toMillis(),
+                                    timing.guard().toMillis());
         }
         if (release.compareTo(NOTABLE) > 0 && release.compareTo(acquisition) >= 0) {
             return "Most of the gap was the release. A faster `down`, or a higher `parallel` for many data, shortens it.";
@@ -114,9 +106,9 @@ final class FailoverTimeline {
         }
         return switch (cause) {
             case UNHEALTHY ->
-                    "The gap lacks the time until the fault was found. A health check finds it sooner with a lower `interval` or `fall`.";
+                "The gap lacks the time until the fault was found. A health check finds it sooner with a lower `interval` or `fall`.";
             case DATUM_FAILED ->
-                    "The gap lacks the tries on the former owner. Lower `retries` or `retry_delay` end them sooner.";
+                "The gap lacks the tries on the former owner. Lower `retries` or `retry_delay` end them sooner.";
             default -> "";
         };
     }
@@ -140,6 +132,8 @@ final class FailoverTimeline {
     }
 
     private String time(Moment moment) {
-        return agreedAt.plus(moment.since(agreed)).truncatedTo(ChronoUnit.MILLIS).toString();
+        return agreedAt.plus(moment.since(agreed))
+                .truncatedTo(ChronoUnit.MILLIS)
+                .toString();
     }
 }

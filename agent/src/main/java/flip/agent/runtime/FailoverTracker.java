@@ -40,21 +40,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows each move of data until the new owner holds them. It only reads the node, and has no
- * clock, thread or file.
+ * Follows each move of data until the new owner holds them. It only reads the node, and has no clock, thread or file.
  *
- * <p>A failover opens with {@link Notice.Assigned}: all groups of a system that move in the same
- * way share one. If they get another target before they have arrived, the failover goes on, so that
- * its gap is the whole outage.
+ * <p>A failover opens with {@link Notice.Assigned}: all groups of a system that move in the same way share one. If they
+ * get another target before they have arrived, the failover goes on, so that its gap is the whole outage.
  *
- * <p>No server sees everything. The new owner sees the end; the others hear of it with the next
- * ping. A server that was not up meanwhile learns only the result, and reports no gap.
+ * <p>No server sees everything. The new owner sees the end; the others hear of it with the next ping. A server that was
+ * not up meanwhile learns only the result, and reports no gap.
  */
 final class FailoverTracker {
-    /**
-     * Time without an owner after which a failover is stalled. By then each server has told what it
-     * lacks.
-     */
+    /** Time without an owner after which a failover is stalled. By then each server has told what it lacks. */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
 
     /** Receiver of the failovers. */
@@ -119,11 +114,9 @@ final class FailoverTracker {
             if (notice instanceof Notice.Suspected suspected) {
                 MemberStatus member = node.members().get(suspected.server());
                 if (member != null) {
-                    silences.putIfAbsent(
-                            suspected.server(), new Silence(now.minus(member.silent()), now));
+                    silences.putIfAbsent(suspected.server(), new Silence(now.minus(member.silent()), now));
                 }
-            } else if (notice instanceof Notice.Voted voted
-                    && voted.change() instanceof Change.Out out) {
+            } else if (notice instanceof Notice.Voted voted && voted.change() instanceof Change.Out out) {
                 leftAt.putIfAbsent(out.server(), now);
             } else if (notice instanceof Notice.Accepted accepted) {
                 acceptedEpoch = accepted.view().epoch();
@@ -152,8 +145,7 @@ final class FailoverTracker {
     private void endSilences() {
         if (!silences.isEmpty()) {
             Map<ServerId, MemberStatus> members = node.members();
-            silences.keySet()
-                    .removeIf(id -> !plan.view().isUp(id) || isServing(id, members.get(id)));
+            silences.keySet().removeIf(id -> !plan.view().isUp(id) || isServing(id, members.get(id)));
         }
     }
 
@@ -173,21 +165,19 @@ final class FailoverTracker {
                 lapse = Optional.of(new Lapse(Moment.earlier(now, leaseUntil), plan));
             }
         } else {
-            lapse.filter(it -> it.at().isAfter(absentAt))
-                    .ifPresent(it -> openOutages(now, time, it));
+            lapse.filter(it -> it.at().isAfter(absentAt)).ifPresent(it -> openOutages(now, time, it));
             lapse = Optional.empty();
         }
         leaseUntil = Moment.later(leaseUntil, node.leaseUntil());
     }
 
     /**
-     * Records the data that this server released without a lease, and now takes again. Only now is
-     * it certain that no other server had them.
+     * Records the data that this server released without a lease, and now takes again. Only now is it certain that no
+     * other server had them.
      */
     private void openOutages(Moment now, Instant time, Lapse ended) {
         for (SystemSpec spec : plan.systems().values()) {
-            if (spec.policy() != SystemSpec.NoQuorumPolicy.STOP
-                    || spec.kind() == SystemSpec.Kind.REPLICATE) {
+            if (spec.policy() != SystemSpec.NoQuorumPolicy.STOP || spec.kind() == SystemSpec.Kind.REPLICATE) {
                 continue;
             }
             Set<String> groups = new LinkedHashSet<>();
@@ -201,18 +191,11 @@ final class FailoverTracker {
             }
             open.get(spec.name()).forEach(it -> groups.removeAll(it.groups));
             if (!groups.isEmpty()) {
-                FailoverTimeline timeline =
-                        new FailoverTimeline(ended.at(), time.minus(now.since(ended.at())));
+                FailoverTimeline timeline = new FailoverTimeline(ended.at(), time.minus(now.since(ended.at())));
                 timeline.missedAgreement();
                 timeline.mark(Stage.RELEASED, ended.at(), self, true);
                 OpenFailover outage =
-                        new OpenFailover(
-                                spec,
-                                groups,
-                                self,
-                                Cause.LEASE_LOST,
-                                self + " lost its lease",
-                                timeline);
+                        new OpenFailover(spec, groups, self, Cause.LEASE_LOST, self + " lost its lease", timeline);
                 outage.witnessed = true;
                 outage.retarget(now, List.of(self));
                 outage.obstacle =
@@ -224,7 +207,8 @@ final class FailoverTracker {
 
     private void assign(Moment now, Instant time, Plan before, Notice.Assigned assigned) {
         String system = assigned.system();
-        PlacedGroup sample = plan.groups().get(new DataGroupName(system, assigned.groups().get(0)));
+        PlacedGroup sample =
+                plan.groups().get(new DataGroupName(system, assigned.groups().get(0)));
         if (sample == null || sample.spec().kind() == SystemSpec.Kind.REPLICATE) {
             return;
         }
@@ -247,35 +231,27 @@ final class FailoverTracker {
         }
         // A server that came up before its role was known has acquired nothing.
         boolean hadOwner =
-                assigned.from().stream()
-                        .anyMatch(it -> !Primaries.lacksRole(sample.spec(), before.view(), it));
+                assigned.from().stream().anyMatch(it -> !Primaries.lacksRole(sample.spec(), before.view(), it));
         if (!groups.isEmpty() && hadOwner) {
-            OpenFailover failover =
-                    new OpenFailover(
-                            sample.spec(),
-                            groups,
-                            assigned.from().get(0),
-                            cause,
-                            cause == Cause.AGENT_FAILED
-                                    ? "the agent of "
-                                            + assigned.from().get(0)
-                                            + " died or hung, and its driver handed over"
-                                    : assigned.reason(),
-                            newTimeline(now, time));
+            OpenFailover failover = new OpenFailover(
+                    sample.spec(),
+                    groups,
+                    assigned.from().get(0),
+                    cause,
+                    cause == Cause.AGENT_FAILED
+                            ? "the agent of " + assigned.from().get(0) + " died or hung, and its driver handed over"
+                            : assigned.reason(),
+                    newTimeline(now, time));
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
             open.put(system, failover);
         }
     }
 
-    /**
-     * Begins when this server accepted the view: the former owner may act on it before this server
-     * does.
-     */
+    /** Begins when this server accepted the view: the former owner may act on it before this server does. */
     private FailoverTimeline newTimeline(Moment now, Instant time) {
-        boolean isFresh =
-                acceptedEpoch == plan.epoch()
-                        && acceptedAt.plus(plan.timing().pingTimeout()).isAfter(now);
+        boolean isFresh = acceptedEpoch == plan.epoch()
+                && acceptedAt.plus(plan.timing().pingTimeout()).isAfter(now);
         Moment agreed = isFresh ? acceptedAt : now;
         return new FailoverTimeline(agreed, time.minus(now.since(agreed)));
     }
@@ -284,10 +260,9 @@ final class FailoverTracker {
         View view = plan.view();
         for (ServerId from : assigned.from()) {
             if (!view.isAvailable(from)) {
-                boolean isDown =
-                        view.stateOf(from)
-                                .filter(it -> it.state() == ServerState.State.DOWN)
-                                .isPresent();
+                boolean isDown = view.stateOf(from)
+                        .filter(it -> it.state() == ServerState.State.DOWN)
+                        .isPresent();
                 MemberStatus member = node.members().get(from);
                 if (member != null && member.silentSinceLastWill()) {
                     return Cause.AGENT_FAILED;
@@ -298,17 +273,14 @@ final class FailoverTracker {
             if (placed.group().blockingConstraint(from).isPresent()) {
                 return Cause.ORDER;
             }
-            if (Leadership.lacksLock(placed.spec(), view, from)
-                    || Primaries.lacksRole(placed.spec(), view, from)) {
+            if (Leadership.lacksLock(placed.spec(), view, from) || Primaries.lacksRole(placed.spec(), view, from)) {
                 return Cause.LEADER_CHANGED;
             }
             if (view.isExcluded(from, assigned.system(), placed.group().name())) {
                 return Cause.DATUM_FAILED;
             }
             Fitness fitness = view.fitness(from, assigned.system());
-            if (fitness == Fitness.UNFIT
-                    || fitness == Fitness.RISING
-                    || fitness == Fitness.AVOIDED) {
+            if (fitness == Fitness.UNFIT || fitness == Fitness.RISING || fitness == Fitness.AVOIDED) {
                 return Cause.UNHEALTHY;
             }
         }
@@ -318,16 +290,9 @@ final class FailoverTracker {
         if (placed.spec().isFollower()) {
             return Cause.LEADER_CHANGED; // The new leader has reported before the former one.
         }
-        boolean isBack =
-                assigned.to().stream()
-                        .anyMatch(
-                                to ->
-                                        Placement.obstacle(
-                                                        placed.spec(),
-                                                        before.view(),
-                                                        to,
-                                                        placed.group())
-                                                .isPresent());
+        boolean isBack = assigned.to().stream()
+                .anyMatch(to -> Placement.obstacle(placed.spec(), before.view(), to, placed.group())
+                        .isPresent());
         return isBack ? Cause.FAILBACK : Cause.REBALANCE;
     }
 
@@ -420,11 +385,7 @@ final class FailoverTracker {
                 timeline.mark(Stage.LAST_HEARD, heard, from, true);
             }
             if (spec.policy() == SystemSpec.NoQuorumPolicy.STOP) {
-                timeline.mark(
-                        Stage.RELEASED,
-                        Moment.earlier(now, heard.plus(timing.pingTimeout())),
-                        from,
-                        true);
+                timeline.mark(Stage.RELEASED, Moment.earlier(now, heard.plus(timing.pingTimeout())), from, true);
             }
         }
 
@@ -452,18 +413,13 @@ final class FailoverTracker {
             changed = true;
             paused |= plan.revision().isPaused();
             if (to.isEmpty()) {
-                obstacle =
-                        spec.supervision()
-                                .follow()
-                                .map(
-                                        path ->
-                                                "The gap includes the wait for a leader of "
-                                                        + path
-                                                        + " on a fit server.")
-                                .orElse(
-                                        spec.hasRoleCheck()
-                                                ? "The gap includes the wait for a primary."
-                                                : "No server could take over. Look for a drain or a ban, or let one more server carry the system.");
+                obstacle = spec.supervision()
+                        .follow()
+                        .map(path -> "The gap includes the wait for a leader of " + path + " on a fit server.")
+                        .orElse(
+                                spec.hasRoleCheck()
+                                        ? "The gap includes the wait for a primary."
+                                        : "No server could take over. Look for a drain or a ban, or let one more server carry the system.");
             }
         }
 
@@ -526,11 +482,7 @@ final class FailoverTracker {
                     && (owner.settled() >= plan.epoch()
                             || placedGroups()
                                     .allMatch(
-                                            it ->
-                                                    owner.releaseProgress()
-                                                            .hasReleased(
-                                                                    plan.epoch(),
-                                                                    plan.indexOf(it))));
+                                            it -> owner.releaseProgress().hasReleased(plan.epoch(), plan.indexOf(it))));
         }
 
         private boolean isAcquired(Moment now, @Nullable MemberStatus owner) {
@@ -557,8 +509,7 @@ final class FailoverTracker {
         private boolean isStalled(Moment now, Map<ServerId, MemberStatus> members) {
             if (to.isEmpty()) {
                 // Between two leaders or primaries, the data are on no server.
-                return !(spec.isFollower() || spec.hasRoleCheck())
-                        || now.isAfter(waitsSince.plus(STALL_TIMEOUT));
+                return !(spec.isFollower() || spec.hasRoleCheck()) || now.isAfter(waitsSince.plus(STALL_TIMEOUT));
             }
             boolean isFree = timeline.has(Stage.RELEASED) || !plan.view().isUp(from);
             return isFree
@@ -590,18 +541,14 @@ final class FailoverTracker {
 
         private Stream<PlacedGroup> placedGroups() {
             return groups.stream()
-                    .flatMap(
-                            it ->
-                                    Stream.ofNullable(
-                                            plan.groups().get(new DataGroupName(spec.name(), it))));
+                    .flatMap(it -> Stream.ofNullable(plan.groups().get(new DataGroupName(spec.name(), it))));
         }
 
         private void listData() {
-            List<DatumName> listed =
-                    placedGroups()
-                            .flatMap(it -> it.group().data().stream())
-                            .map(it -> new DatumName(spec.name(), it.id()))
-                            .toList();
+            List<DatumName> listed = placedGroups()
+                    .flatMap(it -> it.group().data().stream())
+                    .map(it -> new DatumName(spec.name(), it.id()))
+                    .toList();
             if (!listed.isEmpty() && !listed.equals(data)) {
                 data = listed;
                 releasedHere = 0;
@@ -629,9 +576,7 @@ final class FailoverTracker {
                     ended ? Long.valueOf(timeline.gap().toMillis()) : null,
                     timeline.isEstimated() || cause.isAnnouncedLate(),
                     timeline.steps(),
-                    ended && obstacle.isEmpty()
-                            ? timeline.advice(cause, spec, plan.timing())
-                            : obstacle);
+                    ended && obstacle.isEmpty() ? timeline.advice(cause, spec, plan.timing()) : obstacle);
         }
     }
 }

@@ -14,29 +14,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Events of this host that wait for the node. They keep their order: the node ignores a loss until
- * it knows that the datum's {@code alive} has ended. Only the results of checks go first.
+ * Events of this host that wait for the node. They keep their order: the node ignores a loss until it knows that the
+ * datum's {@code alive} has ended. Only the results of checks go first.
  *
- * <p>Thousands of reports may come at once. A step for each takes too long, and so does one step
- * for all. Both would delay the pings, and the release at the end of a lease (I3). So each turn of
- * the event loop passes one batch, and packets and timers come in between.
+ * <p>Thousands of reports may come at once. A step for each takes too long, and so does one step for all. Both would
+ * delay the pings, and the release at the end of a lease (I3). So each turn of the event loop passes one batch, and
+ * packets and timers come in between.
  */
 final class Inbox {
     /** Size of a full batch. Results of checks do not count. */
     private static final int BATCH_SIZE = 256;
 
-    /**
-     * Limit of the reports that a turn leaves waiting. In an endless flood, the batches grow
-     * instead.
-     */
+    /** Limit of the reports that a turn leaves waiting. In an endless flood, the batches grow instead. */
     private static final int MAX_WAITING = 16_384;
 
     /** With more active runs than this, it pays to wait a little for a fuller batch. */
     private static final int MANY_RUNS = 64;
 
     /**
-     * Length of that wait. A fuller batch starts more runs at once, so a driver lists the addresses
-     * of the host less often.
+     * Length of that wait. A fuller batch starts more runs at once, so a driver lists the addresses of the host less
+     * often.
      */
     private static final Duration BATCH_DELAY = Duration.ofMillis(5);
 

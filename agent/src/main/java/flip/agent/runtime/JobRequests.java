@@ -19,10 +19,7 @@ final class JobRequests {
 
     private JobRequests() {}
 
-    /**
-     * The request that starts a job with this file. Waits for the lookup of its user, and throws if
-     * that fails.
-     */
+    /** The request that starts a job with this file. Waits for the lookup of its user, and throws if that fails. */
     static Run alive(Run run, Path file, Supervision job) throws IOException {
         List<String> command = new ArrayList<>(List.of(file.toString()));
         command.addAll(job.run().arguments());

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends link probes on the interfaces of addresses, and tells the node whose probes arrive.
  *
- * <p>Rounds run on the event loop, which has the keys. Sockets are opened and closed elsewhere:
- * joining or leaving a group may wait for seconds while the kernel changes an interface.
+ * <p>Rounds run on the event loop, which has the keys. Sockets are opened and closed elsewhere: joining or leaving a
+ * group may wait for seconds while the kernel changes an interface.
  */
 final class LinkProber implements AutoCloseable {
     /** Datagrams that a socket may bring in a round beyond one for each server. Bounds a flood. */
@@ -66,11 +66,10 @@ final class LinkProber implements AutoCloseable {
     synchronized void use(List<ProbedInterface> links) {
         if (!closed) {
             List<Target> next = bind(links);
-            node.execute(
-                    () -> {
-                        targets = next;
-                        resume();
-                    });
+            node.execute(() -> {
+                targets = next;
+                resume();
+            });
         }
     }
 
@@ -97,10 +96,7 @@ final class LinkProber implements AutoCloseable {
                 Binding binding = new Binding(link.device().getIndex(), source, link.port());
                 try {
                     LinkSocket kept = unused.remove(binding);
-                    LinkSocket socket =
-                            kept != null
-                                    ? kept
-                                    : new LinkSocket(link.device(), source, link.port());
+                    LinkSocket socket = kept != null ? kept : new LinkSocket(link.device(), source, link.port());
                     sockets.put(binding, socket);
                     ofLink.add(socket);
                 } catch (IOException e) {
@@ -124,28 +120,22 @@ final class LinkProber implements AutoCloseable {
 
     private void round() {
         // The step comes first: it renews the salt if this machine was copied.
-        boolean running =
-                node.dispatch(
-                        new Event.LinksProbed(
-                                targets.stream()
-                                        .map(this::receive)
-                                        .collect(ImmutableList.toImmutableList())));
+        boolean running = node.dispatch(
+                new Event.LinksProbed(targets.stream().map(this::receive).collect(ImmutableList.toImmutableList())));
         scheduled = running && !targets.isEmpty();
         if (scheduled) {
             sentOn = new HashSet<>();
             targets.forEach(this::send);
             Future<?> unused =
-                    loop.schedule(
-                            () -> node.execute(this::round),
-                            LinkProbe.PERIOD.toNanos(),
-                            TimeUnit.NANOSECONDS);
+                    loop.schedule(() -> node.execute(this::round), LinkProbe.PERIOD.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
     private LinkProbe receive(Target target) {
         ProbedInterface link = target.link();
         String name = link.device().getName();
-        List<Server> servers = List.copyOf(node.clusterSpec().configuration().roster().servers());
+        List<Server> servers =
+                List.copyOf(node.clusterSpec().configuration().roster().servers());
         Set<String> payloads = new HashSet<>();
         for (LinkSocket socket : target.sockets()) {
             try {
@@ -157,17 +147,12 @@ final class LinkProber implements AutoCloseable {
                 log.debug("link probes on {} are not read: {}", name, e.toString());
             }
         }
-        List<ServerId> heard =
-                servers.stream()
-                        .map(Server::id)
-                        .filter(it -> !it.equals(self) && payloads.contains(payload(it)))
-                        .toList();
+        List<ServerId> heard = servers.stream()
+                .map(Server::id)
+                .filter(it -> !it.equals(self) && payloads.contains(payload(it)))
+                .toList();
         return new LinkProbe(
-                name,
-                link.segment(),
-                link.systems(),
-                sentOn.contains(name),
-                ImmutableSortedSet.copyOf(heard));
+                name, link.segment(), link.systems(), sentOn.contains(name), ImmutableSortedSet.copyOf(heard));
     }
 
     private void send(Target target) {

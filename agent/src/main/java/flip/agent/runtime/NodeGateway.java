@@ -38,13 +38,12 @@ public final class NodeGateway implements ClusterAccess {
 
     /** The node that runs now. Throws {@link IllegalStateException} before the first. */
     public RunningNode running() {
-        return running.orElseThrow(
-                () -> new IllegalStateException("the agent is starting; try again"));
+        return running.orElseThrow(() -> new IllegalStateException("the agent is starting; try again"));
     }
 
     /**
-     * Asks the node, and waits for the answer. The snapshot is then at least as new as the answer,
-     * so a status shows the effect of a command that has ended.
+     * Asks the node, and waits for the answer. The snapshot is then at least as new as the answer, so a status shows
+     * the effect of a command that has ended.
      */
     public <T> T query(Function<RunningNode, T> question) {
         RunningNode present = running();
@@ -74,11 +73,10 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public Optional<Agreed> agreed() {
-        return query(
-                present -> {
-                    NodeLoop loop = present.node();
-                    return inForce(new Agreed(loop.view(), loop.clusterSpec(), loop.isLeased()));
-                });
+        return query(present -> {
+            NodeLoop loop = present.node();
+            return inForce(new Agreed(loop.view(), loop.clusterSpec(), loop.isLeased()));
+        });
     }
 
     @Override
@@ -91,51 +89,40 @@ public final class NodeGateway implements ClusterAccess {
 
     private static Optional<Agreed> inForce(Agreed agreed) {
         return Optional.of(agreed)
-                .filter(
-                        it ->
-                                it.view().isFormed()
-                                        && ClusterSpecCache.isOf(it.view(), it.clusterSpec()));
+                .filter(it -> it.view().isFormed() && ClusterSpecCache.isOf(it.view(), it.clusterSpec()));
     }
 
     @Override
     public Optional<String> whyNot(ClusterSpec next) {
         return query(
-                present ->
-                        present.node()
-                                .node()
-                                .whyNotPropose(present.node().now(), next.configuration()));
+                present -> present.node().node().whyNotPropose(present.node().now(), next.configuration()));
     }
 
     @Override
     public CompletableFuture<Notice.ProposalEnded> propose(long base, ClusterSpec next) {
         CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
-        submit(
-                present -> {
-                    present.node().expectProposal(next.configuration().configVersion(), ended);
-                    present.node().dispatch(new Event.Propose(base, next.configuration().text()));
-                });
+        submit(present -> {
+            present.node().expectProposal(next.configuration().configVersion(), ended);
+            present.node().dispatch(new Event.Propose(base, next.configuration().text()));
+        });
         return ended;
     }
 
     @Override
     public void fileRead(ClusterSpec file) {
-        submit(
-                present ->
-                        present.node().dispatch(new Event.ConfigRead(file.configuration().text())));
+        submit(present -> present.node()
+                .dispatch(new Event.ConfigRead(file.configuration().text())));
     }
 
     @Override
     public boolean hasArrived(List<Move> moves) {
         List<Move> placed = moves.stream().filter(it -> !it.to().isEmpty()).toList();
-        ImmutableSet<DatumName> names =
-                placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
-        return query(
-                present -> {
-                    Node node = present.node().node();
-                    return placed.stream()
-                                    .allMatch(it -> node.plan().owners(it.datum()).equals(it.to()))
-                            && node.held(names).size() == names.size();
-                });
+        ImmutableSet<DatumName> names = placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
+        return query(present -> {
+            Node node = present.node().node();
+            return placed.stream().allMatch(it -> node.plan().owners(it.datum()).equals(it.to()))
+                    && node.held(names).size() == names.size();
+        });
     }
 
     @Override

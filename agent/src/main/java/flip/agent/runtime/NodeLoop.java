@@ -51,8 +51,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node on its event loop. Each event reaches the node here, and the node's calls are carried
- * out from here. No other code touches the node.
+ * Runs a node on its event loop. Each event reaches the node here, and the node's calls are carried out from here. No
+ * other code touches the node.
  */
 public final class NodeLoop implements World {
     private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
@@ -81,8 +81,7 @@ public final class NodeLoop implements World {
     private final List<String> unsafe;
     private final CompletableFuture<NodeExit> nodeExit = new CompletableFuture<>();
     private final NoticePublisher notices = new NoticePublisher();
-    private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals =
-            new HashMap<>();
+    private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals = new HashMap<>();
     private Optional<SealedEndpoint> endpoint = Optional.empty();
 
     /** Cluster spec in force; that of the file until a view and its configuration are known. */
@@ -123,36 +122,26 @@ public final class NodeLoop implements World {
         this.addresses = addresses;
         this.slowReleases = new SlowReleases(settings.dataDir());
         this.unsafe = nodeServices.unsafe(settings);
-        this.driverAdapter =
-                new DriverAdapter(nodeServices.drivers(), settings, clock, node::leaseUntil);
-        this.watchAdapter =
-                new WatchAdapter(nodeServices.watch(), settings, clock, node::leaseUntil);
+        this.driverAdapter = new DriverAdapter(nodeServices.drivers(), settings, clock, node::leaseUntil);
+        this.watchAdapter = new WatchAdapter(nodeServices.watch(), settings, clock, node::leaseUntil);
         this.duplicateDetector = new DuplicateAddressDetector(nodeServices.watch(), node::held);
         this.nodeServices = nodeServices;
-        this.starter =
-                new RunDispatcher(this, nodeServices, driverAdapter, duplicateDetector, inbox);
+        this.starter = new RunDispatcher(this, nodeServices, driverAdapter, duplicateDetector, inbox);
         this.plan = node.plan();
-        this.failovers =
-                new FailoverTracker(
-                        settings.self(),
-                        node,
-                        nodeServices.journal().abandonFailovers(),
-                        new FailoverPublisher(nodeServices.journal()));
+        this.failovers = new FailoverTracker(
+                settings.self(),
+                node,
+                nodeServices.journal().abandonFailovers(),
+                new FailoverPublisher(nodeServices.journal()));
         HookContext access = nodeServices.access(settings.self(), this, () -> plan);
         this.health = new HealthChecks(access);
         this.hooks = new Hooks(access, name -> node.stateOf(name) == HoldingState.ALIVE);
-        this.controlMessages =
-                nodeServices.controlMessages(settings.self(), this::clusterSpec, this::transmit);
+        this.controlMessages = nodeServices.controlMessages(settings.self(), this::clusterSpec, this::transmit);
         this.recorded = nodeServices.stepRecorder().recorded(this);
-        this.disk =
-                new DiskWriter(
-                        stateFile,
-                        loop,
-                        number -> guarded(() -> dispatch(new Event.Persisted(number))),
-                        nodeServices.broken());
+        this.disk = new DiskWriter(
+                stateFile, loop, number -> guarded(() -> dispatch(new Event.Persisted(number))), nodeServices.broken());
         this.snapshots = new SnapshotPublisher(loop, this::capture);
-        this.clockJumpDetector =
-                new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
+        this.clockJumpDetector = new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
     }
 
     /** Completed when the node has ended. */
@@ -162,21 +151,17 @@ public final class NodeLoop implements World {
 
     /** Starts the node. Messages that came in before are lost, as on any network. */
     void start(SealedEndpoint bound) {
-        execute(
-                () -> {
-                    endpoint = Optional.of(bound);
-                    nodeServices.elections().attach(new ElectionAccess());
-                    nodeServices.watch().setEventListener(this::submit);
+        execute(() -> {
+            endpoint = Optional.of(bound);
+            nodeServices.elections().attach(new ElectionAccess());
+            nodeServices.watch().setEventListener(this::submit);
 
-                    refreshClusterSpec(); // A view may have been agreed before a restart.
-                    dispatch(new Event.Ticked());
-                    // The time until this first step was the start of the agent, and no pause.
-                    untold.removeIf(
-                            it ->
-                                    it instanceof Notice.Told told
-                                            && told.code() == Notice.Code.PROCESS_PAUSED);
-                    nodeServices.drivers().setListener(this::submit);
-                });
+            refreshClusterSpec(); // A view may have been agreed before a restart.
+            dispatch(new Event.Ticked());
+            // The time until this first step was the start of the agent, and no pause.
+            untold.removeIf(it -> it instanceof Notice.Told told && told.code() == Notice.Code.PROCESS_PAUSED);
+            nodeServices.drivers().setListener(this::submit);
+        });
     }
 
     /** Queues an event for the node. Any thread may call this. */
@@ -195,23 +180,22 @@ public final class NodeLoop implements World {
             nodeServices.elections().received(payload);
             return;
         }
-        guarded(
-                () -> {
-                    try {
-                        Message message = Wire.decode(payload);
-                        if (endpoint.isEmpty() || controlMessages.take(message)) {
-                            return;
-                        }
-                        if (way == PayloadReceiver.Transport.DATAGRAM) {
-                            // First, because the answer needs the address.
-                            addresses.received(from, message);
-                        }
-                        dispatch(new Event.Received(message));
-                    } catch (WireException e) {
-                        log.debug("packet from {}: {}", from, e.getMessage());
-                        endpoint.ifPresent(bound -> bound.refused(from));
-                    }
-                });
+        guarded(() -> {
+            try {
+                Message message = Wire.decode(payload);
+                if (endpoint.isEmpty() || controlMessages.take(message)) {
+                    return;
+                }
+                if (way == PayloadReceiver.Transport.DATAGRAM) {
+                    // First, because the answer needs the address.
+                    addresses.received(from, message);
+                }
+                dispatch(new Event.Received(message));
+            } catch (WireException e) {
+                log.debug("packet from {}: {}", from, e.getMessage());
+                endpoint.ifPresent(bound -> bound.refused(from));
+            }
+        });
     }
 
     Moment now() {
@@ -249,16 +233,10 @@ public final class NodeLoop implements World {
                 clusterSpec,
                 node.ownFile(),
                 new NodeSnapshot.Probes(
-                        node.healthProblems(),
-                        node.links(),
-                        node.linkProblems(),
-                        List.copyOf(addresses.lostPaths())));
+                        node.healthProblems(), node.links(), node.linkProblems(), List.copyOf(addresses.lostPaths())));
     }
 
-    /**
-     * Time left of the lease as of the last step; not positive without one. Any thread may call
-     * this.
-     */
+    /** Time left of the lease as of the last step; not positive without one. Any thread may call this. */
     public Duration remainingLease() {
         return leaseLeft.get();
     }
@@ -383,8 +361,8 @@ public final class NodeLoop implements World {
     }
 
     /**
-     * Wraps each task on the event loop. Netty would log an exception and go on, with a node that
-     * took half a step or that nothing wakes any more.
+     * Wraps each task on the event loop. Netty would log an exception and go on, with a node that took half a step or
+     * that nothing wakes any more.
      */
     private void guarded(Runnable task) {
         try {
@@ -412,8 +390,7 @@ public final class NodeLoop implements World {
         for (Notice notice : due) {
             notices.publish(notice);
             if (notice instanceof Notice.ProposalEnded ended) {
-                Optional.ofNullable(proposals.remove(ended.proposed()))
-                        .ifPresent(it -> it.complete(ended));
+                Optional.ofNullable(proposals.remove(ended.proposed())).ifPresent(it -> it.complete(ended));
             }
         }
         try {
@@ -561,16 +538,13 @@ public final class NodeLoop implements World {
         @Override
         public void refreshState(Runnable done) {
             // E1: a driver that has ended sends the last will, so the lease may be void.
-            inbox.afterDriverEnds(
-                    () ->
-                            guarded(
-                                    () -> {
-                                        if (!over && compareClocks()) {
-                                            dispatch(new Event.Ticked());
-                                        }
-                                        publishElectionState();
-                                        done.run();
-                                    }));
+            inbox.afterDriverEnds(() -> guarded(() -> {
+                if (!over && compareClocks()) {
+                    dispatch(new Event.Ticked());
+                }
+                publishElectionState();
+                done.run();
+            }));
         }
 
         @Override

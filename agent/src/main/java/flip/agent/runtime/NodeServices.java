@@ -63,8 +63,6 @@ public record NodeServices(
 
     /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */
     List<String> unsafe(Settings settings) {
-        return settings.unsafe().isEmpty()
-                ? keys.unsafeForNewCluster().stream().toList()
-                : settings.unsafe();
+        return settings.unsafe().isEmpty() ? keys.unsafeForNewCluster().stream().toList() : settings.unsafe();
     }
 }

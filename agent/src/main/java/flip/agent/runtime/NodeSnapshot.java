@@ -48,9 +48,7 @@ public record NodeSnapshot(
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /**
-     * Age above which the node counts as stalled: ping_timeout, after which the others suspect it.
-     */
+    /** Age above which the node counts as stalled: ping_timeout, after which the others suspect it. */
     public Duration maxAge() {
         return clusterSpec.configuration().timing().pingTimeout();
     }

@@ -54,8 +54,8 @@ final class NodeTimer {
     }
 
     /**
-     * After a pause, first reads what waits on the sockets, so that no server is suspected too
-     * early. The event loop reads between two rounds of tasks.
+     * After a pause, first reads what waits on the sockets, so that no server is suspected too early. The event loop
+     * reads between two rounds of tasks.
      */
     private void ended() {
         if (clock.now().since(dueAt).compareTo(PAUSE_THRESHOLD) > 0) {

@@ -38,10 +38,7 @@ final class NoticePublisher {
         }
         // The first view may be an old one from the disk.
         if (notice instanceof Notice.Installed installed && before.isFormed()) {
-            installed
-                    .view()
-                    .serverStates()
-                    .forEach((id, state) -> publishChange(before, id, state));
+            installed.view().serverStates().forEach((id, state) -> publishChange(before, id, state));
         }
     }
 
@@ -85,11 +82,11 @@ final class NoticePublisher {
                     .with("round", chosen.round().ballot());
         }
         if (notice instanceof Notice.Installed installed) {
-            return Events.of(EventCode.VIEW_INSTALLED).with("epoch", installed.view().epoch());
+            return Events.of(EventCode.VIEW_INSTALLED)
+                    .with("epoch", installed.view().epoch());
         }
         if (notice instanceof Notice.IncarnationStarted started) {
-            return Events.of(EventCode.INCARNATION_STARTED)
-                    .with("incarnation", started.incarnation());
+            return Events.of(EventCode.INCARNATION_STARTED).with("incarnation", started.incarnation());
         }
         if (notice instanceof Notice.ConfigDiffers differs) {
             return Events.of(EventCode.CONFIG_DIFFERS)
@@ -97,18 +94,15 @@ final class NoticePublisher {
                     .with("version", differs.version());
         }
         if (notice instanceof Notice.Revised revised) {
-            return Events.of(
-                            revised.isPaused()
-                                    ? EventCode.CLUSTER_PAUSED
-                                    : EventCode.CONFIG_CHANGED)
+            return Events.of(revised.isPaused() ? EventCode.CLUSTER_PAUSED : EventCode.CONFIG_CHANGED)
                     .with("revision", revised.revision());
         }
         throw new AssertionError("no event for " + notice);
     }
 
     /**
-     * Sentence for a notice. Votes and changes get shorter words than their records have. For
-     * configurations that differ it names the keys.
+     * Sentence for a notice. Votes and changes get shorter words than their records have. For configurations that
+     * differ it names the keys.
      */
     static String sentence(Notice notice) {
         if (notice instanceof Notice.ConfigDiffers differs) {
@@ -143,7 +137,8 @@ final class NoticePublisher {
 
     private static String words(Change change) {
         if (change instanceof Change.Up up) {
-            return up.server() + " comes up with incarnation " + up.incarnation().number();
+            return up.server() + " comes up with incarnation "
+                    + up.incarnation().number();
         }
         if (change instanceof Change.Down down) {
             return down.server()
@@ -155,15 +150,14 @@ final class NoticePublisher {
             return leaving.server() + " is leaving, and hands over what it has released";
         }
         if (change instanceof Change.Out out) {
-            return out.server() + " leaves, before incarnation " + out.incarnation().number();
+            return out.server() + " leaves, before incarnation "
+                    + out.incarnation().number();
         }
         if (change instanceof Change.Admit admit) {
             return admit.server()
                     + (admit.identity() == admit.formerIdentity()
                             ? " becomes a voter"
-                            : admit.formerIdentity() == 0
-                                    ? " comes in"
-                                    : " comes in with another data_dir");
+                            : admit.formerIdentity() == 0 ? " comes in" : " comes in with another data_dir");
         }
         if (change instanceof Change.Configure configure) {
             return "revision " + configure.configVersion().version() + " comes into force";
@@ -175,7 +169,8 @@ final class NoticePublisher {
             return words(set);
         }
         if (change instanceof Change.Exclude exclude) {
-            return group(exclude.exclusion()) + " is not given to " + exclude.exclusion().server();
+            return group(exclude.exclusion()) + " is not given to "
+                    + exclude.exclusion().server();
         }
         if (change instanceof Change.Include include) {
             return group(include.exclusion())
@@ -202,9 +197,8 @@ final class NoticePublisher {
     }
 
     private static List<String> unfitSystems(Change.SetConditions set) {
-        return List.copyOf(
-                Maps.filterValues(set.conditions().health(), it -> it.fitness() == Fitness.UNFIT)
-                        .keySet());
+        return List.copyOf(Maps.filterValues(set.conditions().health(), it -> it.fitness() == Fitness.UNFIT)
+                .keySet());
     }
 
     /** Tells whether a notice is only a step towards a more important line, or repeats a vote. */
@@ -216,13 +210,9 @@ final class NoticePublisher {
             return again || isBookkeeping(voted.change()) || voted.vote() instanceof Vote.NotYet;
         }
         if (notice instanceof Notice.Installed installed) {
-            boolean again =
-                    installed.view().serverStates().equals(lastView.serverStates())
-                            && (!installed.view().exclusions().equals(lastView.exclusions())
-                                    || !installed
-                                            .view()
-                                            .conditions()
-                                            .equals(lastView.conditions()));
+            boolean again = installed.view().serverStates().equals(lastView.serverStates())
+                    && (!installed.view().exclusions().equals(lastView.exclusions())
+                            || !installed.view().conditions().equals(lastView.conditions()));
             lastView = installed.view();
             return again;
         }
@@ -236,7 +226,6 @@ final class NoticePublisher {
     /** Of all votes on conditions, only one on a new "unfit" is worth a line. */
     private boolean isBookkeeping(Change change) {
         return change instanceof Change.SetConditions set
-                && unfitSystems(set).stream()
-                        .allMatch(it -> lastView.fitness(set.server(), it) == Fitness.UNFIT);
+                && unfitSystems(set).stream().allMatch(it -> lastView.fitness(set.server(), it) == Fitness.UNFIT);
     }
 }

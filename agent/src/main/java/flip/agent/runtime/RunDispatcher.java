@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Passes each run to its script or driver. Some first wait for an answer: whether an address is
- * free, or where the program of a job is. Only on the event loop.
+ * Passes each run to its script or driver. Some first wait for an answer: whether an address is free, or where the
+ * program of a job is. Only on the event loop.
  */
 final class RunDispatcher {
     /** Runs that wait for an answer. */
@@ -60,22 +60,17 @@ final class RunDispatcher {
     }
 
     private void lookForProgram(Run run) {
-        String late =
-                "the folder of "
-                        + run.supervision().run().name()
-                        + run.supervision()
-                                .user()
-                                .map(user -> ", or the lookup of user " + user + ",")
-                                .orElse("")
-                        + " does not answer";
-        Future<?> unused =
-                Threads.supplyAsync(() -> prepareJob(run))
-                        .exceptionally(fault -> PreparedJob.refused(run, fault.toString()))
-                        .completeOnTimeout(
-                                PreparedJob.refused(run, late),
-                                run.limit().toMillis(),
-                                TimeUnit.MILLISECONDS)
-                        .thenAccept(job -> answered(job.request(), job.refusal()));
+        String late = "the folder of "
+                + run.supervision().run().name()
+                + run.supervision()
+                        .user()
+                        .map(user -> ", or the lookup of user " + user + ",")
+                        .orElse("")
+                + " does not answer";
+        Future<?> unused = Threads.supplyAsync(() -> prepareJob(run))
+                .exceptionally(fault -> PreparedJob.refused(run, fault.toString()))
+                .completeOnTimeout(PreparedJob.refused(run, late), run.limit().toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(job -> answered(job.request(), job.refusal()));
     }
 
     private record PreparedJob(Run request, Optional<String> refusal) {
@@ -98,24 +93,21 @@ final class RunDispatcher {
 
     /** Any thread may call this. */
     private void answered(Run run, Optional<String> refusal) {
-        loop.execute(
-                () -> {
-                    // If the lease has ended meanwhile, the node cancels the run.
-                    if (loop.dispatch(new Event.Ticked()) && waiting.remove(run.id())) {
-                        refusal.ifPresentOrElse(
-                                why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)),
-                                () -> start(run));
-                    }
-                });
+        loop.execute(() -> {
+            // If the lease has ended meanwhile, the node cancels the run.
+            if (loop.dispatch(new Event.Ticked()) && waiting.remove(run.id())) {
+                refusal.ifPresentOrElse(
+                        why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)), () -> start(run));
+            }
+        });
     }
 
     private void start(Run run) {
         Latency latency = run.verb() == Verb.ALIVE ? Latency.ALIVE : Latency.DOWN;
-        BiConsumer<Long, RunOutcome> ended =
-                (id, outcome) -> {
-                    inbox.runEnded(id, outcome);
-                    latency.record(outcome.took());
-                };
+        BiConsumer<Long, RunOutcome> ended = (id, outcome) -> {
+            inbox.runEnded(id, outcome);
+            latency.record(outcome.took());
+        };
         if (run.resourceAgent() instanceof ResourceAgent.Driver) {
             drivers.run(run, ended, loop::submit);
         } else {

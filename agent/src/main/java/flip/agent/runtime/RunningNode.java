@@ -90,23 +90,17 @@ public final class RunningNode implements AutoCloseable {
     private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
 
     /**
-     * Loads the persistent state, opens the port, and starts the node. If one of that fails, the
-     * message of the exception is one line.
+     * Loads the persistent state, opens the port, and starts the node. If one of that fails, the message of the
+     * exception is one line.
      */
     public RunningNode(
-            Settings settings,
-            StateFile file,
-            EventLoopGroup group,
-            AgentClock clock,
-            NodeServices nodeServices)
+            Settings settings, StateFile file, EventLoopGroup group, AgentClock clock, NodeServices nodeServices)
             throws IOException {
         Optional<PersistentState> persistentState = loadState(file);
         long seed = new SecureRandom().nextLong();
         log.info("seed {}", seed);
         ClusterConfig configuration = settings.clusterSpec().configuration();
-        NodeStart nodeStart =
-                new NodeStart(
-                        settings.self(), clock.now(), seed, configuration.text(), persistentState);
+        NodeStart nodeStart = new NodeStart(settings.self(), clock.now(), seed, configuration.text(), persistentState);
         nodeServices.stepRecorder().nodeStarts(nodeStart);
         Node core = core(nodeStart, settings, nodeServices.clusterSpecs(), file);
         InetSocketAddress at = listenAt(settings);
@@ -119,20 +113,18 @@ public final class RunningNode implements AutoCloseable {
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
         linkProber = new LinkProber(settings.self(), node, endpoint, loop);
-        HostMonitor.Findings before =
-                HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), at.getAddress());
-        hostMonitor =
-                new HostMonitor(
-                        settings.self(),
-                        at.getAddress(),
-                        settings.clusterSpec(),
-                        before,
-                        nodeServices.drivers(),
-                        nodeServices.scripts()::whyNotRun,
-                        found -> {
-                            linkProber.use(found.probed());
-                            node.execute(() -> onFindings(found));
-                        });
+        HostMonitor.Findings before = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), at.getAddress());
+        hostMonitor = new HostMonitor(
+                settings.self(),
+                at.getAddress(),
+                settings.clusterSpec(),
+                before,
+                nodeServices.drivers(),
+                nodeServices.scripts()::whyNotRun,
+                found -> {
+                    linkProber.use(found.probed());
+                    node.execute(() -> onFindings(found));
+                });
         hostMonitor.setValidationListener(node::submit);
         node.setHostMonitor(hostMonitor);
         watch.setLinkListener(hostMonitor::linksChange);
@@ -145,19 +137,13 @@ public final class RunningNode implements AutoCloseable {
         hostMonitor.start(watch::isReady);
     }
 
-    /**
-     * Tells the node which addresses are misplaced here, and which systems this host cannot hold.
-     */
+    /** Tells the node which addresses are misplaced here, and which systems this host cannot hold. */
     private void onFindings(HostMonitor.Findings found) {
         present = found.present();
         hostMonitor.setOutdated(
-                found.absent().stream()
-                        .filter(node.node()::isOutdated)
-                        .collect(ImmutableSet.toImmutableSet()));
+                found.absent().stream().filter(node.node()::isOutdated).collect(ImmutableSet.toImmutableSet()));
         ImmutableSet<DatumName> now =
-                found.present().stream()
-                        .filter(node.node()::isStranded)
-                        .collect(ImmutableSet.toImmutableSet());
+                found.present().stream().filter(node.node()::isStranded).collect(ImmutableSet.toImmutableSet());
         now.forEach(name -> node.submit(new Event.Found(name.system(), name.datum())));
         returning = Sets.intersection(misplaced, now).immutableCopy();
         misplaced = now;
@@ -168,15 +154,10 @@ public final class RunningNode implements AutoCloseable {
     /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
     private void lookAfterHeld(ImmutableSet<DatumName> absent) {
         ImmutableSet<DatumName> before = gone;
-        gone =
-                absent.stream()
-                        .filter(node.watch()::holds)
-                        .filter(
-                                name ->
-                                        !node.node()
-                                                .isOutdated(
-                                                        name)) // It may be on its former interface.
-                        .collect(ImmutableSet.toImmutableSet());
+        gone = absent.stream()
+                .filter(node.watch()::holds)
+                .filter(name -> !node.node().isOutdated(name)) // It may be on its former interface.
+                .collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
             node.submit(new Event.Removed(name.system(), name.datum()));
@@ -184,14 +165,12 @@ public final class RunningNode implements AutoCloseable {
         removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
     }
 
-    private static Node core(
-            NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)
+    private static Node core(NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)
             throws IOException {
         try {
             return nodeStart.node(settings.clusterSpec(), clusterSpecs);
         } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    file.path() + ": " + e.getMessage() + "; run the version that wrote it");
+            throw new IOException(file.path() + ": " + e.getMessage() + "; run the version that wrote it");
         }
     }
 
@@ -220,18 +199,13 @@ public final class RunningNode implements AutoCloseable {
     /** Problems of this host that any thread may ask for. That may take milliseconds. */
     public List<Problem> hostProblems() {
         List<Problem> problems = new ArrayList<>(hostMonitor.problems());
-        endpoint.problem()
-                .ifPresent(it -> problems.add(Problem.of(ProblemCode.LISTEN_ADDRESS_LOST, it)));
+        endpoint.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.LISTEN_ADDRESS_LOST, it)));
         watch.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.WATCH_FAILED, it)));
         plugins.problems().forEach(it -> problems.add(Problem.of(ProblemCode.PLUGIN_FAILED, it)));
-        returning.forEach(
-                name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
-        removedNanos
-                .keySet()
-                .forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
+        returning.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
+        removedNanos.keySet().forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
         if (!snapshot().view().isFormed()) {
-            present.forEach(
-                    name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
+            present.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
         }
         problems.addAll(node.slowReleases().warnings());
         return problems;
@@ -246,10 +220,7 @@ public final class RunningNode implements AutoCloseable {
         node.submit(event);
     }
 
-    /**
-     * Stops the node, and returns whether its last state is on the disk. Only then may another node
-     * use the disk.
-     */
+    /** Stops the node, and returns whether its last state is on the disk. Only then may another node use the disk. */
     public boolean stopAndFinishDisk() {
         stop();
         return node.disk().close(SWITCH_WRITE_TIMEOUT);
@@ -278,9 +249,7 @@ public final class RunningNode implements AutoCloseable {
             throw new IOException(file.path() + ": " + tooNew.reason());
         }
         if (stateFileContent instanceof StateFileContent.Damaged damaged) {
-            file.setAside(
-                    "it is damaged: " + damaged.reason() + "; this server joins as a new one",
-                    Optional.empty());
+            file.setAside("it is damaged: " + damaged.reason() + "; this server joins as a new one", Optional.empty());
         }
         if (stateFileContent instanceof StateFileContent.Payload payload) {
             try {
@@ -289,30 +258,27 @@ public final class RunningNode implements AutoCloseable {
                 if (Wire.isStateOfOtherVersion(payload.bytes())) {
                     // The file is whole. Setting it aside would forget promises that are still
                     // valid.
-                    throw new IOException(
-                            file.path()
-                                    + ": "
-                                    + e.getMessage()
-                                    + "; run the version that wrote it");
+                    throw new IOException(file.path() + ": " + e.getMessage() + "; run the version that wrote it");
                 }
                 file.setAside(
-                        "it is damaged: " + e.getMessage() + "; this server joins as a new one",
-                        Optional.empty());
+                        "it is damaged: " + e.getMessage() + "; this server joins as a new one", Optional.empty());
             }
         }
         return Optional.empty();
     }
 
     private static InetSocketAddress listenAt(Settings settings) throws IOException {
-        Server self =
-                settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
+        Server self = settings.clusterSpec()
+                .configuration()
+                .roster()
+                .find(settings.self())
+                .orElseThrow();
         try {
             return new InetSocketAddress(ListenAddress.of(settings.bindHost()), self.port());
         } catch (UnknownHostException e) {
-            throw new IOException(
-                    "cannot listen: "
-                            + settings.bindHost()
-                            + " has no address; set `ip` or `bind` to an address of this host");
+            throw new IOException("cannot listen: "
+                    + settings.bindHost()
+                    + " has no address; set `ip` or `bind` to an address of this host");
         }
     }
 }

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the node's script runs to the script runner. What a script prints is logged here. Its
- * outcome is logged by the node.
+ * Passes the node's script runs to the script runner. What a script prints is logged here. Its outcome is logged by the
+ * node.
  */
 public final class ScriptAdapter {
     private static final Logger log = LoggerFactory.getLogger("flip.scripts");
@@ -65,17 +65,13 @@ public final class ScriptAdapter {
                                 run.verb() == Verb.ALIVE ? leaseLeft : ScriptRun.NO_LEASE,
                                 run.supervision().user()),
                         line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line))
-                .exceptionally(
-                        fault ->
-                                new RunOutcome.Failed(
-                                        Duration.ZERO, "the run failed inside flip: " + fault))
+                .exceptionally(fault -> new RunOutcome.Failed(Duration.ZERO, "the run failed inside flip: " + fault))
                 .thenAccept(outcome -> ended.accept(run.id(), outcome));
     }
 
     /** Tells why a script or driver cannot be started. Empty if it can. */
     Optional<String> whyNotRun(String script) {
-        return !script.startsWith(ResourceAgent.PLUGIN)
-                        && runner.find(script) instanceof Found.Missing nothing
+        return !script.startsWith(ResourceAgent.PLUGIN) && runner.find(script) instanceof Found.Missing nothing
                 ? Optional.of(nothing.reason())
                 : Optional.empty();
     }
@@ -89,8 +85,6 @@ public final class ScriptAdapter {
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
-        return run.script().startsWith(ResourceAgent.PLUGIN)
-                ? plugins.run(run)
-                : runner.run(run, sink);
+        return run.script().startsWith(ResourceAgent.PLUGIN) ? plugins.run(run) : runner.run(run, sink);
     }
 }

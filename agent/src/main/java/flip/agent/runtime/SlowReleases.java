@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Data whose last {@code down} took longer than {@code guard}. After a cut, two servers would hold
- * them (I3). The list is kept in data_dir, because most releases happen when the agent stops.
+ * Data whose last {@code down} took longer than {@code guard}. After a cut, two servers would hold them (I3). The list
+ * is kept in data_dir, because most releases happen when the agent stops.
  *
  * <p>Only on the event loop, except for the constructor and {@link #close}.
  */
@@ -80,13 +80,11 @@ final class SlowReleases implements AutoCloseable {
     /** Takes the configuration in force, and forgets what is harmless under it. */
     void use(ClusterSpec spec) {
         guard = spec.configuration().timing().guard();
-        relyingOnDown =
-                spec.systems().values().stream()
-                        .flatMap(SlowReleases::relyingOnDown)
-                        .collect(ImmutableSet.toImmutableSet());
-        systemsWithScripts =
-                ImmutableSet.copyOf(
-                        Maps.filterValues(spec.systems(), it -> it.has(Step.SCRIPTS)).keySet());
+        relyingOnDown = spec.systems().values().stream()
+                .flatMap(SlowReleases::relyingOnDown)
+                .collect(ImmutableSet.toImmutableSet());
+        systemsWithScripts = ImmutableSet.copyOf(
+                Maps.filterValues(spec.systems(), it -> it.has(Step.SCRIPTS)).keySet());
         if (slow.entrySet().removeIf(it -> !isTooSlow(it.getKey(), it.getValue()))) {
             scheduleWrite();
         }
@@ -94,8 +92,7 @@ final class SlowReleases implements AutoCloseable {
 
     void begins(Run run) {
         // One step of each datum is measured. Scripts are slower than a driver.
-        if (run.step()
-                == (systemsWithScripts.contains(run.system()) ? Step.SCRIPTS : Step.DRIVER)) {
+        if (run.step() == (systemsWithScripts.contains(run.system()) ? Step.SCRIPTS : Step.DRIVER)) {
             runs.put(run.id(), run);
         }
     }
@@ -133,10 +130,7 @@ final class SlowReleases implements AutoCloseable {
         }
         return system.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .filter(
-                        datum ->
-                                system.isLaterStep(Step.SCRIPTS)
-                                        || !ResourceAgentReader.isLeased(datum))
+                .filter(datum -> system.isLaterStep(Step.SCRIPTS) || !ResourceAgentReader.isLeased(datum))
                 .map(datum -> new DatumName(system.name(), datum.id()));
     }
 
@@ -151,16 +145,16 @@ final class SlowReleases implements AutoCloseable {
                 .filter(it -> isTooSlow(it.getKey(), it.getValue()))
                 .sorted(Map.Entry.comparingByValue())
                 .forEachOrdered(it -> slowest.put(it.getKey().system(), it));
-        return slowest.values().stream().map(it -> warning(it.getKey(), it.getValue())).toList();
+        return slowest.values().stream()
+                .map(it -> warning(it.getKey(), it.getValue()))
+                .toList();
     }
 
     private Problem warning(DatumName name, Duration took) {
         String message =
                 "the last down of %s took %d ms, longer than the guard of %d ms: after a cut, two servers would hold it"
                         .formatted(name, took.toMillis(), guard.toMillis());
-        return Problem.of(ProblemCode.RELEASE_SLOW, message)
-                .withDatum(name)
-                .with("duration_ms", took.toMillis());
+        return Problem.of(ProblemCode.RELEASE_SLOW, message).withDatum(name).with("duration_ms", took.toMillis());
     }
 
     private void scheduleWrite() {
@@ -172,15 +166,7 @@ final class SlowReleases implements AutoCloseable {
     private void write() {
         isWritePending.set(false);
         StringBuilder text = new StringBuilder();
-        slow.forEach(
-                (name, took) ->
-                        text.append(
-                                name.system()
-                                        + "\t"
-                                        + name.datum()
-                                        + "\t"
-                                        + took.toMillis()
-                                        + "\n"));
+        slow.forEach((name, took) -> text.append(name.system() + "\t" + name.datum() + "\t" + took.toMillis() + "\n"));
         try {
             file.write(text.toString());
         } catch (DataDirException e) {

@@ -11,9 +11,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Publishes snapshots of the node, so that no reader waits for it.
  *
- * <p>A snapshot is taken in a task of its own: right after a change of view or data, within {@link
- * #MAX_DELAY} of any other step, and at least twice in ping_timeout. Only {@link #latest} may be
- * called off the event loop.
+ * <p>A snapshot is taken in a task of its own: right after a change of view or data, within {@link #MAX_DELAY} of any
+ * other step, and at least twice in ping_timeout. Only {@link #latest} may be called off the event loop.
  */
 final class SnapshotPublisher {
     private static final Duration MAX_DELAY = Duration.ofMillis(100);

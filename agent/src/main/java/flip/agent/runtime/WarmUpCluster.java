@@ -45,15 +45,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cluster of three servers in memory, in which one fails a check, crashes and leaves. Takeovers are
- * rare, and Java loads and links code when it first runs. So this cluster runs that code before the
- * first real takeover. It has no clock, socket, disk or script, and does not reach the node of this
- * server.
+ * Cluster of three servers in memory, in which one fails a check, crashes and leaves. Takeovers are rare, and Java
+ * loads and links code when it first runs. So this cluster runs that code before the first real takeover. It has no
+ * clock, socket, disk or script, and does not reach the node of this server.
  */
 public final class WarmUpCluster {
     /** Addresses and ports are there because they must be. Nothing is ever sent to them. */
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             {
               "quorum": 2, "gossip_interval": 1000, "ping_timeout": 1500,
               "servers": {
@@ -68,8 +66,7 @@ public final class WarmUpCluster {
             }
             """;
 
-    private static final List<ServerId> SERVERS =
-            List.of(new ServerId("a"), new ServerId("b"), new ServerId("c"));
+    private static final List<ServerId> SERVERS = List.of(new ServerId("a"), new ServerId("b"), new ServerId("c"));
 
     /** Enough for each kind of takeover. With more, Java would compile megabytes of code. */
     private static final int MOVES = 3;
@@ -106,8 +103,7 @@ public final class WarmUpCluster {
     public static void begin() {
         Thread thread = Threads.create("flip-warm-up", () -> play(MOVES, TIMEOUT, RESTS));
         thread.setUncaughtExceptionHandler(
-                (where, cause) ->
-                        log.warn("the warm-up failed, so the first takeover takes longer", cause));
+                (where, cause) -> log.warn("the warm-up failed, so the first takeover takes longer", cause));
         thread.start();
     }
 
@@ -212,16 +208,14 @@ public final class WarmUpCluster {
 
         void start() {
             ClusterSpecReader reader = new AgreedSpecReader(id);
-            node =
-                    Optional.of(
-                            new Node(
-                                    id,
-                                    DocumentDraft.first(reader.read(CONFIGURATION)),
-                                    reader,
-                                    persistentState,
-                                    random.split(),
-                                    now,
-                                    Rules.ALL));
+            node = Optional.of(new Node(
+                    id,
+                    DocumentDraft.first(reader.read(CONFIGURATION)),
+                    reader,
+                    persistentState,
+                    random.split(),
+                    now,
+                    Rules.ALL));
             failovers = node.map(it -> new FailoverTracker(id, it, 0, this));
             happens(new Event.Ticked());
         }
@@ -247,8 +241,7 @@ public final class WarmUpCluster {
         }
 
         void check(Fitness fitness) {
-            Event.Checked finding =
-                    new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up");
+            Event.Checked finding = new Event.Checked("s", fitness, fitness == Fitness.FIT ? "" : "a warm-up");
             happens(new Event.Reported(ImmutableList.of(finding)));
             await(() -> node.orElseThrow().view().fitness(id, "s") == fitness);
         }
@@ -271,17 +264,14 @@ public final class WarmUpCluster {
 
         @Override
         public void send(ServerId to, Message message) {
-            OpenResult openResult =
-                    opener.open(sealer.seal(Wire.encode(message)), Sealer.MAX_FRAME_BYTES);
+            OpenResult openResult = opener.open(sealer.seal(Wire.encode(message)), Sealer.MAX_FRAME_BYTES);
             if (!(openResult instanceof OpenResult.Payload payload)) {
                 throw new AssertionError("cannot open our own packet: " + openResult);
             }
             try {
-                Objects.requireNonNull(players.get(to))
-                        .happens(new Event.Received(Wire.decode(payload.bytes())));
+                Objects.requireNonNull(players.get(to)).happens(new Event.Received(Wire.decode(payload.bytes())));
             } catch (WireException e) {
-                throw new AssertionError(
-                        "cannot read what this version has written: " + message, e);
+                throw new AssertionError("cannot read what this version has written: " + message, e);
             }
         }
 
@@ -297,8 +287,7 @@ public final class WarmUpCluster {
 
         @Override
         public void run(Run run) {
-            Event.Report end =
-                    new Event.RunEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
+            Event.Report end = new Event.RunEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
             happens(new Event.Reported(ImmutableList.of(end)));
         }
 

@@ -19,10 +19,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Tells the address watch which addresses this server holds, from the end of each {@code alive} to
- * the begin of {@code down}, and until when it may announce them. That is the end of the quorum's
- * lease. After that another server may have the addresses, and its clients must not be drawn away.
- * Only on the event loop.
+ * Tells the address watch which addresses this server holds, from the end of each {@code alive} to the begin of
+ * {@code down}, and until when it may announce them. That is the end of the quorum's lease. After that another server
+ * may have the addresses, and its clients must not be drawn away. Only on the event loop.
  */
 final class WatchAdapter {
     /** A lease that grew by less than this part of L is not passed on. */
@@ -34,10 +33,7 @@ final class WatchAdapter {
     private final Supplier<Moment> quorumLease;
     private final Map<Long, Run> alives = new TreeMap<>();
 
-    /**
-     * Addresses from the end of {@code alive} to the begin of {@code down}, with the step that
-     * holds each.
-     */
+    /** Addresses from the end of {@code alive} to the begin of {@code down}, with the step that holds each. */
     private final Map<DatumName, Step> held = new TreeMap<>();
 
     private ClusterSpec clusterSpec;
@@ -49,8 +45,7 @@ final class WatchAdapter {
      * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
      */
-    WatchAdapter(
-            AddressWatch watch, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
+    WatchAdapter(AddressWatch watch, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
         this.watch = watch;
         this.self = settings.self();
         this.clock = clock;
@@ -81,9 +76,7 @@ final class WatchAdapter {
 
     private String configOf(Run run) {
         SystemSpec spec = clusterSpec.systems().get(run.system());
-        return spec == null
-                ? run.configJson()
-                : WatchedAddresses.configForWatch(spec, run.configJson());
+        return spec == null ? run.configJson() : WatchedAddresses.configForWatch(spec, run.configJson());
     }
 
     private boolean isWatched(Run run) {
@@ -100,8 +93,7 @@ final class WatchAdapter {
      * @return the run; with {@code FLIP_ANNOUNCED=1} if the script need not announce
      */
     Run beforeScript(Run run) {
-        return alives.containsKey(run.id())
-                        && watch.expect(run.system(), run.datum(), configOf(run))
+        return alives.containsKey(run.id()) && watch.expect(run.system(), run.datum(), configOf(run))
                 ? run.withVariable("FLIP_ANNOUNCED", "1")
                 : run;
     }
@@ -130,8 +122,7 @@ final class WatchAdapter {
         Moment now = clock.now();
         Duration length = clusterSpec.configuration().timing().pingTimeout();
         Moment until = quorumLease.get();
-        if (until.isAfter(now)
-                && until.since(announceUntil).toNanos() > length.toNanos() / RENEWAL_DIVISOR) {
+        if (until.isAfter(now) && until.since(announceUntil).toNanos() > length.toNanos() / RENEWAL_DIVISOR) {
             announceUntil = until;
             watch.renew(until.since(now));
         }

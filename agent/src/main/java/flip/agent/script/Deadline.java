@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * Moment at which a task runs, and which may be moved. Moving it to later wakes no thread. That
- * happens with every heartbeat, and each wake-up costs more than the work. Thread-safe.
+ * Moment at which a task runs, and which may be moved. Moving it to later wakes no thread. That happens with every
+ * heartbeat, and each wake-up costs more than the work. Thread-safe.
  */
 public final class Deadline {
     private final ProcessThreads threads;

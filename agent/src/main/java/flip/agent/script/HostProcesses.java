@@ -25,9 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes of this host, by the mark of their run. A search for a mark reads the environment of
- * every process. When a lease ends, many runs are ended at once, so one search serves all callers
- * that asked before it began.
+ * Processes of this host, by the mark of their run. A search for a mark reads the environment of every process. When a
+ * lease ends, many runs are ended at once, so one search serves all callers that asked before it began.
  */
 final class HostProcesses {
     /** Environment variable that has the mark. */
@@ -39,16 +38,15 @@ final class HostProcesses {
     private static final int MAX_BYTES = 512 * 1024;
 
     /**
-     * Longest wait for the processes of other users. One that hangs on a file system blocks each
-     * read of its environment, and any user can arrange that.
+     * Longest wait for the processes of other users. One that hangs on a file system blocks each read of its
+     * environment, and any user can arrange that.
      */
     private static final Duration FOREIGN_TIMEOUT = Duration.ofMillis(200);
 
     /** Longest wait for the search as a configured user, which needs a process. */
     private static final Duration ACCOUNT_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Pattern GREP_MATCH =
-            Pattern.compile("(?<![^\0])(/proc/\\d{1,9})/environ:([^\0]*\0)");
+    private static final Pattern GREP_MATCH = Pattern.compile("(?<![^\0])(/proc/\\d{1,9})/environ:([^\0]*\0)");
 
     private static final Logger log = LoggerFactory.getLogger(HostProcesses.class);
 
@@ -104,22 +102,22 @@ final class HostProcesses {
     }
 
     /**
-     * Has a user read the marks of its own processes. The agent itself would need CAP_SYS_PTRACE,
-     * which opens a way out of the sandbox.
+     * Has a user read the marks of its own processes. The agent itself would need CAP_SYS_PTRACE, which opens a way out
+     * of the sandbox.
      */
     private static void searchAs(Account account, Map<String, List<ProcessHandle>> marked) {
-        List<String> files =
-                ProcFs.numbered(ProcFs.ALL).stream()
-                        .filter(process -> owner(process).equals(Optional.of(account.uid())))
-                        .map(process -> process + "/environ")
-                        .toList();
+        List<String> files = ProcFs.numbered(ProcFs.ALL).stream()
+                .filter(process -> owner(process).equals(Optional.of(account.uid())))
+                .map(process -> process + "/environ")
+                .toList();
         if (files.isEmpty()) {
             return;
         }
         List<String> grep = new ArrayList<>(List.of("grep", "-Hasz", "-m1", "^" + VARIABLE + "="));
         grep.addAll(files);
         // The exit code tells nothing: a process may have ended, or none may have a mark.
-        String output = ProcessLauncher.run(account.command(grep), ACCOUNT_TIMEOUT).output();
+        String output =
+                ProcessLauncher.run(account.command(grep), ACCOUNT_TIMEOUT).output();
         if (!output.isEmpty() && !output.contains("\0")) {
             log.warn("children of scripts of user {} may be missed: {}", account.name(), output);
         }
@@ -166,20 +164,18 @@ final class HostProcesses {
 
         /** A setuid program runs as root, but any user chooses its environment. */
         private boolean isStartedByItsOwner(Path process) {
-            return ProcFs.text(process.resolve("status"))
-                    .contains("\nUid:\t" + own.orElse("") + "\t");
+            return ProcFs.text(process.resolve("status")).contains("\nUid:\t" + own.orElse("") + "\t");
         }
 
         private void readForeign(List<Path> foreign, Map<String, List<ProcessHandle>> marked) {
-            Runnable reading =
-                    () -> {
-                        long bytes = 0;
-                        for (int at = 0; at < foreign.size() && bytes < MAX_BYTES; at++) {
-                            String environment = ProcFs.text(foreign.get(at).resolve("environ"));
-                            note(foreign.get(at), environment, marked);
-                            bytes += environment.length();
-                        }
-                    };
+            Runnable reading = () -> {
+                long bytes = 0;
+                for (int at = 0; at < foreign.size() && bytes < MAX_BYTES; at++) {
+                    String environment = ProcFs.text(foreign.get(at).resolve("environ"));
+                    note(foreign.get(at), environment, marked);
+                    bytes += environment.length();
+                }
+            };
             reader = Threads.create("flip-processes", reading);
             try {
                 reader.start();
@@ -196,17 +192,13 @@ final class HostProcesses {
         }
 
         /** Notes the mark of a process, if it has one. */
-        private static void note(
-                Path process, String environment, Map<String, List<ProcessHandle>> marked) {
+        private static void note(Path process, String environment, Map<String, List<ProcessHandle>> marked) {
             // A search by the pattern would take much longer.
             int at = ("\0" + environment).indexOf("\0" + VARIABLE + "=");
             Matcher mark = MARK.matcher(environment);
             if (at >= 0 && mark.region(at, environment.length()).lookingAt()) {
                 ProcFs.handle(process)
-                        .ifPresent(
-                                marked.computeIfAbsent(
-                                                mark.group(1), its -> new CopyOnWriteArrayList<>())
-                                        ::add);
+                        .ifPresent(marked.computeIfAbsent(mark.group(1), its -> new CopyOnWriteArrayList<>())::add);
             }
         }
     }

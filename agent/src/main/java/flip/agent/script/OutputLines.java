@@ -4,10 +4,7 @@ import flip.agent.os.TextSanitizer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/**
- * Turns what a script prints into lines, limited in length and number. A last line says how much
- * was dropped.
- */
+/** Turns what a script prints into lines, limited in length and number. A last line says how much was dropped. */
 public final class OutputLines {
     static final int MAX_LINE_BYTES = 1024;
     static final int MAX_LINES = 200;
@@ -60,9 +57,8 @@ public final class OutputLines {
             endLine();
         }
         if (droppedBytes > 0) {
-            sink.accept(
-                    "(%,d bytes more were dropped: a run may print %d lines, %d KiB and %d bytes a line)"
-                            .formatted(droppedBytes, MAX_LINES, MAX_BYTES / 1024, MAX_LINE_BYTES));
+            sink.accept("(%,d bytes more were dropped: a run may print %d lines, %d KiB and %d bytes a line)"
+                    .formatted(droppedBytes, MAX_LINES, MAX_BYTES / 1024, MAX_LINE_BYTES));
         }
     }
 

@@ -15,11 +15,10 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Output of one run, read until the process has ended and no longer.
  *
- * <p>This is a named pipe instead of the one that the JDK makes, for two reasons. First, a child in
- * the background may keep the output open long after the script has ended. Here the agent writes a
- * mark of its own behind the output when the process ends, so nobody waits for that child. Second,
- * the JDK reads the rest of its own pipe into memory without a limit when a process ends, and a
- * child that still prints keeps refilling it.
+ * <p>This is a named pipe instead of the one that the JDK makes, for two reasons. First, a child in the background may
+ * keep the output open long after the script has ended. Here the agent writes a mark of its own behind the output when
+ * the process ends, so nobody waits for that child. Second, the JDK reads the rest of its own pipe into memory without
+ * a limit when a process ends, and a child that still prints keeps refilling it.
  */
 final class OutputPipe implements Closeable {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -30,10 +29,7 @@ final class OutputPipe implements Closeable {
 
     private static final int MAX_BUFFER_BYTES = 32 * 1024;
 
-    /**
-     * Pause between two reads of a flood. It allows about 30 MB a second, at a few percent of one
-     * core.
-     */
+    /** Pause between two reads of a flood. It allows about 30 MB a second, at a few percent of one core. */
     private static final long FLOOD_PAUSE_NANOS = 1_000_000;
 
     private final Path name;

@@ -23,16 +23,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Stock of named pipes in a private folder of this agent. They are made in batches, because one
- * {@code mkfifo} for each run would cost as much as the run.
+ * Stock of named pipes in a private folder of this agent. They are made in batches, because one {@code mkfifo} for each
+ * run would cost as much as the run.
  */
 final class PipePool {
     private static final String PREFIX = "flip-scripts-";
     private static final int BATCH_SIZE = 128;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     private static final Duration STALE_AFTER = Duration.ofDays(1);
-    private static final Set<PosixFilePermission> PRIVATE =
-            PosixFilePermissions.fromString("rwx------");
+    private static final Set<PosixFilePermission> PRIVATE = PosixFilePermissions.fromString("rwx------");
 
     private final Path parent;
     private final Queue<Path> stock = new ConcurrentLinkedQueue<>();
@@ -64,8 +63,8 @@ final class PipePool {
     }
 
     /**
-     * Does the work that no urgent run should do: refills a stock that runs low, and deletes old
-     * folders. Any user can make the latter last for minutes, so nothing may wait for the caller.
+     * Does the work that no urgent run should do: refills a stock that runs low, and deletes old folders. Any user can
+     * make the latter last for minutes, so nothing may wait for the caller.
      */
     void topUp() {
         try {
@@ -81,15 +80,14 @@ final class PipePool {
     }
 
     /**
-     * Hosts clean folders for temporary files. Then any user can put a link in the place of ours,
-     * or a folder of root that this user may write.
+     * Hosts clean folders for temporary files. Then any user can put a link in the place of ours, or a folder of root
+     * that this user may write.
      */
     private boolean isOurs(Path folder) {
         try {
             // One look for all. Between two, a user could exchange a folder for a link of root.
             PosixFileAttributes found =
-                    Files.readAttributes(
-                            folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+                    Files.readAttributes(folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return found.isDirectory()
                     && user.equals(Optional.of(found.owner()))
                     && PRIVATE.containsAll(found.permissions());
@@ -139,9 +137,9 @@ final class PipePool {
     }
 
     /**
-     * Deletes the folders that killed agents left, a day after their last use. An agent that runs
-     * and loses its folder makes another one. Only real folders of the agent's own user are
-     * touched, because nobody else can exchange those meanwhile.
+     * Deletes the folders that killed agents left, a day after their last use. An agent that runs and loses its folder
+     * makes another one. Only real folders of the agent's own user are touched, because nobody else can exchange those
+     * meanwhile.
      */
     private void sweep() {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, PREFIX + "*")) {

@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Threads that look after processes: a pool that works, and a timer that only triggers. The end of
- * one process may need a search through all of the host. No other one waits for that.
+ * Threads that look after processes: a pool that works, and a timer that only triggers. The end of one process may need
+ * a search through all of the host. No other one waits for that.
  */
 public final class ProcessThreads {
     private final ExecutorService pool;
@@ -41,10 +41,7 @@ public final class ProcessThreads {
         starter.prestartAllCoreThreads();
     }
 
-    /**
-     * Runs a task on another thread. Returns false if no thread can be had. Then the task does not
-     * run.
-     */
+    /** Runs a task on another thread. Returns false if no thread can be had. Then the task does not run. */
     boolean start(Runnable task) {
         try {
             pool.execute(task);
@@ -57,19 +54,18 @@ public final class ProcessThreads {
     }
 
     /**
-     * Runs a task on another thread, without waiting for that thread. While hundreds of scripts
-     * start, making their threads takes a second.
+     * Runs a task on another thread, without waiting for that thread. While hundreds of scripts start, making their
+     * threads takes a second.
      *
      * @param onFailure runs instead if no thread can be had
      */
     void startAsync(Runnable task, Runnable onFailure) {
         try {
-            starter.execute(
-                    () -> {
-                        if (!start(task)) {
-                            onFailure.run();
-                        }
-                    });
+            starter.execute(() -> {
+                if (!start(task)) {
+                    onFailure.run();
+                }
+            });
         } catch (RejectedExecutionException e) {
             onFailure.run();
         }
@@ -82,9 +78,7 @@ public final class ProcessThreads {
         }
     }
 
-    /**
-     * Runs a task after a pause, unless it is cancelled before. While the agent ends, it runs now.
-     */
+    /** Runs a task after a pause, unless it is cancelled before. While the agent ends, it runs now. */
     public Future<?> schedule(Duration pause, Runnable task) {
         try {
             return timer.schedule(() -> startOrDo(task), pause.toNanos(), TimeUnit.NANOSECONDS);
@@ -94,9 +88,7 @@ public final class ProcessThreads {
         }
     }
 
-    /**
-     * Runs a short task on the timer itself, after a pause. While the agent ends, it never runs.
-     */
+    /** Runs a short task on the timer itself, after a pause. While the agent ends, it never runs. */
     Future<?> onTimer(Duration pause, Runnable task) {
         try {
             return timer.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);

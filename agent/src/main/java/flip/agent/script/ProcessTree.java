@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A process and everything that it started: its descendants, and the processes that have the mark
- * of the run in their environment. The mark finds processes whose parents are gone, or that began a
- * session of their own. A process that was seen once stays known. A process that clears its
- * environment and leaves its parents is left to the service manager.
+ * A process and everything that it started: its descendants, and the processes that have the mark of the run in their
+ * environment. The mark finds processes whose parents are gone, or that began a session of their own. A process that
+ * was seen once stays known. A process that clears its environment and leaves its parents is left to the service
+ * manager.
  */
 final class ProcessTree {
     /** Limit for a tree that grows while it is being killed. */
@@ -35,9 +35,8 @@ final class ProcessTree {
     }
 
     /**
-     * Asks all descendants to end (TERM). Later searches ask those that they find. The search comes
-     * first, because a process that cleared its environment cannot be found once its parents are
-     * gone.
+     * Asks all descendants to end (TERM). Later searches ask those that they find. The search comes first, because a
+     * process that cleared its environment cannot be found once its parents are gone.
      */
     synchronized void terminate() {
         scan();
@@ -58,8 +57,8 @@ final class ProcessTree {
     }
 
     /**
-     * Waits until all processes are gone, or until the limit. Only the end of a direct child is
-     * reported, so this searches again and again. Only runs that were cut short come here.
+     * Waits until all processes are gone, or until the limit. Only the end of a direct child is reported, so this
+     * searches again and again. Only runs that were cut short come here.
      */
     boolean isGoneWithin(Duration limit) {
         long until = System.nanoTime() + limit.toNanos();
@@ -72,10 +71,7 @@ final class ProcessTree {
         return true;
     }
 
-    /**
-     * Searches for strays only when nothing else is left, because that reads every process of the
-     * host.
-     */
+    /** Searches for strays only when nothing else is left, because that reads every process of the host. */
     private synchronized boolean isGone() {
         if (known.stream().anyMatch(ProcFs::canStillAct)) {
             return false;

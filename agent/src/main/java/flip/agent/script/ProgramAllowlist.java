@@ -23,16 +23,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Programs that this host runs for the cluster. The agreed configuration only chooses among them,
- * because everybody with the key can change that.
+ * Programs that this host runs for the cluster. The agreed configuration only chooses among them, because everybody
+ * with the key can change that.
  *
  * @param dirs the folders of scripts, and the programs that this host's file lists
  * @param paths all absolute paths that are offered
  */
 public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> paths) {
     /**
-     * Finds what the file of this host lists or names. A program of an earlier file stays offered
-     * while the state needs it: its data may have to be released.
+     * Finds what the file of this host lists or names. A program of an earlier file stays offered while the state needs
+     * it: its data may have to be released.
      *
      * @param file systems of that file; empty if it is refused
      */
@@ -44,9 +44,7 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
         return new ProgramAllowlist(dirs, ImmutableSortedSet.copyOf(paths));
     }
 
-    /**
-     * Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash.
-     */
+    /** Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash. */
     public Set<String> toLines() {
         Set<String> lines = new LinkedHashSet<>(paths);
         if (dirs.owners().isEmpty()) {
@@ -58,11 +56,10 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
     /** The scripts_dir with which the agent ran last. Empty if it had none, or nobody knows. */
     public static Optional<ScriptsDirs> notedDirs(Path dataDir) {
         try {
-            ImmutableList<Path> folders =
-                    StateFile.peekPrograms(dataDir).orElse(Set.of()).stream()
-                            .filter(line -> line.endsWith("/"))
-                            .map(Path::of)
-                            .collect(ImmutableList.toImmutableList());
+            ImmutableList<Path> folders = StateFile.peekPrograms(dataDir).orElse(Set.of()).stream()
+                    .filter(line -> line.endsWith("/"))
+                    .map(Path::of)
+                    .collect(ImmutableList.toImmutableList());
             return folders.isEmpty() || !StateFile.isPrivate(dataDir)
                     ? Optional.empty()
                     : Optional.of(new ScriptsDirs(folders, ImmutableSet.of(), ImmutableSet.of()));
@@ -74,13 +71,10 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
     private static Set<String> stillNeeded(Path dataDir, ClusterSpecReader reader) {
         Set<String> needed = new TreeSet<>();
         try {
-            if (StateFile.isPrivate(dataDir)
-                    && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
+            if (StateFile.isPrivate(dataDir) && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
                 PersistentState state = Wire.decodeState(payload.bytes());
                 Set<String> texts = new TreeSet<>(List.of(state.configurationText()));
-                state.possibleHoldings()
-                        .parts()
-                        .forEach(part -> texts.add(part.configurationText()));
+                state.possibleHoldings().parts().forEach(part -> texts.add(part.configurationText()));
                 texts.remove("");
                 texts.forEach(text -> needed.addAll(pathsIn(reader.read(text))));
                 needed.retainAll(StateFile.peekPrograms(dataDir).orElse(Set.of()));
@@ -108,11 +102,9 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
     public List<String> leftOver(ClusterSpec file) {
         return paths.stream()
                 .filter(path -> !dirs.offers(path) && !pathsIn(file).contains(path))
-                .map(
-                        path ->
-                                "the cluster has used "
-                                        + path
-                                        + ", which is not listed in \"programs\" on this host. It stays offered")
+                .map(path -> "the cluster has used "
+                        + path
+                        + ", which is not listed in \"programs\" on this host. It stays offered")
                 .toList();
     }
 
@@ -130,7 +122,6 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
 
     /** The search that finds these programs, and no others. */
     public ScriptResolver folders() {
-        return new ScriptResolver(
-                dirs.folders(), dirs::trusts, name -> dirs.offers(name) || paths.contains(name));
+        return new ScriptResolver(dirs.folders(), dirs::trusts, name -> dirs.offers(name) || paths.contains(name));
     }
 }

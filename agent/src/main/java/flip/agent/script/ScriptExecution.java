@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.apache.commons.exec.CommandLine;
 
 /**
- * Run of a script, from the search for its file to the end of all processes that it started. One
- * thread does all the work. Others only send signals, and report the end of the process.
+ * Run of a script, from the search for its file to the end of all processes that it started. One thread does all the
+ * work. Others only send signals, and report the end of the process.
  */
 final class ScriptExecution implements Runnable {
 
@@ -79,8 +79,7 @@ final class ScriptExecution implements Runnable {
     /**
      * Makes a run that waits.
      *
-     * @param grace time between TERM and KILL, unless the caller that ends the run gives a shorter
-     *     one
+     * @param grace time between TERM and KILL, unless the caller that ends the run gives a shorter one
      * @param mark text that no other run has; it finds everything that this run started
      * @param givenUp called with the reason when the thread of this run hangs for good
      */
@@ -138,9 +137,7 @@ final class ScriptExecution implements Runnable {
         outcome.complete(ended);
     }
 
-    /**
-     * Runs without the lock: while the agent ends, this runs at once, and completes the outcome.
-     */
+    /** Runs without the lock: while the agent ends, this runs at once, and completes the outcome. */
     private void limitTheStart() {
         Future<?> limit = threads.schedule(run.timeLimit(), this::late);
         synchronized (this) {
@@ -172,10 +169,8 @@ final class ScriptExecution implements Runnable {
         OutputLines lines = new OutputLines(sink);
         Optional<OutputPipe> output = open();
         try {
-            ScriptExecutor executor =
-                    new ScriptExecutor(
-                            prepared -> launch(prepared, output, account),
-                            () -> output.ifPresent(pipe -> pipe.readTo(lines)));
+            ScriptExecutor executor = new ScriptExecutor(
+                    prepared -> launch(prepared, output, account), () -> output.ifPresent(pipe -> pipe.readTo(lines)));
             CommandLine command = new CommandLine(file.toFile());
 
             int exitCode = executor.execute(command, environment());
@@ -185,11 +180,9 @@ final class ScriptExecution implements Runnable {
             return isOver()
                     ? new RunOutcome.Cancelled(Duration.ZERO)
                     : new RunOutcome.Unleased(
-                            Duration.ZERO,
-                            "script " + run.script() + " is not started: the lease is over");
+                            Duration.ZERO, "script " + run.script() + " is not started: the lease is over");
         } catch (IOException | IllegalArgumentException e) {
-            return new RunOutcome.NotStarted(
-                    StartFailure.sentence(file, run.workingDirectory(), e));
+            return new RunOutcome.NotStarted(StartFailure.sentence(file, run.workingDirectory(), e));
         } finally {
             output.ifPresent(OutputPipe::close);
         }
@@ -211,8 +204,7 @@ final class ScriptExecution implements Runnable {
         return all;
     }
 
-    private Process launch(
-            ProcessBuilder prepared, Optional<OutputPipe> output, Optional<Account> account)
+    private Process launch(ProcessBuilder prepared, Optional<OutputPipe> output, Optional<Account> account)
             throws IOException {
         prepared.command().addAll(run.arguments()); // Commons Exec would trim them.
         if (account.isPresent()) {
@@ -223,10 +215,9 @@ final class ScriptExecution implements Runnable {
             output.ifPresent(pipe -> pipe.writingEnd().setWritable(true, false));
         }
         prepared.directory(run.workingDirectory().toFile())
-                .redirectOutput(
-                        output.map(OutputPipe::writingEnd)
-                                .filter(File::exists) // Hosts clean folders for temporary files.
-                                .orElseGet(() -> new File("/dev/null")));
+                .redirectOutput(output.map(OutputPipe::writingEnd)
+                        .filter(File::exists) // Hosts clean folders for temporary files.
+                        .orElseGet(() -> new File("/dev/null")));
         mayLaunch(prepared.environment());
         Process process = prepared.start();
         // Runs on another thread than the reader, because the output of the script may fill the
@@ -243,23 +234,20 @@ final class ScriptExecution implements Runnable {
     }
 
     /**
-     * Marks the point after which only a signal ends the run. A run that was ended before, or whose
-     * lease has ended, is not started. This process may have paused, so nobody may have ended the
-     * run yet (I4).
+     * Marks the point after which only a signal ends the run. A run that was ended before, or whose lease has ended, is
+     * not started. This process may have paused, so nobody may have ended the run yet (I4).
      */
     private synchronized void mayLaunch(Map<String, String> environment) throws Refused {
         Duration left = run.leaseLeft().get();
         if (isOver() || left.isNegative() || left.isZero()) {
             throw new Refused();
         }
-        environment.computeIfPresent(
-                ScriptEnvironment.LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
+        environment.computeIfPresent(ScriptEnvironment.LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
         stage = Stage.STARTED;
     }
 
     private synchronized void started(Process process) {
-        Termination begun =
-                new Termination(tree(Set.of(process.toHandle())), threads, this::giveUp);
+        Termination begun = new Termination(tree(Set.of(process.toHandle())), threads, this::giveUp);
         termination = Optional.of(begun);
         alarm.cancel(false);
         if (cut == AbortReason.NONE) {
@@ -277,8 +265,7 @@ final class ScriptExecution implements Runnable {
 
     /** Ends the run, whether it has started or not. Waits for nothing. */
     void cancel(Duration longest) {
-        Future<?> unused =
-                threads.schedule(Duration.ZERO, () -> end(AbortReason.CANCELLED, longest));
+        Future<?> unused = threads.schedule(Duration.ZERO, () -> end(AbortReason.CANCELLED, longest));
     }
 
     /** Ends the run on this thread, without the grace. */
@@ -309,19 +296,16 @@ final class ScriptExecution implements Runnable {
         }
         outcome.complete(
                 why == AbortReason.TIME_LIMIT
-                        ? new RunOutcome.NotStarted(
-                                ("script %s was not started within %d ms: its folder, or the one"
-                                                + " for temporary files, does not answer")
-                                        .formatted(run.script(), run.timeLimit().toMillis()))
+                        ? new RunOutcome.NotStarted(("script %s was not started within %d ms: its folder, or the one"
+                                        + " for temporary files, does not answer")
+                                .formatted(run.script(), run.timeLimit().toMillis()))
                         : new RunOutcome.Cancelled(Duration.ZERO));
         if (hasThread) {
             Future<?> unused = threads.schedule(START_MARGIN, this::leftBehind);
         }
     }
 
-    /**
-     * Gives up a run whose script file could not be searched in time. That search may never end.
-     */
+    /** Gives up a run whose script file could not be searched in time. That search may never end. */
     private void leftBehind() {
         boolean isBack;
         synchronized (this) {
@@ -330,8 +314,7 @@ final class ScriptExecution implements Runnable {
         if (!isBack) {
             givenUp.accept(
                     this,
-                    "was not started, and its folder, or the one for temporary files, still does not"
-                            + " answer");
+                    "was not started, and its folder, or the one for temporary files, still does not" + " answer");
         }
     }
 
@@ -342,8 +325,8 @@ final class ScriptExecution implements Runnable {
     }
 
     /**
-     * Kills by the mark. If the JDK has no thread to wait for the end of a process, it does not say
-     * which process it has started.
+     * Kills by the mark. If the JDK has no thread to wait for the end of a process, it does not say which process it
+     * has started.
      */
     private void killWhateverStarted() {
         kill();
@@ -370,10 +353,7 @@ final class ScriptExecution implements Runnable {
                                 took,
                                 lastLine.isBlank()
                                         ? reason
-                                        : Sandbox.current().explain(lastLine)
-                                                + " ("
-                                                + reason
-                                                + ")");
+                                        : Sandbox.current().explain(lastLine) + " (" + reason + ")");
             }
         }
         termination.orElseThrow().awaitRest(grace());
@@ -391,9 +371,8 @@ final class ScriptExecution implements Runnable {
     private synchronized RunOutcome cutEnd() {
         return switch (cut) {
             case TIME_LIMIT ->
-                    new RunOutcome.Failed(
-                            took(),
-                            "not over within " + run.timeLimit().toMillis() + " ms, and ended");
+                new RunOutcome.Failed(
+                        took(), "not over within " + run.timeLimit().toMillis() + " ms, and ended");
             case CANCELLED -> new RunOutcome.Cancelled(took());
             case NONE -> throw new AssertionError("run " + run.id() + " was not cut short");
         };

@@ -13,8 +13,8 @@ import org.apache.commons.exec.DefaultExecutor;
 import org.apache.commons.exec.ExecuteStreamHandler;
 
 /**
- * Executor of Commons Exec for one run: no input, output read by the calling thread, and every exit
- * code accepted. Its watchdog is not used, because it knows only the first process and only TERM.
+ * Executor of Commons Exec for one run: no input, output read by the calling thread, and every exit code accepted. Its
+ * watchdog is not used, because it knows only the first process and only TERM.
  */
 final class ScriptExecutor extends DefaultExecutor {
     private final Launcher launcher;
@@ -38,12 +38,10 @@ final class ScriptExecutor extends DefaultExecutor {
     }
 
     @Override
-    protected Process launch(CommandLine command, Map<String, String> environment, Path folder)
-            throws IOException {
-        ProcessBuilder builder =
-                ProcessLauncher.userProgram(List.of(command.toStrings()))
-                        .redirectInput(new File("/dev/null"))
-                        .redirectErrorStream(true);
+    protected Process launch(CommandLine command, Map<String, String> environment, Path folder) throws IOException {
+        ProcessBuilder builder = ProcessLauncher.userProgram(List.of(command.toStrings()))
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true);
         builder.environment().putAll(environment);
         return launcher.start(builder);
     }

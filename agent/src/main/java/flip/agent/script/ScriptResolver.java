@@ -17,8 +17,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * Folders in which scripts are searched: first NAME, then NAME.sh. An absolute path is used as it
- * is, if this host offers it.
+ * Folders in which scripts are searched: first NAME, then NAME.sh. An absolute path is used as it is, if this host
+ * offers it.
  */
 public final class ScriptResolver {
     private final List<Path> folders;
@@ -33,8 +33,7 @@ public final class ScriptResolver {
     /**
      * Folders that exist when a script is searched.
      *
-     * @param trusted whether scripts of the user with that number may run; folders of other users
-     *     are skipped
+     * @param trusted whether scripts of the user with that number may run; folders of other users are skipped
      */
     public ScriptResolver(List<Path> folders, IntPredicate trusted) {
         this(folders, trusted, name -> true);
@@ -44,7 +43,8 @@ public final class ScriptResolver {
     ScriptResolver(List<Path> folders, IntPredicate trusted, Predicate<String> offered) {
         this.offered = offered;
         this.trusted = trusted;
-        this.folders = folders.stream().map(Path::toAbsolutePath).map(Path::normalize).toList();
+        this.folders =
+                folders.stream().map(Path::toAbsolutePath).map(Path::normalize).toList();
     }
 
     /** Result of a search. */
@@ -78,12 +78,8 @@ public final class ScriptResolver {
             if (asGiven.isAbsolute()) {
                 return Files.exists(asGiven)
                         ? absolute(asGiven)
-                        : new Found.Missing(
-                                Sandbox.current()
-                                        .explain(
-                                                "there is no script "
-                                                        + asGiven
-                                                        + ": put it there or correct the path"));
+                        : new Found.Missing(Sandbox.current()
+                                .explain("there is no script " + asGiven + ": put it there or correct the path"));
             }
             for (Path folder : folders) {
                 if (!isTrusted(folder)) {
@@ -98,9 +94,7 @@ public final class ScriptResolver {
             }
         } catch (InvalidPathException e) {
             return new Found.Missing(
-                    "\""
-                            + TextSanitizer.printable(name)
-                            + "\" cannot be the name of a script: correct it");
+                    "\"" + TextSanitizer.printable(name) + "\" cannot be the name of a script: correct it");
         }
         return new Found.Missing(missing(name));
     }
@@ -109,10 +103,9 @@ public final class ScriptResolver {
     public Optional<String> whyNotOffered(String name) {
         return offered.test(name)
                 ? Optional.empty()
-                : Optional.of(
-                        "this host does not offer "
-                                + TextSanitizer.printable(name)
-                                + ": if it should, list it in \"programs\", and restart the agent");
+                : Optional.of("this host does not offer "
+                        + TextSanitizer.printable(name)
+                        + ": if it should, list it in \"programs\", and restart the agent");
     }
 
     /** A path into one of the folders gets the same checks as a name. */
@@ -123,18 +116,16 @@ public final class ScriptResolver {
         }
         return isTrusted(folder)
                 ? inFolder(folder, file)
-                : new Found.Missing(
-                        "the folder of script "
-                                + file
-                                + " belongs to another user: run chown root "
-                                + ShellQuoting.quoted(folder));
+                : new Found.Missing("the folder of script "
+                        + file
+                        + " belongs to another user: run chown root "
+                        + ShellQuoting.quoted(folder));
     }
 
     private Found inFolder(Path folder, Path file) {
         if (isOpen(folder)) {
-            return new Found.Missing(
-                    "everybody may write into the folder of scripts %s: run chmod o-w %s"
-                            .formatted(folder, ShellQuoting.quoted(folder)));
+            return new Found.Missing("everybody may write into the folder of scripts %s: run chmod o-w %s"
+                    .formatted(folder, ShellQuoting.quoted(folder)));
         }
         if (!isTrusted(file)) {
             return new Found.Missing(
@@ -145,89 +136,67 @@ public final class ScriptResolver {
     }
 
     /**
-     * The owner of a path, or of a link there, could put any script in its place. Below a folder
-     * such as /tmp, any user can make a path that is missing now.
+     * The owner of a path, or of a link there, could put any script in its place. Below a folder such as /tmp, any user
+     * can make a path that is missing now.
      */
     private boolean isTrusted(Path path) {
         try {
             return !path.getFileSystem().supportedFileAttributeViews().contains("unix")
-                    || (trusted.test(
-                                    (Integer)
-                                            Files.getAttribute(
-                                                    path, "unix:uid", LinkOption.NOFOLLOW_LINKS))
+                    || (trusted.test((Integer) Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS))
                             && trusted.test((Integer) Files.getAttribute(path, "unix:uid")));
         } catch (IOException e) {
             return false; // The caller says that no script is there.
         }
     }
 
-    /**
-     * Returns whether others may write there. Then anybody's script would run as the agent's user.
-     */
+    /** Returns whether others may write there. Then anybody's script would run as the agent's user. */
     private static boolean isOpen(Path path) {
         try {
-            PosixFileAttributeView view =
-                    Files.getFileAttributeView(path, PosixFileAttributeView.class);
-            return view != null
-                    && view.readAttributes()
-                            .permissions()
-                            .contains(PosixFilePermission.OTHERS_WRITE);
+            PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
+            return view != null && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_WRITE);
         } catch (IOException e) {
             return false; // The start of the script reports the error.
         }
     }
 
-    /**
-     * Returns whether a folder such as "ip" stands beside a script "ip.sh". It does not hide the
-     * script.
-     */
+    /** Returns whether a folder such as "ip" stands beside a script "ip.sh". It does not hide the script. */
     private static boolean isFolderBesideScript(Path file) {
         return Files.isDirectory(file) && Files.isRegularFile(Path.of(file + ".sh"));
     }
 
     private String missing(String name) {
         return switch (folders.size()) {
-            case 0 ->
-                    "there is no folder to look for script \"%s\" in: set \"scripts_dir\""
-                            .formatted(name);
+            case 0 -> "there is no folder to look for script \"%s\" in: set \"scripts_dir\"".formatted(name);
             default ->
-                    "there is no script \"%s\" or \"%s.sh\" in %s: put it there or correct its name"
-                            .formatted(
-                                    name,
-                                    name,
-                                    String.join(
-                                            " or ", folders.stream().map(Path::toString).toList()));
+                "there is no script \"%s\" or \"%s.sh\" in %s: put it there or correct its name"
+                        .formatted(
+                                name,
+                                name,
+                                String.join(
+                                        " or ",
+                                        folders.stream().map(Path::toString).toList()));
         };
     }
 
     private static Found check(Path file) {
         if (!Files.isRegularFile(file)) {
             String kind = Files.isDirectory(file) ? "a folder" : "not a file";
-            return new Found.Missing(
-                    "script %s is %s: put a script there or correct its name"
-                            .formatted(file, kind));
+            return new Found.Missing("script %s is %s: put a script there or correct its name".formatted(file, kind));
         }
         if (!Files.isExecutable(file)) {
             return new Found.Missing(
-                    "script %s is not executable: run chmod a+rx %s"
-                            .formatted(file, ShellQuoting.quoted(file)));
+                    "script %s is not executable: run chmod a+rx %s".formatted(file, ShellQuoting.quoted(file)));
         }
         if (!Files.isReadable(file)) {
-            return new Found.Missing(
-                    "script %s cannot be read by user %s: run chmod a+rx %s"
-                            .formatted(
-                                    file,
-                                    System.getProperty("user.name"),
-                                    ShellQuoting.quoted(file)));
+            return new Found.Missing("script %s cannot be read by user %s: run chmod a+rx %s"
+                    .formatted(file, System.getProperty("user.name"), ShellQuoting.quoted(file)));
         }
-        if (file.toFile().length()
-                == 0) { // A full disk leaves one, and a shell is content with it.
+        if (file.toFile().length() == 0) { // A full disk leaves one, and a shell is content with it.
             return new Found.Missing("script %s is empty: install it again".formatted(file));
         }
         if (isOpen(file)) {
             return new Found.Missing(
-                    "everybody may write to script %s: run chmod o-w %s"
-                            .formatted(file, ShellQuoting.quoted(file)));
+                    "everybody may write to script %s: run chmod o-w %s".formatted(file, ShellQuoting.quoted(file)));
         }
         return new Found.Script(file);
     }

@@ -16,11 +16,9 @@ import java.util.function.Supplier;
  * @param environment variables that are added to those of the agent
  * @param timeLimit limit, counted from the start of the process
  * @param releases whether the run releases something; such a run does not wait for runs that do not
- * @param leaseLeft returns the rest of the lease under which the run may start. It is called right
- *     before the start, on another thread, because the lease may have been renewed or have ended
- *     since the request (I4)
- * @param user user of the script, if it is not that of the agent. Such a script starts in the root
- *     folder
+ * @param leaseLeft returns the rest of the lease under which the run may start. It is called right before the start, on
+ *     another thread, because the lease may have been renewed or have ended since the request (I4)
+ * @param user user of the script, if it is not that of the agent. Such a script starts in the root folder
  */
 public record ScriptRun(
         long id,
@@ -39,8 +37,7 @@ public record ScriptRun(
         arguments = List.copyOf(arguments);
         environment = Map.copyOf(environment);
         if (timeLimit.isNegative() || timeLimit.isZero()) {
-            throw new IllegalArgumentException(
-                    "the time limit of a script must be more than 0, not " + timeLimit);
+            throw new IllegalArgumentException("the time limit of a script must be more than 0, not " + timeLimit);
         }
     }
 
@@ -54,15 +51,6 @@ public record ScriptRun(
             Duration timeLimit,
             boolean releases,
             Supplier<Duration> leaseLeft) {
-        this(
-                id,
-                script,
-                arguments,
-                environment,
-                workingDirectory,
-                timeLimit,
-                releases,
-                leaseLeft,
-                Optional.empty());
+        this(id, script, arguments, environment, workingDirectory, timeLimit, releases, leaseLeft, Optional.empty());
     }
 }

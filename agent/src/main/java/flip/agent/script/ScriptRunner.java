@@ -21,17 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs scripts, a limited number at a time, each with a time limit. At the limit, or when a run is
- * cancelled, the script and everything that it started get TERM, and KILL after the grace. Output
- * is limited, and goes to a sink. A child in the background delays nothing.
+ * Runs scripts, a limited number at a time, each with a time limit. At the limit, or when a run is cancelled, the
+ * script and everything that it started get TERM, and KILL after the grace. Output is limited, and goes to a sink. A
+ * child in the background delays nothing.
  */
 public final class ScriptRunner implements AutoCloseable {
     /** Most runs at a time that release nothing. Each takes one thread. */
     static final int MAX_CONCURRENT = 64;
 
     /**
-     * Most runs at a time that release something. They have places of their own, because other
-     * servers may wait for the release, and no hung script may delay it.
+     * Most runs at a time that release something. They have places of their own, because other servers may wait for the
+     * release, and no hung script may delay it.
      */
     static final int MAX_RELEASING = Guarantees.MAX_PARALLEL_RELEASES;
 
@@ -61,8 +61,7 @@ public final class ScriptRunner implements AutoCloseable {
     private boolean stopping;
 
     /** Queue of runs that share a number of places, in the order of their requests. */
-    private record RunQueue(
-            int most, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
+    private record RunQueue(int most, Deque<ScriptExecution> waiting, Set<ScriptExecution> working) {
         RunQueue(int most) {
             this(most, new ArrayDeque<>(), new HashSet<>());
         }
@@ -74,12 +73,7 @@ public final class ScriptRunner implements AutoCloseable {
 
     /** Runner that keeps its pipes in the folder for temporary files. */
     public ScriptRunner(ScriptResolver folders) {
-        this(
-                folders,
-                TemporaryFolder.path(),
-                DEFAULT_GRACE,
-                new ProcessThreads("flip-scripts"),
-                new HostProcesses());
+        this(folders, TemporaryFolder.path(), DEFAULT_GRACE, new ProcessThreads("flip-scripts"), new HostProcesses());
     }
 
     /**
@@ -89,11 +83,7 @@ public final class ScriptRunner implements AutoCloseable {
      * @param grace time between TERM and KILL
      */
     ScriptRunner(
-            ScriptResolver folders,
-            Path scratch,
-            Duration grace,
-            ProcessThreads threads,
-            HostProcesses processes) {
+            ScriptResolver folders, Path scratch, Duration grace, ProcessThreads threads, HostProcesses processes) {
         this.folders = folders;
         this.grace = grace;
         this.threads = threads;
@@ -121,21 +111,20 @@ public final class ScriptRunner implements AutoCloseable {
     /**
      * Runs a script as soon as a place is free. Every failure is reported as an outcome.
      *
-     * @param sink takes each line that the script prints, on one thread at a time, and before the
-     *     outcome. It must not block
+     * @param sink takes each line that the script prints, on one thread at a time, and before the outcome. It must not
+     *     block
      */
     public CompletableFuture<RunOutcome> run(ScriptRun run, Consumer<String> sink) {
-        ScriptExecution execution =
-                new ScriptExecution(
-                        run,
-                        sink,
-                        run.id() == WARM_UP ? new ScriptResolver(List.of()) : folders,
-                        pipes,
-                        threads,
-                        processes,
-                        grace,
-                        marks + "-" + run.id(),
-                        this::givenUp);
+        ScriptExecution execution = new ScriptExecution(
+                run,
+                sink,
+                run.id() == WARM_UP ? new ScriptResolver(List.of()) : folders,
+                pipes,
+                threads,
+                processes,
+                grace,
+                marks + "-" + run.id(),
+                this::givenUp);
         synchronized (this) {
             if (stopping) {
                 return refused("script %s is not started: the agent is stopping", run);
@@ -143,10 +132,7 @@ public final class ScriptRunner implements AutoCloseable {
             RunQueue turns = turns(execution);
             if (turns.waiting().size() >= MAX_WAITING) {
                 return refused(
-                        "script %s is not started: "
-                                + MAX_WAITING
-                                + " runs wait already; see which scripts hang",
-                        run);
+                        "script %s is not started: " + MAX_WAITING + " runs wait already; see which scripts hang", run);
             }
             if (present.putIfAbsent(run.id(), execution) != null) {
                 throw new IllegalArgumentException("there is a run " + run.id() + " already");
@@ -175,28 +161,25 @@ public final class ScriptRunner implements AutoCloseable {
     }
 
     /**
-     * Runs a trivial command, and waits for it. The first process of a JVM takes twenty times as
-     * long as the second, and a takeover should not pay for that.
+     * Runs a trivial command, and waits for it. The first process of a JVM takes twenty times as long as the second,
+     * and a takeover should not pay for that.
      */
     public RunOutcome warmUp() {
-        ScriptRun nothing =
-                new ScriptRun(
-                        WARM_UP,
-                        "/bin/sh",
-                        List.of("-c", "echo"),
-                        Map.of(),
-                        Path.of("/"),
-                        Duration.ofSeconds(10),
-                        false,
-                        ScriptRun.NO_LEASE);
+        ScriptRun nothing = new ScriptRun(
+                WARM_UP,
+                "/bin/sh",
+                List.of("-c", "echo"),
+                Map.of(),
+                Path.of("/"),
+                Duration.ofSeconds(10),
+                false,
+                ScriptRun.NO_LEASE);
         return run(nothing, line -> {}).join();
     }
 
     /** Kills what these runs have left in the background. */
     public void killChildren(List<Long> runs) {
-        processes
-                .marked(runs.stream().map(id -> marks + "-" + id).toList())
-                .forEach(ProcessHandle::destroyForcibly);
+        processes.marked(runs.stream().map(id -> marks + "-" + id).toList()).forEach(ProcessHandle::destroyForcibly);
     }
 
     /** Ends all runs, starts no more, and frees threads and pipes. */
@@ -208,10 +191,9 @@ public final class ScriptRunner implements AutoCloseable {
             all = List.copyOf(present.values());
         }
         all.forEach(each -> each.cancel(grace));
-        CompletableFuture<?>[] ends =
-                all.stream()
-                        .map(each -> each.outcome().handle((outcome, mistake) -> true))
-                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] ends = all.stream()
+                .map(each -> each.outcome().handle((outcome, mistake) -> true))
+                .toArray(CompletableFuture<?>[]::new);
         CompletableFuture.allOf(ends)
                 .completeOnTimeout(null, grace.plus(KILL_MARGIN).toNanos(), TimeUnit.NANOSECONDS)
                 .join();
@@ -220,10 +202,7 @@ public final class ScriptRunner implements AutoCloseable {
         pipes.delete();
     }
 
-    /**
-     * Starts a run on a thread of its own. If no thread can be had, the caller gets that as the
-     * outcome.
-     */
+    /** Starts a run on a thread of its own. If no thread can be had, the caller gets that as the outcome. */
     private void begin(ScriptExecution execution, RunQueue turns) {
         turns.working().add(execution);
         threads.startAsync(() -> work(execution), () -> refuse(execution, turns));
@@ -232,8 +211,7 @@ public final class ScriptRunner implements AutoCloseable {
     private synchronized void refuse(ScriptExecution execution, RunQueue turns) {
         turns.working().remove(execution);
         execution.refuse(
-                "script %s cannot be started: %s"
-                        .formatted(execution.asked().script(), StartFailure.OUT_OF_PROCESSES));
+                "script %s cannot be started: %s".formatted(execution.asked().script(), StartFailure.OUT_OF_PROCESSES));
         if (!stopping) {
             beginNext(turns);
         }
@@ -280,7 +258,6 @@ public final class ScriptRunner implements AutoCloseable {
     }
 
     private static CompletableFuture<RunOutcome> refused(String why, ScriptRun run) {
-        return CompletableFuture.completedFuture(
-                new RunOutcome.NotStarted(why.formatted(run.script())));
+        return CompletableFuture.completedFuture(new RunOutcome.NotStarted(why.formatted(run.script())));
     }
 }

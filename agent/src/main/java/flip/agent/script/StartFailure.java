@@ -31,15 +31,10 @@ public final class StartFailure {
                     .formatted(script, workingDirectory);
         }
         return missingInterpreter(script)
-                .orElseGet(
-                        () ->
-                                "script %s cannot be started: %s"
-                                        .formatted(script, inWords(problem)));
+                .orElseGet(() -> "script %s cannot be started: %s".formatted(script, inWords(problem)));
     }
 
-    /**
-     * Returns the interpreter that is missing. The kernel then says "no such file" of the script.
-     */
+    /** Returns the interpreter that is missing. The kernel then says "no such file" of the script. */
     private static Optional<String> missingInterpreter(Path script) {
         String first = firstLine(script);
         if (!first.startsWith("#!")) {
@@ -61,8 +56,7 @@ public final class StartFailure {
 
     private static String firstLine(Path script) {
         try (InputStream in = Files.newInputStream(script)) {
-            String start =
-                    new String(in.readNBytes(MAX_FIRST_LINE_BYTES), StandardCharsets.ISO_8859_1);
+            String start = new String(in.readNBytes(MAX_FIRST_LINE_BYTES), StandardCharsets.ISO_8859_1);
             int end = start.indexOf('\n');
             return end < 0 ? start : start.substring(0, end);
         } catch (IOException e) {
@@ -86,12 +80,8 @@ public final class StartFailure {
         return TextSanitizer.printable(message);
     }
 
-    /**
-     * Java 17 writes "error=7, Argument list too long", and Java 25 "error: 7 (Argument list too
-     * long)".
-     */
+    /** Java 17 writes "error=7, Argument list too long", and Java 25 "error: 7 (Argument list too long)". */
     private static boolean isErrno(String message, int number) {
-        return message.contains("error=" + number + ",")
-                || message.contains("error: " + number + " ");
+        return message.contains("error=" + number + ",") || message.contains("error: " + number + " ");
     }
 }

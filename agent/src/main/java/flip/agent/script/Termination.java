@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 
 /**
- * Ends the processes of one run early. They are asked to end (TERM), and killed after a grace
- * (KILL). Processes that survive KILL are given up.
+ * Ends the processes of one run early. They are asked to end (TERM), and killed after a grace (KILL). Processes that
+ * survive KILL are given up.
  */
 final class Termination {
     /** Longest wait after a KILL. A process in a blocked kernel call may never end. */
@@ -58,8 +58,8 @@ final class Termination {
     }
 
     /**
-     * Waits for processes that outlive their script, because only after their end nothing changes
-     * any more. They are killed after the grace.
+     * Waits for processes that outlive their script, because only after their end nothing changes any more. They are
+     * killed after the grace.
      */
     void awaitRest(Duration grace) {
         if (!tree.isGoneWithin(grace)) {

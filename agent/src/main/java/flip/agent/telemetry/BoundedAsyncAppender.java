@@ -8,9 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.LongConsumer;
 
 /**
- * Logback's asynchronous appender for formatted lines, with a limit in bytes and a count of what it
- * drops. No caller waits for the output: a full pipe or a journal that hangs would otherwise stop
- * the node, and with it the lease. {@link #stop} waits up to a second for the last lines.
+ * Logback's asynchronous appender for formatted lines, with a limit in bytes and a count of what it drops. No caller
+ * waits for the output: a full pipe or a journal that hangs would otherwise stop the node, and with it the lease.
+ * {@link #stop} waits up to a second for the last lines.
  */
 final class BoundedAsyncAppender extends AsyncAppenderBase<byte[]> {
     /** Some thousand lines: more than a burst of scripts prints, but little of the heap. */
@@ -19,10 +19,7 @@ final class BoundedAsyncAppender extends AsyncAppenderBase<byte[]> {
     /** A shorter line counts as this long. So Logback's queue never fills, and drops nothing. */
     static final int MIN_LINE_BYTES = 32;
 
-    /**
-     * Destination of the lines. It must also write on an interrupted thread, as {@link #stop}
-     * interrupts.
-     */
+    /** Destination of the lines. It must also write on an interrupted thread, as {@link #stop} interrupts. */
     @FunctionalInterface
     interface Output {
         void write(byte[] line) throws IOException;
@@ -34,10 +31,7 @@ final class BoundedAsyncAppender extends AsyncAppenderBase<byte[]> {
     private int queuedBytes;
     private long unreported;
 
-    /**
-     * Whether all lines are dropped until the queue is half empty, so that the report stands at the
-     * gap.
-     */
+    /** Whether all lines are dropped until the queue is half empty, so that the report stands at the gap. */
     private boolean overflowed;
 
     /**
@@ -51,16 +45,15 @@ final class BoundedAsyncAppender extends AsyncAppenderBase<byte[]> {
         setContext(new ContextBase());
         setQueueSize(maxBytes / MIN_LINE_BYTES);
         setNeverBlock(true);
-        UnsynchronizedAppenderBase<byte[]> writer =
-                new UnsynchronizedAppenderBase<>() {
-                    @Override
-                    protected void append(byte[] line) {
-                        long missing = completed(line, tryWrite(output, line));
-                        if (missing > 0) {
-                            onDropped.accept(missing);
-                        }
-                    }
-                };
+        UnsynchronizedAppenderBase<byte[]> writer = new UnsynchronizedAppenderBase<>() {
+            @Override
+            protected void append(byte[] line) {
+                long missing = completed(line, tryWrite(output, line));
+                if (missing > 0) {
+                    onDropped.accept(missing);
+                }
+            }
+        };
         writer.setContext(getContext());
         writer.start();
         addAppender(writer);

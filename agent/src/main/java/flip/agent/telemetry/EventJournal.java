@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest events and failovers of this server, kept in {@code data_dir}. No method waits for the
- * disk. Thread-safe.
+ * The latest events and failovers of this server, kept in {@code data_dir}. No method waits for the disk. Thread-safe.
  */
 public final class EventJournal implements AutoCloseable {
     /** Most events in one answer. */
@@ -33,8 +32,8 @@ public final class EventJournal implements AutoCloseable {
     static final int MAX_FAILOVERS = 200;
 
     /**
-     * Most events with one code about single data in a {@link #BURST_PERIOD}. Otherwise one move of
-     * thousands of addresses would push all history out.
+     * Most events with one code about single data in a {@link #BURST_PERIOD}. Otherwise one move of thousands of
+     * addresses would push all history out.
      */
     static final int MAX_BURST = 100;
 
@@ -51,21 +50,13 @@ public final class EventJournal implements AutoCloseable {
 
     /** Reads the files. */
     public EventJournal(Path dataDir) {
-        events =
-                new JournalFile<>(
-                        dataDir.resolve("events"), EventRecord.class, this::reportUnwritten);
-        failovers =
-                new JournalFile<>(
-                        dataDir.resolve("failovers"), Failover.class, this::reportUnwritten);
+        events = new JournalFile<>(dataDir.resolve("events"), EventRecord.class, this::reportUnwritten);
+        failovers = new JournalFile<>(dataDir.resolve("failovers"), Failover.class, this::reportUnwritten);
         try {
             events.load();
             failovers.load();
         } catch (IOException e) {
-            add(
-                    Instant.now(),
-                    EventCode.FILE_FAILED,
-                    "earlier events cannot be read: " + e,
-                    Map.of());
+            add(Instant.now(), EventCode.FILE_FAILED, "earlier events cannot be read: " + e, Map.of());
         }
     }
 
@@ -89,10 +80,7 @@ public final class EventJournal implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Notes that nobody follows the failovers so far any more, because a new node starts. Returns
-     * the last id.
-     */
+    /** Notes that nobody follows the failovers so far any more, because a new node starts. Returns the last id. */
     public long abandonFailovers() {
         lastAbandonedId = failovers.lastId();
         return lastAbandonedId;
@@ -110,8 +98,7 @@ public final class EventJournal implements AutoCloseable {
         failovers.close();
     }
 
-    synchronized void add(
-            Instant time, EventCode code, String message, Map<String, String> fields) {
+    synchronized void add(Instant time, EventCode code, String message, Map<String, String> fields) {
         if (Duration.between(burstStart, time).abs().compareTo(BURST_PERIOD) > 0) {
             burst.clear();
             burstStart = time;
@@ -130,14 +117,13 @@ public final class EventJournal implements AutoCloseable {
     }
 
     private void append(Instant time, EventCode code, String message, Map<String, String> fields) {
-        EventRecord event =
-                new EventRecord(
-                        events.lastId() + 1,
-                        time.truncatedTo(ChronoUnit.MILLIS).toString(),
-                        code,
-                        code.severity(),
-                        printable(message),
-                        Maps.transformValues(fields, EventJournal::printable));
+        EventRecord event = new EventRecord(
+                events.lastId() + 1,
+                time.truncatedTo(ChronoUnit.MILLIS).toString(),
+                code,
+                code.severity(),
+                printable(message),
+                Maps.transformValues(fields, EventJournal::printable));
         events.put(event.id(), event);
         for (Consumer<EventRecord> listener : List.copyOf(listeners)) {
             try {

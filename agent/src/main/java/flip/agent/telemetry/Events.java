@@ -17,15 +17,15 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Publishes events to the log and the journal. Like the log, it is one for the process. Any thread
- * may publish, and never waits.
+ * Publishes events to the log and the journal. Like the log, it is one for the process. Any thread may publish, and
+ * never waits.
  *
  * <pre>{@code
  * Events.of(EventCode.SERVER_DOWN).with("server", id).publish("{} is down", id);
  * }</pre>
  *
- * <p>The log line has the key-value pairs {@code code} and {@code severity}, as lower-case strings,
- * and then the fields.
+ * <p>The log line has the key-value pairs {@code code} and {@code severity}, as lower-case strings, and then the
+ * fields.
  */
 public final class Events {
     private static final Logger log = LoggerFactory.getLogger(Events.class);
@@ -83,11 +83,10 @@ public final class Events {
         /** Publishes the event. Message and arguments are those of SLF4J. */
         public void publish(String format, @Nullable Object... arguments) {
             FormattingTuple message = MessageFormatter.arrayFormat(format, arguments);
-            LoggingEventBuilder line =
-                    log.atLevel(level(code.severity()))
-                            .setCause(message.getThrowable())
-                            .addKeyValue("code", code.label())
-                            .addKeyValue("severity", Ascii.toLowerCase(code.severity().name()));
+            LoggingEventBuilder line = log.atLevel(level(code.severity()))
+                    .setCause(message.getThrowable())
+                    .addKeyValue("code", code.label())
+                    .addKeyValue("severity", Ascii.toLowerCase(code.severity().name()));
             for (Map.Entry<String, String> field : fields.entrySet()) {
                 line = line.addKeyValue(field.getKey(), field.getValue());
             }

@@ -24,9 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest records of one type, in memory and as lines of JSON in two files. Each line begins
- * with the id of its record, and replaces earlier lines with that id. Nobody waits for the disk
- * after {@link #load}. Thread-safe.
+ * The latest records of one type, in memory and as lines of JSON in two files. Each line begins with the id of its
+ * record, and replaces earlier lines with that id. Nobody waits for the disk after {@link #load}. Thread-safe.
  */
 final class JournalFile<T> implements AutoCloseable {
     /** Size at which the newer file replaces the older one. The memory holds twice as much. */
@@ -50,9 +49,7 @@ final class JournalFile<T> implements AutoCloseable {
         this.newer = file;
         this.older = file.resolveSibling(file.getFileName() + ".old");
         this.type = type;
-        this.queue =
-                new BoundedAsyncAppender(
-                        "flip-" + file.getFileName(), this::append, MAX_BYTES, onDropped);
+        this.queue = new BoundedAsyncAppender("flip-" + file.getFileName(), this::append, MAX_BYTES, onDropped);
     }
 
     /** Reads what earlier agents wrote. */
@@ -137,10 +134,7 @@ final class JournalFile<T> implements AutoCloseable {
             Files.move(newer, older, StandardCopyOption.ATOMIC_MOVE);
         }
         if (Files.notExists(newer, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createFile(
-                    newer,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(newer, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
         // Not through a FileChannel, which an interrupt would close before the last events.
         Files.write(newer, line, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);

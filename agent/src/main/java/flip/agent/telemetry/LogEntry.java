@@ -29,12 +29,7 @@ import org.slf4j.event.KeyValuePair;
  * @param trace printable stack trace; empty without an exception
  */
 record LogEntry(
-        Instant time,
-        Severity severity,
-        String code,
-        String message,
-        Map<String, String> fields,
-        String trace) {
+        Instant time, Severity severity, String code, String message, Map<String, String> fields, String trace) {
     private static final DateTimeFormatter TIMESTAMP =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSX").withZone(ZoneOffset.UTC);
 
@@ -45,10 +40,9 @@ record LogEntry(
         }
         fields.remove("severity");
         String code = Strings.nullToEmpty(fields.remove("code"));
-        String trace =
-                event.getThrowableProxy() instanceof ThrowableProxy thrown
-                        ? TextSanitizer.printableTrace(thrown.getThrowable())
-                        : "";
+        String trace = event.getThrowableProxy() instanceof ThrowableProxy thrown
+                ? TextSanitizer.printableTrace(thrown.getThrowable())
+                : "";
         return new LogEntry(
                 event.getInstant(),
                 severityOf(event),
@@ -59,17 +53,15 @@ record LogEntry(
     }
 
     static Severity severityOf(ILoggingEvent event) {
-        Severity ofLevel =
-                switch (event.getLevel().toInt()) {
-                    case Level.ERROR_INT -> Severity.ERROR;
-                    case Level.WARN_INT -> Severity.WARNING;
-                    case Level.INFO_INT -> Severity.INFO;
-                    default -> Severity.DEBUG;
-                };
+        Severity ofLevel = switch (event.getLevel().toInt()) {
+            case Level.ERROR_INT -> Severity.ERROR;
+            case Level.WARN_INT -> Severity.WARNING;
+            case Level.INFO_INT -> Severity.INFO;
+            default -> Severity.DEBUG;
+        };
         for (KeyValuePair pair : pairs(event)) {
             if (pair.key.equals("severity")) {
-                return Enums.getIfPresent(
-                                Severity.class, Ascii.toUpperCase(String.valueOf(pair.value)))
+                return Enums.getIfPresent(Severity.class, Ascii.toUpperCase(String.valueOf(pair.value)))
                         .or(ofLevel);
             }
         }
@@ -89,12 +81,7 @@ record LogEntry(
     LogEntry truncated(int maxLength) {
         UnaryOperator<String> cut = text -> Ascii.truncate(text, maxLength, "...");
         return new LogEntry(
-                time,
-                severity,
-                code,
-                cut.apply(message),
-                Maps.transformValues(fields, cut::apply),
-                cut.apply(trace));
+                time, severity, code, cut.apply(message), Maps.transformValues(fields, cut::apply), cut.apply(trace));
     }
 
     /** One line of JSON, without its end. The keys are those of an event in the API. */

@@ -14,15 +14,14 @@ import java.util.stream.Collectors;
 /** Layout of a line on standard output, which may go to the journal. */
 final class LogLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX")
-                    .withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());
 
     private static final ImmutableMap<Level, String> CONSOLE =
             ImmutableMap.of(Level.ERROR, " ERROR ", Level.WARN, " WARN  ", Level.INFO, " INFO  ");
 
     /**
-     * The journal cuts a line at 48 KB, and takes a severity from the start of the rest. So a long
-     * text of another server could raise an emergency, which goes to all terminals.
+     * The journal cuts a line at 48 KB, and takes a severity from the start of the rest. So a long text of another
+     * server could raise an emergency, which goes to all terminals.
      */
     private static final Splitter JOURNAL_PIECES = Splitter.fixedLength(8000);
 
@@ -42,17 +41,12 @@ final class LogLayout extends LayoutBase<ILoggingEvent> {
         if (format == LogSettings.Format.JSON) {
             return prefix + entry.toJson() + "\n";
         }
-        String start =
-                journal
-                        ? prefix
-                        : TIME.format(entry.time())
-                                + CONSOLE.getOrDefault(event.getLevel(), " DEBUG ");
+        String start = journal ? prefix : TIME.format(entry.time()) + CONSOLE.getOrDefault(event.getLevel(), " DEBUG ");
         // Names may come from other servers, and must not forge a line.
-        String line =
-                start
-                        + TextSanitizer.printable(entry.message())
-                        + "\n"
-                        + entry.trace().replaceAll("\n(?=[^\t])", "\n\t");
+        String line = start
+                + TextSanitizer.printable(entry.message())
+                + "\n"
+                + entry.trace().replaceAll("\n(?=[^\t])", "\n\t");
         return journal ? wrapped(line, start) : line;
     }
 

@@ -32,9 +32,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final List<BoundedAsyncAppender> queues = new CopyOnWriteArrayList<>();
     private static volatile Optional<SyslogOutput> syslog = Optional.empty();
 
-    /**
-     * Logs to standard error, away from the output of a command. Logback calls this when it starts.
-     */
+    /** Logs to standard error, away from the output of a command. Logback calls this when it starts. */
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {
         loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
@@ -53,16 +51,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
     public static void startAsync(Settings settings) {
         LogSettings log = settings.log();
         Level level = Level.convertAnSLF4JLevel(settings.logLevel());
-        boolean debug =
-                level.equals(Level.DEBUG)
-                        || log.mask().filter(it -> it.contains(Severity.DEBUG)).isPresent();
+        boolean debug = level.equals(Level.DEBUG)
+                || log.mask().filter(it -> it.contains(Severity.DEBUG)).isPresent();
         loggers().getLogger("flip").setLevel(debug ? Level.DEBUG : Level.INFO);
 
         Predicate<ILoggingEvent> byLevel = event -> event.getLevel().isGreaterOrEqual(level);
-        Predicate<ILoggingEvent> byMask =
-                log.mask().isEmpty()
-                        ? byLevel
-                        : event -> log.mask().orElseThrow().contains(LogEntry.severityOf(event));
+        Predicate<ILoggingEvent> byMask = log.mask().isEmpty()
+                ? byLevel
+                : event -> log.mask().orElseThrow().contains(LogEntry.severityOf(event));
         if (log.syslog().isEmpty()) {
             startConsole(log.format(), byMask);
             return;
@@ -77,7 +73,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
         startQueue(
                 "syslog",
                 byMask,
-                new SyslogLayout(log, LocalIdSource.hostName(), ProcessHandle.current().pid()),
+                new SyslogLayout(
+                        log, LocalIdSource.hostName(), ProcessHandle.current().pid()),
                 output);
     }
 
@@ -86,20 +83,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
         return syslog.flatMap(SyslogOutput::problem).stream().toList();
     }
 
-    /**
-     * Waits for the last lines, up to a second for each output. A second caller waits for the
-     * first.
-     */
+    /** Waits for the last lines, up to a second for each output. A second caller waits for the first. */
     public static synchronized void stop() {
         queues.forEach(BoundedAsyncAppender::stop);
     }
 
     private static void startConsole(LogSettings.Format format, Predicate<ILoggingEvent> filter) {
         startQueue(
-                CONSOLE,
-                filter,
-                new LogLayout(format, isJournal()),
-                new FileOutputStream(FileDescriptor.out)::write);
+                CONSOLE, filter, new LogLayout(format, isJournal()), new FileOutputStream(FileDescriptor.out)::write);
     }
 
     private static void startQueue(
@@ -107,21 +98,14 @@ public final class Logging extends ContextAwareBase implements Configurator {
             Predicate<ILoggingEvent> filter,
             Layout<ILoggingEvent> layout,
             BoundedAsyncAppender.Output output) {
-        BoundedAsyncAppender queue =
-                new BoundedAsyncAppender(
-                        "flip-" + name,
-                        output,
-                        BoundedAsyncAppender.MAX_BYTES,
-                        count -> reportDropped(name, count));
+        BoundedAsyncAppender queue = new BoundedAsyncAppender(
+                "flip-" + name, output, BoundedAsyncAppender.MAX_BYTES, count -> reportDropped(name, count));
         queues.add(queue);
-        setAppender(
-                loggers(),
-                name,
-                event -> {
-                    if (filter.test(event)) {
-                        queue.submit(layout.doLayout(event));
-                    }
-                });
+        setAppender(loggers(), name, event -> {
+            if (filter.test(event)) {
+                queue.submit(layout.doLayout(event));
+            }
+        });
     }
 
     private static void reportDropped(String name, long count) {
@@ -143,15 +127,13 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /** Adds an appender to the root logger, in place of any with that name. */
-    private static void setAppender(
-            LoggerContext loggers, String name, Consumer<ILoggingEvent> output) {
-        UnsynchronizedAppenderBase<ILoggingEvent> appender =
-                new UnsynchronizedAppenderBase<>() {
-                    @Override
-                    protected void append(ILoggingEvent event) {
-                        output.accept(event);
-                    }
-                };
+    private static void setAppender(LoggerContext loggers, String name, Consumer<ILoggingEvent> output) {
+        UnsynchronizedAppenderBase<ILoggingEvent> appender = new UnsynchronizedAppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                output.accept(event);
+            }
+        };
         appender.setName(name);
         appender.setContext(loggers);
         appender.start();
@@ -161,8 +143,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * Tells whether standard output goes to the journal, as systemd.exec(5) says how to find out.
-     * The variable alone is not enough: children of a service inherit it, and may write elsewhere.
+     * Tells whether standard output goes to the journal, as systemd.exec(5) says how to find out. The variable alone is
+     * not enough: children of a service inherit it, and may write elsewhere.
      */
     private static boolean isJournal() {
         String stream = System.getenv("JOURNAL_STREAM");
@@ -171,10 +153,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         }
         try {
             Path output = Path.of("/proc/self/fd/1");
-            return stream.equals(
-                    Files.getAttribute(output, "unix:dev")
-                            + ":"
-                            + Files.getAttribute(output, "unix:ino"));
+            return stream.equals(Files.getAttribute(output, "unix:dev") + ":" + Files.getAttribute(output, "unix:ino"));
         } catch (IOException | UnsupportedOperationException e) {
             return false; // This system has no journal.
         }

@@ -33,8 +33,7 @@ sealed interface SyslogConnection extends Closeable {
     static SyslogConnection open(LogSettings.RemoteHost remote, int attempt) throws IOException {
         List<InetAddress> addresses = HostNameResolver.SYSTEM.lookUp(remote.host());
         InetSocketAddress address =
-                new InetSocketAddress(
-                        addresses.get(Math.floorMod(attempt, addresses.size())), remote.port());
+                new InetSocketAddress(addresses.get(Math.floorMod(attempt, addresses.size())), remote.port());
         return switch (remote.protocol()) {
             case UDP -> Udp.open(address);
             case TCP -> Tcp.open(address);

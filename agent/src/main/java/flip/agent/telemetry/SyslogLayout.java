@@ -11,8 +11,7 @@ import java.util.Locale;
 /** Layout of a syslog message: RFC 5424 for a host, and that of syslog(3) for a local socket. */
 final class SyslogLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter LOCAL_TIME =
-            DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.US)
-                    .withZone(ZoneId.systemDefault());
+            DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.US).withZone(ZoneId.systemDefault());
 
     /** Texts are cut before they are encoded, so that JSON stays valid. */
     private static final int MAX_TEXT_LENGTH = 2000;
@@ -51,10 +50,9 @@ final class SyslogLayout extends LayoutBase<ILoggingEvent> {
     private String body(LogEntry entry) {
         return settings.format() == LogSettings.Format.JSON
                 ? entry.toJson()
-                : TextSanitizer.printable(
-                                entry.message()
-                                        + " "
-                                        + entry.trace().replace("\t", "").replace('\n', ' '))
+                : TextSanitizer.printable(entry.message()
+                                + " "
+                                + entry.trace().replace("\t", "").replace('\n', ' '))
                         .stripTrailing();
     }
 

@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends messages to a syslog server, on the thread of a {@link BoundedAsyncAppender}.
  *
- * <p>A message is repeated until the server takes it, while later ones wait in the queue. So the
- * log outlasts a restart of the server, and the problem ends even if nothing more is logged.
- * Logback's own appender has neither Unix sockets nor TCP, and does not notice a dead server.
+ * <p>A message is repeated until the server takes it, while later ones wait in the queue. So the log outlasts a restart
+ * of the server, and the problem ends even if nothing more is logged. Logback's own appender has neither Unix sockets
+ * nor TCP, and does not notice a dead server.
  */
 final class SyslogOutput implements BoundedAsyncAppender.Output {
     /** Linux sends one ICMP error a second. A faster retry over UDP would seem to succeed. */
@@ -97,10 +97,7 @@ final class SyslogOutput implements BoundedAsyncAppender.Output {
             if (!isNew) {
                 return trySend(message); // The server may only have restarted.
             }
-            failed(
-                    e instanceof PortUnreachableException
-                            ? "nothing listens there"
-                            : String.valueOf(e.getMessage()));
+            failed(e instanceof PortUnreachableException ? "nothing listens there" : String.valueOf(e.getMessage()));
             return false;
         }
     }

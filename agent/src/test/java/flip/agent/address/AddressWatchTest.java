@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 class AddressWatchTest {
     private static final String CONFIG = "{\"interface\":\"eth0\"}";
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeWatch fake;
 
     @BeforeEach
@@ -77,8 +79,7 @@ class AddressWatchTest {
         fake.watch.watch("my ip", "10.0.0.7", CONFIG);
 
         await().atMost(TIMEOUT).until(() -> !fake.told.isEmpty());
-        assertThat(fake.told)
-                .containsExactly(new Event.Contested("my ip", "10.0.0.7", "02:00:00:00:00:07"));
+        assertThat(fake.told).containsExactly(new Event.Contested("my ip", "10.0.0.7", "02:00:00:00:00:07"));
     }
 
     /** The agent reads which interfaces have a carrier only then. */
@@ -142,15 +143,12 @@ class AddressWatchTest {
         fake.watch.watch("ip", "10.0.0.9", CONFIG); // It ends.
         fake.watch.unwatch("ip", "10.0.0.9");
 
-        fake.awaitHeard(
-                lines ->
-                        lines.stream()
-                                        .filter("watch mark 10.0.0.1 %s".formatted(CONFIG)::equals)
-                                        .count()
-                                == 2);
+        fake.awaitHeard(lines -> lines.stream()
+                        .filter("watch mark 10.0.0.1 %s".formatted(CONFIG)::equals)
+                        .count()
+                == 2);
         List<String> heard = fake.heard();
-        List<String> again =
-                heard.subList(heard.indexOf("watch ip 10.0.0.9 " + CONFIG) + 1, heard.size());
+        List<String> again = heard.subList(heard.indexOf("watch ip 10.0.0.9 " + CONFIG) + 1, heard.size());
         assertThat(again.get(again.size() - 2)).startsWith("renew 35");
         assertThat(again).last().isEqualTo("watch mark 10.0.0.1 " + CONFIG);
         assertThat(fake.pids()).hasSizeGreaterThan(1);
@@ -190,17 +188,13 @@ class AddressWatchTest {
 
         // What it printed last may be read a little after its end.
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                fake.watch
-                                        .problem()
-                                        .equals(
-                                                Optional.of(
-                                                        "nobody here notices when another host"
-                                                                + " claims an address: ip_watch has"
-                                                                + " ended, with exit code 1:"
-                                                                + " ip_watch: needs what is not"
-                                                                + " here")));
+                .until(() -> fake.watch
+                        .problem()
+                        .equals(Optional.of("nobody here notices when another host"
+                                + " claims an address: ip_watch has"
+                                + " ended, with exit code 1:"
+                                + " ip_watch: needs what is not"
+                                + " here")));
 
         fake.without("broken");
         fake.awaitHeard(lines -> lines.contains("watch mark 10.0.0.1 " + CONFIG));
@@ -236,7 +230,8 @@ class AddressWatchTest {
         fake.watch.setWanted(false);
         long pid = Long.parseLong(fake.pids().get(0));
         await().atMost(TIMEOUT)
-                .until(() -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
+                .until(() ->
+                        ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
 
         assertThat(fake.watch.problem()).isEmpty();
         fake.watch.setWanted(true);
@@ -246,25 +241,21 @@ class AddressWatchTest {
     @Test
     void anErrorWhileItIsStartedIsTroubleUntilTheNextStart() {
         CountDownLatch mended = new CountDownLatch(1);
-        ScriptResolver broken =
-                new ScriptResolver(
-                        List.of(folder),
-                        owner -> {
-                            if (mended.getCount() > 0) {
-                                throw new OutOfMemoryError("unable to create native thread");
-                            }
-                            return true;
-                        });
+        ScriptResolver broken = new ScriptResolver(List.of(folder), owner -> {
+            if (mended.getCount() > 0) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return true;
+        });
         try (DriverRegistry drivers = new DriverRegistry(broken, folder);
                 AddressWatch watch = new AddressWatch(broken, folder, drivers)) {
             watch.setWanted(true);
 
             await().atMost(TIMEOUT).until(() -> watch.problem().isPresent());
             assertThat(watch.problem().orElseThrow())
-                    .isEqualTo(
-                            "nobody here notices when another host claims an address: ip_watch is"
-                                    + " not started: this host is out of processes or memory: free"
-                                    + " some, or raise the limit of the agent");
+                    .isEqualTo("nobody here notices when another host claims an address: ip_watch is"
+                            + " not started: this host is out of processes or memory: free"
+                            + " some, or raise the limit of the agent");
 
             mended.countDown();
             await().atMost(TIMEOUT).until(() -> watch.problem().isEmpty());

@@ -19,8 +19,7 @@ import java.util.function.Predicate;
 /** A watch on addresses in shell that writes down what it hears, in a folder of its own. */
 public final class FakeWatch implements AutoCloseable {
     /** The datum says what the watch should write. */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             #!/bin/sh
             here=${0%/*}
             echo $$ >>"$here/pids"
@@ -57,11 +56,7 @@ public final class FakeWatch implements AutoCloseable {
         this.folder = folder;
         write();
         ScriptResolver folders = new ScriptResolver(List.of(folder));
-        watch =
-                new AddressWatch(
-                        new DriverStarter("ip_watch", folders, folder)::startUnlocked,
-                        POLL,
-                        ANSWER_TIMEOUT);
+        watch = new AddressWatch(new DriverStarter("ip_watch", folders, folder)::startUnlocked, POLL, ANSWER_TIMEOUT);
         watch.setEventListener(told::add);
     }
 

@@ -35,11 +35,11 @@ class HostMonitorTest {
     private static final ServerId A = new ServerId("a");
     private static final InetAddress OWN = InetAddresses.forString("10.0.0.1");
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private Map<String, Event.Checked> lacking(String resourceAgent, String ipOfB) {
-        return HostMonitor.scanOnce(
-                        clusterSpec(resourceAgent, ipOfB, "\"10.0.0.7\", \"10.0.0.8\""), A, OWN)
+        return HostMonitor.scanOnce(clusterSpec(resourceAgent, ipOfB, "\"10.0.0.7\", \"10.0.0.8\""), A, OWN)
                 .lacking();
     }
 
@@ -48,8 +48,7 @@ class HostMonitorTest {
     }
 
     private ClusterSpec catalogWith(String toolKeys, String ipOfB, String data) {
-        String text =
-                """
+        String text = """
                 {"id": "a", "key": "a key of sixteen or more",
                  "servers": {
                   "a": {"ip": "10.0.0.1", "port": 1, "systems": ["ip"]},
@@ -58,11 +57,9 @@ class HostMonitorTest {
                  "cluster": {"system": {"ip": {
                   %s, "config": {"interface": "nosuch0"},
                   "data": [%s]}}}}
-                """
-                        .formatted(ipOfB, toolKeys, data);
+                """.formatted(ipOfB, toolKeys, data);
         ReadResult readResult =
-                ConfigurationFile.read(
-                        text, folder.resolve("flip.json"), new LocalIdSource.Named("a"), false);
+                ConfigurationFile.read(text, folder.resolve("flip.json"), new LocalIdSource.Named("a"), false);
         return ((ReadResult.Accepted) readResult).settings().clusterSpec();
     }
 
@@ -79,19 +76,9 @@ class HostMonitorTest {
     @Test
     void aFailedDriverDoesNotStopAScriptOfTheSameName() {
         Map<String, DriverStatus> failed =
-                Map.of(
-                        "own",
-                        new DriverStatus(
-                                Supervisor.Phase.GONE,
-                                Duration.ZERO,
-                                0,
-                                "",
-                                false,
-                                "no hello",
-                                false));
+                Map.of("own", new DriverStatus(Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, "no hello", false));
         ClusterSpec withDriver = clusterSpec("own", "10.0.0.2", "");
-        ClusterSpec withScripts =
-                catalogWith("\"alive\": \"own\", \"down\": \"own\"", "10.0.0.2", "");
+        ClusterSpec withScripts = catalogWith("\"alive\": \"own\", \"down\": \"own\"", "10.0.0.2", "");
 
         assertThat(HostMonitor.missingDrivers(withDriver, A, failed)).containsOnlyKeys("ip");
         assertThat(HostMonitor.missingDrivers(withScripts, A, failed)).isEmpty();
@@ -102,17 +89,17 @@ class HostMonitorTest {
         Path script = Files.writeString(folder.resolve("own"), "#!/bin/sh\nread -r never\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
         ClusterSpec spec = clusterSpec("own", "10.0.0.2", "");
-        try (DriverRegistry drivers =
-                new DriverRegistry(new ScriptResolver(List.of(folder)), folder)) {
+        try (DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder)) {
             drivers.use(Set.of("own"), Duration.ofMinutes(1));
-            Callable<DriverStatus> status = () -> drivers.reports().values().iterator().next();
+            Callable<DriverStatus> status =
+                    () -> drivers.reports().values().iterator().next();
             DriverStatus first = await().until(status, it -> it.pid() != 0);
 
             ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
-            DriverStatus second =
-                    await().until(status, it -> it.pid() != 0 && it.pid() != first.pid());
+            DriverStatus second = await().until(status, it -> it.pid() != 0 && it.pid() != first.pid());
 
-            assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", first))).isEmpty();
+            assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", first)))
+                    .isEmpty();
             assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", second)))
                     .containsOnlyKeys("ip");
             assertThat(second.problem()).contains("exit code 137");
@@ -151,8 +138,7 @@ class HostMonitorTest {
         }
     }
 
-    private HostMonitor monitor(
-            ClusterSpec clusterSpec, CompletableFuture<HostMonitor.Findings> found) {
+    private HostMonitor monitor(ClusterSpec clusterSpec, CompletableFuture<HostMonitor.Findings> found) {
         DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of()), folder);
         return new HostMonitor(
                 A,
@@ -166,35 +152,26 @@ class HostMonitorTest {
 
     @Test
     void aHostWithoutKernelLeasesIsAvoidedWhereTheyAreConfigured() throws IOException {
-        Path script =
-                Files.writeString(
-                        folder.resolve("own"),
-                        "#!/bin/sh\necho hello 1 kernel_lease=none\nwhile read -r id rest; do echo $id ok 1; done\n");
+        Path script = Files.writeString(
+                folder.resolve("own"),
+                "#!/bin/sh\necho hello 1 kernel_lease=none\nwhile read -r id rest; do echo $id ok 1; done\n");
         assertThat(script.toFile().setExecutable(true)).isTrue();
-        ClusterSpec leased =
-                catalogWith("\"driver\": \"own\", \"kernel_lease\": true", "10.0.0.2", "\"1\"");
+        ClusterSpec leased = catalogWith("\"driver\": \"own\", \"kernel_lease\": true", "10.0.0.2", "\"1\"");
         List<List<Fitness>> found = new CopyOnWriteArrayList<>();
 
-        try (DriverRegistry drivers =
-                        new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
-                HostMonitor monitor =
-                        new HostMonitor(
-                                A,
-                                OWN,
-                                leased,
-                                HostMonitor.scanOnce(leased, A, OWN),
-                                drivers,
-                                name -> Optional.empty(),
-                                it ->
-                                        found.add(
-                                                it.lacking().values().stream()
-                                                        .map(Event.Checked::fitness)
-                                                        .toList()))) {
+        try (DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
+                HostMonitor monitor = new HostMonitor(
+                        A,
+                        OWN,
+                        leased,
+                        HostMonitor.scanOnce(leased, A, OWN),
+                        drivers,
+                        name -> Optional.empty(),
+                        it -> found.add(it.lacking().values().stream()
+                                .map(Event.Checked::fitness)
+                                .toList()))) {
             drivers.use(Set.of("own"), Duration.ofMinutes(1));
-            await().until(
-                            () ->
-                                    drivers.reports().values().stream()
-                                            .anyMatch(DriverStatus::isReady));
+            await().until(() -> drivers.reports().values().stream().anyMatch(DriverStatus::isReady));
             monitor.start(() -> false);
             await().until(() -> found.contains(List.of(Fitness.AVOIDED)));
             assertThat(found.get(0)).containsExactly(Fitness.FALLING);

@@ -32,6 +32,7 @@ class MissingPrivilegesTest {
 
     @Test
     void rootIsNotAvoided() {
-        assertThat(new MissingPrivileges(List.of(), Set.of("ip")).findings(Set.of())).isEmpty();
+        assertThat(new MissingPrivileges(List.of(), Set.of("ip")).findings(Set.of()))
+                .isEmpty();
     }
 }

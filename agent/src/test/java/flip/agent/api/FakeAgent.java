@@ -5,13 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Agent for a test, which overrides the answers that it needs. This agent has joined no cluster, so
- * it refuses all that needs the agreed document. Any other question fails the test.
+ * Agent for a test, which overrides the answers that it needs. This agent has joined no cluster, so it refuses all that
+ * needs the agreed document. Any other question fails the test.
  */
 public interface FakeAgent extends AdminService {
     private static CommandException refusal() {
-        return new CommandException(
-                CommandException.REFUSED, "this server has not joined a cluster yet");
+        return new CommandException(CommandException.REFUSED, "this server has not joined a cluster yet");
     }
 
     @Override

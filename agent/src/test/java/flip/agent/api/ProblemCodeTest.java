@@ -11,15 +11,10 @@ class ProblemCodeTest {
     @Test
     void theRunbookHasEachCodeWithItsSeverity() throws IOException {
         String runbook =
-                Files.readString(
-                        Path.of(
-                                System.getProperty("flip.repository", ".."),
-                                "docs/on-call/problems.md"));
+                Files.readString(Path.of(System.getProperty("flip.repository", ".."), "docs/on-call/problems.md"));
 
         for (ProblemCode code : ProblemCode.values()) {
-            assertThat(runbook)
-                    .containsIgnoringCase(
-                            "### " + code.label() + "\n\n**" + code.severity() + ".**");
+            assertThat(runbook).containsIgnoringCase("### " + code.label() + "\n\n**" + code.severity() + ".**");
         }
     }
 }

@@ -24,9 +24,8 @@ public final class Reports {
                 List.of(),
                 health == Health.HEALTHY
                         ? List.of()
-                        : List.of(
-                                Problem.of(ProblemCode.SERVER_DOWN, "flip2 is down")
-                                        .with("server", "flip2")),
+                        : List.of(Problem.of(ProblemCode.SERVER_DOWN, "flip2 is down")
+                                .with("server", "flip2")),
                 List.of(),
                 List.of(),
                 "running",
@@ -87,9 +86,7 @@ public final class Reports {
                                         new DatumReport(
                                                 "192.168.0.1",
                                                 List.of("flip1"),
-                                                health == Health.HEALTHY
-                                                        ? List.of("flip1")
-                                                        : List.of(),
+                                                health == Health.HEALTHY ? List.of("flip1") : List.of(),
                                                 health == Health.HEALTHY ? "alive" : "failed",
                                                 2,
                                                 "exit code 1",
@@ -97,13 +94,7 @@ public final class Reports {
                                                 Map.of())))),
                 Map.of(
                         "ip_driver",
-                        new DriverReport(
-                                "gone",
-                                3_000,
-                                0,
-                                "",
-                                false,
-                                "driver ip_driver has ended, with exit code 1")),
+                        new DriverReport("gone", 3_000, 0, "", false, "driver ip_driver has ended, with exit code 1")),
                 Map.of(
                         "ip", new LayersReport("ip_driver", false, "none"),
                         "jobs", new LayersReport("", false, "")),

@@ -35,10 +35,7 @@ class CommandsCompatibilityTest {
                 List.of(option.names()).forEach(it -> facts.add(name + " " + it + value));
             }
         }
-        command.usageMessage()
-                .exitCodeList()
-                .keySet()
-                .forEach(it -> facts.add(name + " exits with " + it));
+        command.usageMessage().exitCodeList().keySet().forEach(it -> facts.add(name + " exits with " + it));
         command.subcommands().values().forEach(it -> facts.addAll(facts(it.getCommandSpec())));
         return facts;
     }

@@ -42,9 +42,7 @@ public final class CommandsPage {
     }
 
     private void index(CommandSpec parent) {
-        blocks.add(
-                Markdown.table(
-                        List.of("Command", "Purpose"), below(parent).map(CommandsPage::link)));
+        blocks.add(Markdown.table(List.of("Command", "Purpose"), below(parent).map(CommandsPage::link)));
     }
 
     private void section(String level, CommandSpec command) {
@@ -57,31 +55,25 @@ public final class CommandsPage {
         }
         arguments(command);
         if (!usage.exitCodeList().isEmpty()) {
-            blocks.add(
-                    Markdown.table(
-                            List.of("Exit code", "Meaning"),
-                            usage.exitCodeList().entrySet().stream()
-                                    .map(it -> List.of(it.getKey(), prose(it.getValue())))));
+            blocks.add(Markdown.table(
+                    List.of("Exit code", "Meaning"),
+                    usage.exitCodeList().entrySet().stream().map(it -> List.of(it.getKey(), prose(it.getValue())))));
         }
-        blocks.add(
-                fenced(
-                        "sh",
-                        Stream.of(usage.footer())
-                                .map(it -> it.replaceFirst("^  ", "").replace("%%", "%"))));
+        blocks.add(fenced(
+                "sh",
+                Stream.of(usage.footer()).map(it -> it.replaceFirst("^  ", "").replace("%%", "%"))));
         below(command).forEach(it -> section(level + "#", it));
     }
 
     private void arguments(CommandSpec command) {
-        boolean isClient =
-                clientOptions.stream().map(CommandsPage::row).allMatch(rows(command)::contains);
+        boolean isClient = clientOptions.stream().map(CommandsPage::row).allMatch(rows(command)::contains);
         List<List<String>> rows = rows(command);
         if (isClient) {
             rows.removeAll(clientOptions.stream().map(CommandsPage::row).toList());
-            rows.add(
-                    List.of(
-                            Markdown.codes(
-                                    clientOptions.stream().map(OptionSpec::shortestName).toList()),
-                            "[Which agent to ask](#options-to-reach-an-agent)."));
+            rows.add(List.of(
+                    Markdown.codes(
+                            clientOptions.stream().map(OptionSpec::shortestName).toList()),
+                    "[Which agent to ask](#options-to-reach-an-agent)."));
         }
         if (!rows.isEmpty()) {
             blocks.add(Markdown.table(ARGUMENTS_HEAD, rows.stream()));
@@ -109,13 +101,9 @@ public final class CommandsPage {
         }
         CommandLine.Help help = new CommandLine.Help(command);
         command.positionalParameters()
-                .forEach(
-                        it ->
-                                words.add(
-                                        help.parameterLabelRenderer()
-                                                .renderParameterLabel(
-                                                        it, CommandLine.Help.Ansi.OFF, List.of())
-                                                .plainString()));
+                .forEach(it -> words.add(help.parameterLabelRenderer()
+                        .renderParameterLabel(it, CommandLine.Help.Ansi.OFF, List.of())
+                        .plainString()));
         if (below(command).findAny().isPresent()) {
             words.add("COMMAND");
         }
@@ -123,8 +111,7 @@ public final class CommandsPage {
     }
 
     private static Stream<OptionSpec> options(CommandSpec command) {
-        return command.options().stream()
-                .filter(it -> !it.hidden() && !it.usageHelp() && !it.versionHelp());
+        return command.options().stream().filter(it -> !it.hidden() && !it.usageHelp() && !it.versionHelp());
     }
 
     private static Stream<CommandSpec> below(CommandSpec command) {

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Output and exit codes of the commands. */
 class CommandsTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private record Ended(int code, String out, String err) {}
 
@@ -41,15 +42,14 @@ class CommandsTest {
     private Ended flip(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code =
-                Commands.run(
-                        arguments,
-                        (config, id) -> {
-                            seen = new Seen(config, id.orElse(""));
-                            return 77;
-                        },
-                        new PrintWriter(out),
-                        new PrintWriter(err));
+        int code = Commands.run(
+                arguments,
+                (config, id) -> {
+                    seen = new Seen(config, id.orElse(""));
+                    return 77;
+                },
+                new PrintWriter(out),
+                new PrintWriter(err));
         return new Ended(code, out.toString(), err.toString());
     }
 
@@ -67,14 +67,13 @@ class CommandsTest {
         StringWriter printed = new StringWriter();
         PrintWriter both = new PrintWriter(printed);
 
-        int code =
-                Commands.run(
-                        new String[] {"agent"},
-                        (config, id) -> {
-                            throw new IllegalStateException("\u001b[H\u001b[J");
-                        },
-                        both,
-                        both);
+        int code = Commands.run(
+                new String[] {"agent"},
+                (config, id) -> {
+                    throw new IllegalStateException("\u001b[H\u001b[J");
+                },
+                both,
+                both);
 
         assertThat(code).isEqualTo(ExitCode.FAILED);
         assertThat(printed.toString()).contains("IllegalStateException").doesNotContain("\u001b");
@@ -213,11 +212,8 @@ class CommandsTest {
             assertThat(ended.code()).isEqualTo(code);
             assertThat(ended.err()).isEmpty();
             assertThat(ended.out())
-                    .contains(
-                            "flip1: "
-                                    + health.name()
-                                            .toLowerCase(java.util.Locale.ROOT)
-                                            .replace('_', ' '))
+                    .contains("flip1: "
+                            + health.name().toLowerCase(java.util.Locale.ROOT).replace('_', ' '))
                     .contains("1 of 2 servers reached")
                     .contains("not reached for 9.1 s")
                     .contains("failed 2x")
@@ -229,36 +225,28 @@ class CommandsTest {
     void watchingEndsWhenTheReaderIsGone() throws Exception {
         Path socket = folder.resolve("flip.sock");
         try (AdminServer server = AdminServer.bind(socket, source(Health.HEALTHY))) {
-            PrintWriter closed =
-                    new PrintWriter(
-                            new Writer() {
-                                @Override
-                                public void write(char[] text, int from, int length)
-                                        throws IOException {
-                                    throw new IOException("Broken pipe");
-                                }
+            PrintWriter closed = new PrintWriter(new Writer() {
+                @Override
+                public void write(char[] text, int from, int length) throws IOException {
+                    throw new IOException("Broken pipe");
+                }
 
-                                @Override
-                                public void flush() {}
+                @Override
+                public void flush() {}
 
-                                @Override
-                                public void close() {}
-                            });
+                @Override
+                public void close() {}
+            });
 
-            int code =
-                    assertTimeoutPreemptively(
-                            Duration.ofSeconds(20),
-                            () ->
-                                    Commands.run(
-                                            new String[] {
-                                                "status",
-                                                "--watch",
-                                                "-s",
-                                                server.socket().toString()
-                                            },
-                                            (config, id) -> 77,
-                                            closed,
-                                            closed));
+            int code = assertTimeoutPreemptively(
+                    Duration.ofSeconds(20),
+                    () -> Commands.run(
+                            new String[] {
+                                "status", "--watch", "-s", server.socket().toString()
+                            },
+                            (config, id) -> 77,
+                            closed,
+                            closed));
 
             assertThat(code).isZero();
         }
@@ -287,21 +275,15 @@ class CommandsTest {
     @Test
     void planOfTheDocumentedFileIsTheDocumentedPlan() throws Exception {
         Ended ended = flip("plan", "--json", "--config", documented().toString());
-        Ended without =
-                flip("plan", "--json", "--down", "flip1", "--config", documented().toString());
+        Ended without = flip(
+                "plan", "--json", "--down", "flip1", "--config", documented().toString());
 
         assertThat(ended.code()).isZero();
-        assertThat(JsonParser.parseString(ended.out()))
-                .isEqualTo(
-                        JsonParser.parseString(
-                                """
+        assertThat(JsonParser.parseString(ended.out())).isEqualTo(JsonParser.parseString("""
                                 {"systems": {"ip": {"192.168.0.1": ["flip1"],
                                                     "192.168.0.2": ["flip"]}}}
                                 """));
-        assertThat(JsonParser.parseString(without.out()))
-                .isEqualTo(
-                        JsonParser.parseString(
-                                """
+        assertThat(JsonParser.parseString(without.out())).isEqualTo(JsonParser.parseString("""
                                 {"systems": {"ip": {"192.168.0.1": ["flip"],
                                                     "192.168.0.2": ["flip"]}}}
                                 """));
@@ -320,7 +302,8 @@ class CommandsTest {
         String file = documented().toString();
 
         assertThat(flip("plan", "--down", "flip1", "-c", file).err()).isEmpty();
-        assertThat(flip("plan", "--down", "flip1", "--down", "flip2", "-c", file).err())
+        assertThat(flip("plan", "--down", "flip1", "--down", "flip2", "-c", file)
+                        .err())
                 .contains("no quorum");
     }
 
@@ -330,8 +313,7 @@ class CommandsTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.err())
-                .isEqualToIgnoringNewLines(
-                        "flip: there is no server flip9; the servers are flip, flip1, flip2");
+                .isEqualToIgnoringNewLines("flip: there is no server flip9; the servers are flip, flip1, flip2");
     }
 
     @Test
@@ -352,8 +334,7 @@ class CommandsTest {
 
     @Test
     void validateOfflineNeedsNeitherTheKeyNorThePrograms() throws Exception {
-        String text =
-                """
+        String text = """
                 {"key_file": "/nowhere/key", "log_level": "info",
                  "servers": {"web1": {"ip": "192.0.2.1", "port": 2200, "systems": ["ip"]}},
                  "cluster": {"system": {"ip": {"driver": "ip_driver", "data": ["192.0.2.50"],
@@ -367,12 +348,11 @@ class CommandsTest {
         assertThat(offline.code()).as(offline.err()).isZero();
         assertThat(offline.out()).contains("its key and the servers are not checked");
 
-        for (String[] mistake :
-                new String[][] {
-                    {"\"info\"", "\"loud\""},
-                    {"192.0.2.50", "192.0.2.500"},
-                    {"/etc/flip/scripts/notify", "/opt/unlisted"}
-                }) {
+        for (String[] mistake : new String[][] {
+            {"\"info\"", "\"loud\""},
+            {"192.0.2.50", "192.0.2.500"},
+            {"/etc/flip/scripts/notify", "/opt/unlisted"}
+        }) {
             Files.writeString(Path.of(file), text.replace(mistake[0], mistake[1]));
             Ended refused = flip("validate", "--offline", file);
             assertThat(refused.code()).isEqualTo(ExitCode.FAILED);

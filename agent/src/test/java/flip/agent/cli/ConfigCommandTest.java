@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code flip config} with a configuration that somebody with the key has shaped. */
 class ConfigCommandTest {
-    private static final String SYSTEM =
-            """
+    private static final String SYSTEM = """
             {"key": "a key of sixteen or more",
              "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]}},
              "cluster": {"system": {"job": {"alive": "up", "down": "down", "data": ["1"]%s}}}}
@@ -44,9 +43,7 @@ class ConfigCommandTest {
     }
 
     private int run(String inForce, String... options) throws Exception {
-        ConfigReport report =
-                new ConfigReport(
-                        2, "", "a", file.toString(), new ConfigEdit(inForce).json(), List.of());
+        ConfigReport report = new ConfigReport(2, "", "a", file.toString(), new ConfigEdit(inForce).json(), List.of());
         try (AdminServer server = AdminServer.bind(file.resolveSibling("s"), new Agent(report))) {
             List<String> words =
                     new ArrayList<>(List.of("config", "-s", server.socket().toString()));
@@ -79,10 +76,9 @@ class ConfigCommandTest {
     void aProgramWithoutEffectIsNotSaved(String key) throws Exception {
         String driven =
                 "\"driver\": \"ip_driver\", \"kernel_lease\": true, \"no_quorum_policy\": \"stop\", \"config\": {\"interface\": \"eth0\"}";
-        String inForce =
-                SYSTEM.formatted(", \"%s\": [\"/bin/sh\", \"-c\", \"id\"]".formatted(key))
-                        .replace("\"alive\": \"up\", \"down\": \"down\"", driven)
-                        .replace("[\"1\"]", "[\"192.0.2.1/24\"]");
+        String inForce = SYSTEM.formatted(", \"%s\": [\"/bin/sh\", \"-c\", \"id\"]".formatted(key))
+                .replace("\"alive\": \"up\", \"down\": \"down\"", driven)
+                .replace("[\"1\"]", "[\"192.0.2.1/24\"]");
 
         assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
 
@@ -103,15 +99,13 @@ class ConfigCommandTest {
 
     @Test
     void anotherServerOnThisAddressChangesNeitherDataDirNorId() throws Exception {
-        String spare =
-                "\"servers\": {\"b\": {\"ip\": \"127.0.0.1\", \"port\": 2, \"voter\": false}, ";
+        String spare = "\"servers\": {\"b\": {\"ip\": \"127.0.0.1\", \"port\": 2, \"voter\": false}, ";
         String inForce = SYSTEM.formatted("").replace("\"servers\": {", spare);
 
         assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
         assertThat(said.toString()).contains("First add \"data_dir\"");
 
-        Files.writeString(
-                file, SYSTEM.formatted("").replaceFirst("\\{", "{\"data_dir\": \"data\", "));
+        Files.writeString(file, SYSTEM.formatted("").replaceFirst("\\{", "{\"data_dir\": \"data\", "));
         assertThat(run(inForce, "--save")).isEqualTo(ExitCode.FAILED);
         assertThat(said.toString()).contains("First add \"id\"");
 
@@ -122,8 +116,7 @@ class ConfigCommandTest {
     @Test
     void aServerWithTheNameOfThisHostDoesNotTakeItsPlace() throws Exception {
         String host = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        String spare =
-                "\"servers\": {\"%s\": {\"ip\": \"192.0.2.1\", \"port\": 2, \"voter\": false}, ";
+        String spare = "\"servers\": {\"%s\": {\"ip\": \"192.0.2.1\", \"port\": 2, \"voter\": false}, ";
         String inForce = SYSTEM.formatted("").replace("\"servers\": {", spare.formatted(host));
 
         assertThat(run(inForce, "--save", "--yes")).isEqualTo(ExitCode.FAILED);
@@ -140,8 +133,7 @@ class ConfigCommandTest {
 
     @Test
     void noAnswerIsSavedFromASocketThatOthersCanReplace() throws Exception {
-        Files.setPosixFilePermissions(
-                file.resolveSibling(""), PosixFilePermissions.fromString("rwxrwxrwx"));
+        Files.setPosixFilePermissions(file.resolveSibling(""), PosixFilePermissions.fromString("rwxrwxrwx"));
 
         assertThat(config(", \"retries\": 7", "--save")).isEqualTo(ExitCode.FAILED);
 
@@ -153,11 +145,7 @@ class ConfigCommandTest {
     void settingsOfOneServerAreNeverTakenFromAnAnswerAndTheOldFileIsPrivate() throws Exception {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
 
-        assertThat(
-                        run(
-                                SYSTEM.formatted("")
-                                        .replaceFirst("\\{", "{\"scripts_dir\": \"/tmp\", "),
-                                "--save"))
+        assertThat(run(SYSTEM.formatted("").replaceFirst("\\{", "{\"scripts_dir\": \"/tmp\", "), "--save"))
                 .isZero();
 
         assertThat(file).content().doesNotContain("scripts_dir");

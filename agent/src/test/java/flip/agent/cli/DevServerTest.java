@@ -26,7 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DevServerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private final List<Process> agents = new ArrayList<>();
 
     @AfterEach
@@ -44,12 +46,8 @@ class DevServerTest {
         assertRefused(socket, "another `flip agent --dev` runs there");
 
         try (Election election =
-                Election.join(
-                        "/a",
-                        ElectionOptions.defaults().withSocket(socket),
-                        new ElectionListener() {})) {
-            long token =
-                    await().atMost(TIMEOUT).until(() -> election.token().orElse(0), it -> it > 0);
+                Election.join("/a", ElectionOptions.defaults().withSocket(socket), new ElectionListener() {})) {
+            long token = await().atMost(TIMEOUT).until(() -> election.token().orElse(0), it -> it > 0);
             first.destroyForcibly().waitFor();
             await().atMost(TIMEOUT).until(() -> !election.isSelected());
             Process second = start(socket);
@@ -72,8 +70,7 @@ class DevServerTest {
     @Test
     void aFolderThatAnotherUserMayHavePreparedIsRefused() throws IOException {
         Files.setPosixFilePermissions(
-                Files.createDirectory(folder.resolve("open.dev")),
-                PosixFilePermissions.fromString("rwxrwxrwx"));
+                Files.createDirectory(folder.resolve("open.dev")), PosixFilePermissions.fromString("rwxrwxrwx"));
         Files.createSymbolicLink(folder.resolve("link.dev"), folder);
 
         assertRefused(folder.resolve("open"), "other users can change it");
@@ -81,36 +78,28 @@ class DevServerTest {
     }
 
     private static void assertRefused(Path socket, String reason) {
-        assertThatThrownBy(
-                        () ->
-                                new DevServer(socket)
-                                        .run(
-                                                (config, id) -> 0,
-                                                new PrintWriter(Writer.nullWriter())))
+        assertThatThrownBy(() -> new DevServer(socket).run((config, id) -> 0, new PrintWriter(Writer.nullWriter())))
                 .isInstanceOf(CliException.class)
                 .hasMessageContainingAll(socket.toString(), reason, "FLIP_ELECT_SOCKET");
     }
 
     private Process start(Path socket) throws IOException {
         Path output = folder.resolve("output");
-        ProcessBuilder builder =
-                new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName(),
-                        "agent",
-                        "--dev");
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "agent",
+                "--dev");
         builder.environment().put("FLIP_ELECT_SOCKET", socket.toString());
-        Process agent = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process agent = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         agents.add(agent);
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(output)
-                                        .content()
-                                        .contains("export FLIP_ELECT_SOCKET=" + socket));
+                .untilAsserted(() -> assertThat(output).content().contains("export FLIP_ELECT_SOCKET=" + socket));
         return agent;
     }
 }

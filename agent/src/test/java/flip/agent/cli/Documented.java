@@ -14,9 +14,7 @@ final class Documented {
     static Path in(Path folder) throws IOException {
         Path file = Files.createDirectories(folder.resolve("config")).resolve("flip.json");
         if (!Files.exists(file)) {
-            Files.writeString(
-                    file,
-                    """
+            Files.writeString(file, """
                     {"id": "flip", "quorum": 2, "gossip_interval": 1000, "key": "secret",
                      "ping_per_interval": 3, "ping_timeout" : 1500, "log_level": "info",
                      "servers":
@@ -37,9 +35,7 @@ final class Documented {
     static Path in(Path folder, Path dataDir) throws IOException {
         Path file = in(folder);
         return Files.writeString(
-                file,
-                Files.readString(file)
-                        .replace("\"quorum\"", "\"data_dir\": \"" + dataDir + "\", \"quorum\""));
+                file, Files.readString(file).replace("\"quorum\"", "\"data_dir\": \"" + dataDir + "\", \"quorum\""));
     }
 
     /** Writes a script that the configuration finds. */

@@ -31,7 +31,8 @@ class EventsCommandTest {
     private static final EventRecord RECENT = event(2, Duration.ofMinutes(5), "web1 is \"fit\"");
     private static final EventRecord LATER = event(3, Duration.ZERO, "web2 is down");
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     /** Agent that has one more event once it has said that there is none. */
     private static final class Telling implements FakeAgent {
@@ -39,22 +40,14 @@ class EventsCommandTest {
 
         @Override
         public List<EventRecord> events(long afterId) {
-            List<EventRecord> all =
-                    asked.incrementAndGet() > 2
-                            ? List.of(OLD, RECENT, LATER)
-                            : List.of(OLD, RECENT);
+            List<EventRecord> all = asked.incrementAndGet() > 2 ? List.of(OLD, RECENT, LATER) : List.of(OLD, RECENT);
             return all.stream().filter(it -> it.id() > afterId).toList();
         }
     }
 
     private static EventRecord event(long id, Duration age, String text) {
         return new EventRecord(
-                id,
-                Instant.now().minus(age).toString(),
-                EventCode.SERVER_UNFIT,
-                Severity.WARNING,
-                text,
-                Map.of());
+                id, Instant.now().minus(age).toString(), EventCode.SERVER_UNFIT, Severity.WARNING, text, Map.of());
     }
 
     @Test
@@ -80,45 +73,41 @@ class EventsCommandTest {
     void aCodeOfANewerAgentIsNamedAndLeftOut() throws IOException {
         String later = ApiJson.writeLine(LATER).replace("server_unfit", "of_tomorrow");
         byte[] events = ("[" + ApiJson.writeLine(RECENT) + "," + later + "]").getBytes(UTF_8);
-        HttpServer agent =
-                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        agent.createContext(
-                "/v1/events",
-                exchange -> {
-                    byte[] body =
-                            exchange.getRequestURI().getQuery().equals("after=3")
-                                    ? "[]".getBytes(UTF_8)
-                                    : events;
-                    exchange.getResponseHeaders().add("Content-Type", "application/json");
-                    exchange.sendResponseHeaders(200, body.length);
-                    exchange.getResponseBody().write(body);
-                    exchange.close();
-                });
+        HttpServer agent = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        agent.createContext("/v1/events", exchange -> {
+            byte[] body = exchange.getRequestURI().getQuery().equals("after=3") ? "[]".getBytes(UTF_8) : events;
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
-        String[] words = {"events", "-u", "http://localhost:" + agent.getAddress().getPort()};
+        String[] words = {
+            "events", "-u", "http://localhost:" + agent.getAddress().getPort()
+        };
 
         agent.start();
         try {
-            assertThat(Commands.run(words, (config, id) -> 0, out, out)).as("%s", text).isZero();
+            assertThat(Commands.run(words, (config, id) -> 0, out, out))
+                    .as("%s", text)
+                    .isZero();
         } finally {
             agent.stop(0);
         }
 
-        assertThat(text.toString())
-                .contains(RECENT.message(), "its of_tomorrow events are left out");
+        assertThat(text.toString()).contains(RECENT.message(), "its of_tomorrow events are left out");
     }
 
     /** Runs the command for a reader that leaves after the last event. */
     private List<String> lines(String... options) throws IOException {
         StringWriter text = new StringWriter();
-        PrintWriter out =
-                new PrintWriter(text) {
-                    @Override
-                    public boolean checkError() {
-                        return text.toString().contains(LATER.message());
-                    }
-                };
+        PrintWriter out = new PrintWriter(text) {
+            @Override
+            public boolean checkError() {
+                return text.toString().contains(LATER.message());
+            }
+        };
         try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), new Telling())) {
             List<String> words = new ArrayList<>(List.of("events", "-s", "" + server.socket()));
             words.addAll(List.of(options));

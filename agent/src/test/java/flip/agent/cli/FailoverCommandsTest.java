@@ -28,7 +28,8 @@ class FailoverCommandsTest {
     private static final String START = "2026-12-25T03:00:00Z";
     private static final String END = "2026-12-25T03:00:01.900Z";
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private static final class History implements FakeAgent {
         @Override
@@ -38,39 +39,23 @@ class FailoverCommandsTest {
 
         @Override
         public List<Failover> failovers() {
-            return List.of(
-                    failover(1, Cause.SERVER_DOWN, "a is down"),
-                    failover(2, Cause.FAILBACK, "b came up"));
+            return List.of(failover(1, Cause.SERVER_DOWN, "a is down"), failover(2, Cause.FAILBACK, "b came up"));
         }
 
         @Override
         public List<EventRecord> events(long afterId) {
-            Map<String, String> fields =
-                    Map.of("failover", "1", "system", "ip", "datum", "10.0.0.1", "from", "a");
+            Map<String, String> fields = Map.of("failover", "1", "system", "ip", "datum", "10.0.0.1", "from", "a");
             return afterId > 0
                     ? List.of()
                     : List.of(
-                            new EventRecord(
-                                    1,
-                                    START,
-                                    EventCode.VOTED,
-                                    Severity.DEBUG,
-                                    "vote yes",
-                                    Map.of()),
-                            new EventRecord(
-                                    2,
-                                    END,
-                                    EventCode.FAILOVER_ENDED,
-                                    Severity.NOTICE,
-                                    "moved",
-                                    fields));
+                            new EventRecord(1, START, EventCode.VOTED, Severity.DEBUG, "vote yes", Map.of()),
+                            new EventRecord(2, END, EventCode.FAILOVER_ENDED, Severity.NOTICE, "moved", fields));
         }
 
         private static Failover failover(long id, Cause cause, String reason) {
-            List<Failover.Step> steps =
-                    List.of(
-                            new Failover.Step(Stage.LAST_HEARD, START, "a", false),
-                            new Failover.Step(Stage.ACQUIRED, END, "b", true));
+            List<Failover.Step> steps = List.of(
+                    new Failover.Step(Stage.LAST_HEARD, START, "a", false),
+                    new Failover.Step(Stage.ACQUIRED, END, "b", true));
             return new Failover(
                     id,
                     "ip",
@@ -128,11 +113,7 @@ class FailoverCommandsTest {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text);
         try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), new History())) {
-            Commands.run(
-                    (command + " -s " + server.socket()).split(" ", -1),
-                    (config, id) -> 0,
-                    out,
-                    out);
+            Commands.run((command + " -s " + server.socket()).split(" ", -1), (config, id) -> 0, out, out);
         }
         return text.toString();
     }

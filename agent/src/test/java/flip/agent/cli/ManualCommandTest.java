@@ -16,13 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual pages and the completion, which are made from the commands themselves. */
 class ManualCommandTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private Path written() {
         PrintWriter said = new PrintWriter(new StringWriter());
-        int code =
-                Commands.run(
-                        new String[] {"manual", folder.toString()}, (config, id) -> 77, said, said);
+        int code = Commands.run(new String[] {"manual", folder.toString()}, (config, id) -> 77, said, said);
         assertThat(code).isZero();
         return folder;
     }
@@ -79,15 +78,13 @@ class ManualCommandTest {
         if (!Files.exists(script)) {
             written();
         }
-        String ask =
-                ". \"$0\"; COMP_WORDS=(flip \"$@\"); COMP_CWORD=$#; _complete_flip; echo \"${COMPREPLY[@]}\"";
+        String ask = ". \"$0\"; COMP_WORDS=(flip \"$@\"); COMP_CWORD=$#; _complete_flip; echo \"${COMPREPLY[@]}\"";
         List<String> line = new ArrayList<>(List.of("bash", "-c", ask, script.toString()));
         line.addAll(List.of(words));
-        Process bash =
-                new ProcessBuilder(line)
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .start();
+        Process bash = new ProcessBuilder(line)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
         String said = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(bash.waitFor()).as(said).isZero();
         return said.strip();

@@ -19,14 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The talk between operator, command and agent when voters are lost. */
 class RecoverCommandTest {
-    private static final RecoveryReport BEFORE =
-            new RecoveryReport(RecoveryReport.NONE, "", "00000000000000aa");
+    private static final RecoveryReport BEFORE = new RecoveryReport(RecoveryReport.NONE, "", "00000000000000aa");
     private static final RecoveryReport ASKING =
             new RecoveryReport(RecoveryReport.ASKING, "the others are asked", "00000000000000aa");
-    private static final RecoveryReport AFTER =
-            new RecoveryReport(RecoveryReport.FORMED, "", "00000000000000bb");
+    private static final RecoveryReport AFTER = new RecoveryReport(RecoveryReport.FORMED, "", "00000000000000bb");
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private final List<List<String>> said = new ArrayList<>();
     private final List<Long> floors = new ArrayList<>();
@@ -37,9 +36,7 @@ class RecoverCommandTest {
         return new RecoveryReport(RecoveryReport.FORMING, detail, "0000000000000000");
     }
 
-    /**
-     * An agent that answers with these reports in turn, and then with the last one again and again.
-     */
+    /** An agent that answers with these reports in turn, and then with the last one again and again. */
     private AdminService agent(RecoveryReport... reports) {
         Queue<RecoveryReport> left = new ArrayDeque<>(List.of(reports));
         return new FakeAgent() {
@@ -47,9 +44,7 @@ class RecoverCommandTest {
             public RecoveryReport recover(List<String> lost, long above) {
                 said.add(lost);
                 floors.add(above);
-                return lost.contains("here")
-                        ? RecoveryReport.refused("here was heard 5 ms ago")
-                        : ASKING;
+                return lost.contains("here") ? RecoveryReport.refused("here was heard 5 ms ago") : ASKING;
             }
 
             @Override
@@ -67,25 +62,20 @@ class RecoverCommandTest {
         all.addAll(List.of(arguments));
         try (AdminServer server = AdminServer.bind(socket, agent)) {
             all.addAll(List.of("-s", server.socket().toString()));
-            int code =
-                    Commands.run(
-                            all.toArray(new String[0]),
-                            (config, id) -> 77,
-                            new PrintWriter(out),
-                            new PrintWriter(err));
+            int code = Commands.run(
+                    all.toArray(new String[0]), (config, id) -> 77, new PrintWriter(out), new PrintWriter(err));
             return new Ended(code, out.toString(), err.toString());
         }
     }
 
     @Test
     void theRiskIsExplainedAndTheNewClusterAwaited() throws Exception {
-        AdminService agent =
-                agent(
-                        BEFORE,
-                        ASKING,
-                        forming("every voter is there; the cluster is formed in 1875 ms"),
-                        forming("every voter is there; the cluster is formed in 875 ms"),
-                        AFTER);
+        AdminService agent = agent(
+                BEFORE,
+                ASKING,
+                forming("every voter is there; the cluster is formed in 1875 ms"),
+                forming("every voter is there; the cluster is formed in 875 ms"),
+                AFTER);
 
         Ended ended = flip(agent, "--lost", "b", "c", "--yes");
 
@@ -123,14 +113,7 @@ class RecoverCommandTest {
 
     @Test
     void afterATimeOutTheOperatorLearnsWhereToLook() throws Exception {
-        Ended ended =
-                flip(
-                        agent(BEFORE, forming("no answer yet from b")),
-                        "--lost",
-                        "c",
-                        "--yes",
-                        "--timeout",
-                        "0");
+        Ended ended = flip(agent(BEFORE, forming("no answer yet from b")), "--lost", "c", "--yes", "--timeout", "0");
 
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.out()).contains("no answer yet from b");
@@ -163,10 +146,7 @@ class RecoverCommandTest {
         Ended wrong = flip(agent(BEFORE), "--lost", "b", "--yes", "--above", "" + Long.MAX_VALUE);
 
         assertThat(silent.out())
-                .contains(
-                        "cannot know the last FLIP_EPOCH, because",
-                        "--above",
-                        "token, divided by a million");
+                .contains("cannot know the last FLIP_EPOCH, because", "--above", "token, divided by a million");
         assertThat(named.out()).contains("above 1000036");
         assertThat(wrong.err()).contains("above must be an epoch from 0 to");
         assertThat(floors).containsExactly(0L, 1_000_036L);

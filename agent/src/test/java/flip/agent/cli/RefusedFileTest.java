@@ -17,9 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * {@code flip release} beside a file that is refused: a promise that names what is held is enough.
- */
+/** {@code flip release} beside a file that is refused: a promise that names what is held is enough. */
 class RefusedFileTest {
     private final Path folder;
     private final StoppedAgentFixture host;
@@ -39,17 +37,13 @@ class RefusedFileTest {
 
     private void assertFlip1ReleasedOne(Ended ended) throws IOException {
         assertThat(ended.err())
-                .startsWith(
-                        "flip: the configuration is refused, so what the state file in "
-                                + host.data())
+                .startsWith("flip: the configuration is refused, so what the state file in " + host.data())
                 .contains(folder.resolve("scripts").toString(), file.toString())
                 .hasLineCount(1);
         assertThat(ended.out())
                 .hasSize(2)
-                .allMatch(
-                        line -> line.startsWith("for server flip1 (") || line.endsWith("released"));
-        assertThat(Files.readAllLines(host.done()))
-                .containsExactly("flip1 192.168.0.1 {\"interface\":\"lo0\"}");
+                .allMatch(line -> line.startsWith("for server flip1 (") || line.endsWith("released"));
+        assertThat(Files.readAllLines(host.done())).containsExactly("flip1 192.168.0.1 {\"interface\":\"lo0\"}");
         assertThat(ended.code()).isZero();
     }
 
@@ -189,11 +183,12 @@ class RefusedFileTest {
             Files.writeString(file, "{");
         }
 
-        Ended ended =
-                isBroken ? host.releaseAsService(file) : host.releaseAsService(file, "-n", "flip1");
+        Ended ended = isBroken ? host.releaseAsService(file) : host.releaseAsService(file, "-n", "flip1");
 
         assertThat(ended.out().get(0)).contains(own.toString());
-        assertThat(Files.readString(host.done())).startsWith("flip1 192.168.0.1 ").hasLineCount(1);
+        assertThat(Files.readString(host.done()))
+                .startsWith("flip1 192.168.0.1 ")
+                .hasLineCount(1);
         assertThat(ended.code()).isZero();
     }
 }

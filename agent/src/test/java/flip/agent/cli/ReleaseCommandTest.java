@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code flip release}: the data it releases, the server it acts for, and its output. */
 class ReleaseCommandTest {
-    private static final String NOTHING =
-            "nothing to release: no state file says that anything is held here";
+    private static final String NOTHING = "nothing to release: no state file says that anything is held here";
 
     private final Path folder;
     private final StoppedAgentFixture host;
@@ -72,12 +71,10 @@ class ReleaseCommandTest {
 
         assertThat(ended.err()).isEmpty();
         assertThat(ended.code()).isZero();
-        assertThat(ended.out())
-                .containsExactly(forServer("flip1", "as asked"), "ip 192.168.0.9 released");
+        assertThat(ended.out()).containsExactly(forServer("flip1", "as asked"), "ip 192.168.0.9 released");
         assertThat(Files.readAllLines(done()))
                 .containsExactly(
-                        "flip1 192.168.0.9 {\"interface\":\"lo0\"}",
-                        "flip1 192.168.0.9 {\"interface\":\"eth7\"}");
+                        "flip1 192.168.0.9 {\"interface\":\"lo0\"}", "flip1 192.168.0.9 {\"interface\":\"eth7\"}");
     }
 
     @Test
@@ -90,8 +87,7 @@ class ReleaseCommandTest {
 
         assertThat(ended.code()).isZero();
         assertThat(ended.out()).contains("ip 192.168.0.1 released", "ip 192.168.0.2 released");
-        assertThat(ended.err())
-                .contains("everything that is configured is released", "the state file is damaged");
+        assertThat(ended.err()).contains("everything that is configured is released", "the state file is damaged");
     }
 
     @Test
@@ -101,9 +97,7 @@ class ReleaseCommandTest {
 
         Ended ended = release(file);
 
-        assertThat(ended.out())
-                .containsExactly(
-                        forServer("flip1", "by its state file"), "ip 192.168.0.1 released");
+        assertThat(ended.out()).containsExactly(forServer("flip1", "by its state file"), "ip 192.168.0.1 released");
         assertThat(Files.readAllLines(done())).allMatch(line -> line.startsWith("flip1 "));
     }
 
@@ -123,10 +117,9 @@ class ReleaseCommandTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.err())
-                .contains(
-                        "the name of this host is \""
-                                + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip()
-                                + "\"");
+                .contains("the name of this host is \""
+                        + Files.readString(Path.of("/proc/sys/kernel/hostname")).strip()
+                        + "\"");
         assertThat(done()).doesNotExist();
     }
 
@@ -158,9 +151,7 @@ class ReleaseCommandTest {
 
         assertThat(ended.code()).isEqualTo(ExitCode.FAILED);
         assertThat(ended.err())
-                .startsWith(
-                        "flip: nothing is released, because this user may not see whether an agent"
-                                + " runs")
+                .startsWith("flip: nothing is released, because this user may not see whether an agent" + " runs")
                 .contains("permission denied at " + data());
         assertThat(done()).doesNotExist();
     }
@@ -222,13 +213,9 @@ class ReleaseCommandTest {
                 file,
                 Files.readString(file)
                         .replace("\"type\"", "\"parallel\": 1, \"type\"")
-                        .replace(
-                                "\"192.168.0.1\"",
-                                "\"192.168.0.1\", \"192.168.0.3\", \"192.168.0.4\""));
+                        .replace("\"192.168.0.1\"", "\"192.168.0.1\", \"192.168.0.3\", \"192.168.0.4\""));
         Documented.script(
-                folder,
-                "ip_down",
-                "mkdir " + folder + "/busy || exit 9; sleep 0.05; rmdir " + folder + "/busy");
+                folder, "ip_down", "mkdir " + folder + "/busy || exit 9; sleep 0.05; rmdir " + folder + "/busy");
 
         Ended ended = release(file, "-n", "flip1");
 

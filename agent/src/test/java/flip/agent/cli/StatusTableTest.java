@@ -25,9 +25,7 @@ class StatusTableTest {
         }
         StatusReport report = StatusReport.fromJson(json);
         StatusTable table = new StatusTable(new TextColors(false), columns);
-        return String.join("\n", table.lines(report))
-                + "\n"
-                + String.join("\n", table.details(report));
+        return String.join("\n", table.lines(report)) + "\n" + String.join("\n", table.details(report));
     }
 
     @Test
@@ -41,36 +39,27 @@ class StatusTableTest {
                         "")
                 .anyMatch(line -> line.matches("SYSTEM +ADDRESS +BELONGS TO +HERE"))
                 .anyMatch(line -> line.matches("ip +192.168.0.1 +flip1 +failed +failed 2x"));
-        assertThat(
-                        shown(
-                                        "\"reached\": false",
-                                        "\"reached\": true",
-                                        "\"here\": \"failed\"",
-                                        "\"here\": \"alive\"")
-                                .lines())
+        assertThat(shown("\"reached\": false", "\"reached\": true", "\"here\": \"failed\"", "\"here\": \"alive\"")
+                        .lines())
                 .startsWith("flip1: degraded, all 2 servers reached, tolerates no more failures")
                 .anyMatch(line -> line.matches("ip +192.168.0.1 +flip1 +held .*"));
     }
 
     @Test
     void aDatumThatItsOwnerIsNotKnownToHoldIsMarked() {
-        assertThat(shown("\"failures\": 2", "\"failures\": 0", "\"flip\"", ""))
-                .contains("unconfirmed");
+        assertThat(shown("\"failures\": 2", "\"failures\": 0", "\"flip\"", "")).contains("unconfirmed");
     }
 
     @Test
     void aTimeThatTheAgentDidNotSeeIsALowerBound() {
-        assertThat(shown())
-                .containsPattern("flip1 +up +1m")
-                .containsPattern("flip2 +down +at least 5");
+        assertThat(shown()).containsPattern("flip1 +up +1m").containsPattern("flip2 +down +at least 5");
     }
 
     @Test
     void electionsThatNobodyUsesAreOnlyInTheDetails() {
         StatusTable table = new StatusTable(new TextColors(false), 80);
 
-        assertThat(table.lines(Reports.of(Health.HEALTHY)))
-                .noneMatch(it -> it.contains("elections"));
+        assertThat(table.lines(Reports.of(Health.HEALTHY))).noneMatch(it -> it.contains("elections"));
         assertThat(shown()).containsOnlyOnce("elections: ");
     }
 
@@ -81,16 +70,15 @@ class StatusTableTest {
 
     @Test
     void electionsShowLeadersAndWaitsButNoControlCharacter() {
-        String text =
-                shown(
-                        "\"coordinator\": \"\"",
-                        "coordinator: flip1",
-                        "\"awaited_ms\": {}",
-                        "awaited_ms: {flip: 2, flip2: 3000}",
-                        "\"path_count\": 0",
-                        "path_count: 1000",
-                        "\"paths\": []",
-                        """
+        String text = shown(
+                "\"coordinator\": \"\"",
+                "coordinator: flip1",
+                "\"awaited_ms\": {}",
+                "awaited_ms: {flip: 2, flip2: 3000}",
+                "\"path_count\": 0",
+                "path_count: 1000",
+                "\"paths\": []",
+                """
                         paths: [{path: '/db', locked: true, leader: {id: 'a\\n\\u001b[2J', server: flip1, token: '7000001'}},
                                 {path: '/free', watchers: 1}]
                         """);
@@ -105,12 +93,11 @@ class StatusTableTest {
 
     @Test
     void withoutAQuorumALeaderIsUnconfirmed() {
-        String text =
-                shown(
-                        "\"wait_reason\": \"\"",
-                        "wait_reason: no_quorum",
-                        "\"paths\": []",
-                        "paths: [{path: '/db', leader: {id: a, server: flip2, token: '7'}}]");
+        String text = shown(
+                "\"wait_reason\": \"\"",
+                "wait_reason: no_quorum",
+                "\"paths\": []",
+                "paths: [{path: '/db', leader: {id: a, server: flip2, token: '7'}}]");
 
         assertThat(text).contains("flip2 (unconfirmed)");
     }
@@ -133,49 +120,36 @@ class StatusTableTest {
 
     @Test
     void aServerThatHasNotSettledTheViewMayHoldDataOfOthers() {
-        String text =
-                shown(
-                        "\"epoch\": 7",
-                        "\"epoch\": 8",
-                        "\"state\": \"down\"",
-                        "\"state\": \"up\"",
-                        "\"reached\": false",
-                        "\"reached\": true");
+        String text = shown(
+                "\"epoch\": 7",
+                "\"epoch\": 8",
+                "\"state\": \"down\"",
+                "\"state\": \"up\"",
+                "\"reached\": false",
+                "\"reached\": true");
 
         assertThat(text.lines().filter(line -> line.contains(RELEASING)))
                 .hasSize(2)
-                .anyMatch(
-                        line ->
-                                line.contains("flip1")
-                                        && line.contains("this server, " + RELEASING))
+                .anyMatch(line -> line.contains("flip1") && line.contains("this server, " + RELEASING))
                 .anyMatch(line -> line.contains("flip2"));
     }
 
     @Test
     void detailsSayWhatRemainsWhenTheAgentIsKilled() {
         assertThat(shown(120).lines())
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "ip +driver ip_driver +gone for 3\\S* ?\\S* +- +none"
-                                                + " +released by the driver"))
-                .anyMatch(
-                        line -> line.matches("jobs +scripts +- +- +- +stays until `flip release`"));
+                .anyMatch(line -> line.matches(
+                        "ip +driver ip_driver +gone for 3\\S* ?\\S* +- +none" + " +released by the driver"))
+                .anyMatch(line -> line.matches("jobs +scripts +- +- +- +stays until `flip release`"));
         String with = shown(120, "\"has_last_will\": false", "\"has_last_will\": true");
         assertThat(with.lines())
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "ip +driver ip_driver .* handed over +none +released.*"));
+                .anyMatch(line -> line.matches("ip +driver ip_driver .* handed over +none +released.*"));
     }
 
     @Test
     void nothingIsWiderThanTheTerminal() {
         String text = shown(40, "\"epoch\": 7", "\"epoch\": 8");
 
-        assertThat(text.lines())
-                .allMatch(line -> Terminal.width(line) <= 40)
-                .hasSizeGreaterThan(10);
+        assertThat(text.lines()).allMatch(line -> Terminal.width(line) <= 40).hasSizeGreaterThan(10);
     }
 
     @Test

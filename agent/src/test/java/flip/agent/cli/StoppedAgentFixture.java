@@ -57,25 +57,22 @@ final class StoppedAgentFixture {
     Ended release(Path file, String... more) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code =
-                Commands.run(
-                        arguments(file, more),
-                        (config, id) -> {
-                            throw new AssertionError("nobody starts an agent here");
-                        },
-                        new PrintWriter(out),
-                        new PrintWriter(err));
+        int code = Commands.run(
+                arguments(file, more),
+                (config, id) -> {
+                    throw new AssertionError("nobody starts an agent here");
+                },
+                new PrintWriter(out),
+                new PrintWriter(err));
         return new Ended(code, out.toString().lines().toList(), err.toString());
     }
 
     /** Releases as root, but without the right to ignore the permissions of files. */
     Ended releaseWithoutPrivileges(Path file, String... more) throws Exception {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "setpriv",
-                                "--inh-caps=-dac_override,-dac_read_search",
-                                "--bounding-set=-dac_override,-dac_read_search"));
+        List<String> command = new ArrayList<>(List.of(
+                "setpriv",
+                "--inh-caps=-dac_override,-dac_read_search",
+                "--bounding-set=-dac_override,-dac_read_search"));
         return inProcess(command, file, more);
     }
 
@@ -86,21 +83,19 @@ final class StoppedAgentFixture {
     }
 
     private Ended inProcess(List<String> command, Path file, String... more) throws Exception {
-        command.addAll(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Main.class.getName()));
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
         command.addAll(List.of(arguments(file, more)));
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectOutput(out.toFile())
-                        .redirectError(err.toFile())
-                        .start();
+        Process process = new ProcessBuilder(command)
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
         try {
             if (!process.waitFor(60, TimeUnit.SECONDS)) {
                 throw new AssertionError("flip release hangs");
@@ -122,25 +117,22 @@ final class StoppedAgentFixture {
         String text = Document.filePart(agreed(Documented.in(folder)));
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
         for (String one : interfaces) {
-            parts.add(
-                    new PossibleHoldings.Part(
-                            text.replace("lo0", one)
-                                    .replace("\"192.168.0.1\"", "\"192.168.0.1\",\"192.168.0.9\""),
-                            ImmutableSortedMap.of("ip", ImmutableSortedSet.copyOf(addresses))));
+            parts.add(new PossibleHoldings.Part(
+                    text.replace("lo0", one).replace("\"192.168.0.1\"", "\"192.168.0.1\",\"192.168.0.9\""),
+                    ImmutableSortedMap.of("ip", ImmutableSortedSet.copyOf(addresses))));
         }
-        PersistentState persistentState =
-                new PersistentState(
-                        IDENTITY,
-                        1,
-                        1,
-                        knowing(server),
-                        Ballot.ZERO,
-                        Ballot.ZERO,
-                        View.NONE,
-                        text,
-                        "",
-                        new PossibleHoldings(false, parts.build()),
-                        RecoveryOrder.NONE);
+        PersistentState persistentState = new PersistentState(
+                IDENTITY,
+                1,
+                1,
+                knowing(server),
+                Ballot.ZERO,
+                Ballot.ZERO,
+                View.NONE,
+                text,
+                "",
+                new PossibleHoldings(false, parts.build()),
+                RecoveryOrder.NONE);
         try (StateFile file = StateFile.open(data())) {
             file.store(Wire.encodeState(persistentState));
         }
@@ -161,8 +153,11 @@ final class StoppedAgentFixture {
     }
 
     private static String agreed(Path file) {
-        ReadResult readResult =
-                ConfigurationFile.read(file, new LocalIdSource.Named("flip1"), false);
-        return ((ReadResult.Accepted) readResult).settings().clusterSpec().configuration().text();
+        ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Named("flip1"), false);
+        return ((ReadResult.Accepted) readResult)
+                .settings()
+                .clusterSpec()
+                .configuration()
+                .text();
     }
 }

@@ -10,8 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TimeTextTest {
-    private static final ZonedDateTime NOW =
-            ZonedDateTime.parse("2026-12-25T09:00+01:00[Europe/Berlin]");
+    private static final ZonedDateTime NOW = ZonedDateTime.parse("2026-12-25T09:00+01:00[Europe/Berlin]");
 
     @ParameterizedTest
     @CsvSource({

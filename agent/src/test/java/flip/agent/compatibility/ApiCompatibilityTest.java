@@ -60,15 +60,11 @@ class ApiCompatibilityTest {
 
     @Test
     void aStatusOfALaterVersionIsRead() {
-        JsonObject status =
-                JsonParser.parseString(
-                                Release.having("api/status.json").get(0).text("api/status.json"))
-                        .getAsJsonObject();
+        JsonObject status = JsonParser.parseString(
+                        Release.having("api/status.json").get(0).text("api/status.json"))
+                .getAsJsonObject();
         status.addProperty("of_tomorrow", 1);
-        status.getAsJsonArray("problems")
-                .get(0)
-                .getAsJsonObject()
-                .addProperty("code", "of_tomorrow");
+        status.getAsJsonArray("problems").get(0).getAsJsonObject().addProperty("code", "of_tomorrow");
 
         assertThat(StatusReport.fromJson(status.toString()).problems().get(0).message())
                 .isNotEmpty();
@@ -83,8 +79,7 @@ class ApiCompatibilityTest {
                 CommandRequest request = CommandRequest.of(body);
                 sampled.add(request.command().getClass());
 
-                assertThat(JsonParser.parseString(request.toJson()))
-                        .isEqualTo(JsonParser.parseString(body));
+                assertThat(JsonParser.parseString(request.toJson())).isEqualTo(JsonParser.parseString(body));
             }
         }
 
@@ -101,8 +96,7 @@ class ApiCompatibilityTest {
             Stream.of(ApiJson.read(release.text("api/events.json"), EventRecord[].class))
                     .forEach(moves);
 
-            MetricsExporter exporter =
-                    new MetricsExporter(() -> status, moves, Duration.ofHours(1));
+            MetricsExporter exporter = new MetricsExporter(() -> status, moves, Duration.ofHours(1));
 
             release.assertKept(
                     "metrics.list",
@@ -110,10 +104,7 @@ class ApiCompatibilityTest {
                             .decode(exporter.scrape("").body())
                             .toString()
                             .lines()
-                            .filter(
-                                    it ->
-                                            it.matches("(# TYPE )?flip_.*")
-                                                    && !it.contains("_bucket{"))
+                            .filter(it -> it.matches("(# TYPE )?flip_.*") && !it.contains("_bucket{"))
                             // Histograms count what this process has done.
                             .map(it -> it.replaceFirst("(_seconds_(count|sum)\\S*) .*", "$1"))
                             .toList());

@@ -35,8 +35,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Servers of different versions make the same document of a file, and the same plan of a document.
- * With two plans, an address could have two owners.
+ * Servers of different versions make the same document of a file, and the same plan of a document. With two plans, an
+ * address could have two owners.
  */
 class DocumentCompatibilityTest {
     private static final String FILE = "flip.json";
@@ -46,12 +46,8 @@ class DocumentCompatibilityTest {
     @Test
     void aFileGivesTheSameSettingsAndFirstDocument() {
         for (Release release : Release.having(FILE)) {
-            ReadResult read =
-                    ConfigurationFile.read(
-                            release.text(FILE),
-                            Path.of("/etc/flip/flip.json"),
-                            new LocalIdSource.Named("web1"),
-                            false);
+            ReadResult read = ConfigurationFile.read(
+                    release.text(FILE), Path.of("/etc/flip/flip.json"), new LocalIdSource.Named("web1"), false);
             assertThat(read).as(read.report()).isInstanceOf(ReadResult.Accepted.class);
             Settings settings = ((ReadResult.Accepted) read).settings();
             ClusterSpec first = DocumentDraft.first(settings.clusterSpec());
@@ -72,31 +68,30 @@ class DocumentCompatibilityTest {
             ClusterSpec document = document(release);
             List<String> facts = new ArrayList<>();
             facts.add("digest " + document.configuration().digest());
-            facts.add(
-                    "revision "
-                            + List.of(
-                                    document.configuration().version(),
-                                    document.revision().author(),
-                                    document.revision().summary()));
+            facts.add("revision "
+                    + List.of(
+                            document.configuration().version(),
+                            document.revision().author(),
+                            document.revision().summary()));
             facts.add("keys " + document.revision().keyIds());
-            facts.add("changed by command " + document.revision().manualChanges().paths());
+            facts.add(
+                    "changed by command " + document.revision().manualChanges().paths());
             for (Constraint it : document.revision().constraints()) {
                 Constraint.Metadata note = it.note();
                 sampled.add(it.kind());
-                facts.add(
-                        "order "
-                                + List.of(
-                                        it.kind(),
-                                        it.server(),
-                                        it.system(),
-                                        it.group(),
-                                        note.author(),
-                                        note.atMillis(),
-                                        note.untilMillis(),
-                                        note.reason(),
-                                        note.initiator()
-                                                .map(by -> by.server() + " " + by.incarnation())
-                                                .orElse("")));
+                facts.add("order "
+                        + List.of(
+                                it.kind(),
+                                it.server(),
+                                it.system(),
+                                it.group(),
+                                note.author(),
+                                note.atMillis(),
+                                note.untilMillis(),
+                                note.reason(),
+                                note.initiator()
+                                        .map(by -> by.server() + " " + by.incarnation())
+                                        .orElse("")));
             }
 
             assertThat(document.configuration().text()).isEqualTo(release.text(DOCUMENT));
@@ -118,33 +113,20 @@ class DocumentCompatibilityTest {
             }
             for (ServerId server : allUp.serverStates().keySet()) {
                 for (Fitness fitness :
-                        List.of(
-                                Fitness.WAITING,
-                                Fitness.AVOIDED,
-                                Fitness.FALLING,
-                                Fitness.RISING,
-                                Fitness.UNFIT)) {
-                    ServerConditions conditions =
-                            new ServerConditions(
-                                    ImmutableSortedMap.copyOf(
-                                            Maps.toMap(
-                                                    document.systems().keySet(),
-                                                    it -> new HealthCondition(fitness, "", false))),
-                                    ImmutableSortedSet.of(),
-                                    ImmutableSortedSet.of());
-                    facts.addAll(
-                            plan(
-                                    server + " " + fitness.word(),
-                                    document,
-                                    allUp.with(
-                                            ImmutableSortedSet.of(), Map.of(server, conditions))));
+                        List.of(Fitness.WAITING, Fitness.AVOIDED, Fitness.FALLING, Fitness.RISING, Fitness.UNFIT)) {
+                    ServerConditions conditions = new ServerConditions(
+                            ImmutableSortedMap.copyOf(Maps.toMap(
+                                    document.systems().keySet(), it -> new HealthCondition(fitness, "", false))),
+                            ImmutableSortedSet.of(),
+                            ImmutableSortedSet.of());
+                    facts.addAll(plan(
+                            server + " " + fitness.word(),
+                            document,
+                            allUp.with(ImmutableSortedSet.of(), Map.of(server, conditions))));
                 }
                 Exclusion exclusion = new Exclusion(server, "ip", "192.0.2.1");
                 facts.addAll(
-                        plan(
-                                server + " excluded",
-                                document,
-                                allUp.with(ImmutableSortedSet.of(exclusion), Map.of())));
+                        plan(server + " excluded", document, allUp.with(ImmutableSortedSet.of(exclusion), Map.of())));
             }
 
             release.assertKept("plans.list", facts);
@@ -171,13 +153,9 @@ class DocumentCompatibilityTest {
                 view.quorum(),
                 Maps.transformEntries(
                         view.serverStates(),
-                        (id, it) ->
-                                down.contains(id)
-                                        ? new ServerState(
-                                                it.incarnation(),
-                                                ServerState.State.DOWN,
-                                                it.voter())
-                                        : it),
+                        (id, it) -> down.contains(id)
+                                ? new ServerState(it.incarnation(), ServerState.State.DOWN, it.voter())
+                                : it),
                 view.exclusions());
     }
 
@@ -187,80 +165,58 @@ class DocumentCompatibilityTest {
         Timing timing = cluster.timing();
         List<String> facts = new ArrayList<>();
         facts.add("quorum " + cluster.quorum() + " of " + cluster.roster().voters());
-        facts.add(
-                "timing "
-                        + List.of(
-                                timing.gossipInterval(),
-                                timing.pingTimeout(),
-                                timing.guard(),
-                                timing.mature(),
-                                timing.pingPerInterval()));
+        facts.add("timing "
+                + List.of(
+                        timing.gossipInterval(),
+                        timing.pingTimeout(),
+                        timing.guard(),
+                        timing.mature(),
+                        timing.pingPerInterval()));
         for (SystemSpec it : spec.systems().values()) {
             Supervision more = it.supervision();
             String name = "system " + it.name();
-            facts.add(
-                    name
-                            + " is "
-                            + List.of(
-                                    it.kind(),
-                                    it.policy(),
-                                    it.conflict(),
-                                    it.servers(),
-                                    it.toolNames()));
-            facts.add(
-                    name
-                            + " runs "
-                            + List.of(
-                                    it.timeout(),
-                                    it.retries(),
-                                    it.retryDelay(),
-                                    it.failureTimeout(),
-                                    it.handoverTimeout(),
-                                    it.parallel()));
-            facts.add(
-                    name
-                            + " supervises "
-                            + List.of(
-                                    more.releasesWhenAllFail(),
-                                    more.failback(),
-                                    more.checkInterval(),
-                                    more.restart(),
-                                    more.fenceTimeout(),
-                                    more.follow().orElse("")));
+            facts.add(name + " is " + List.of(it.kind(), it.policy(), it.conflict(), it.servers(), it.toolNames()));
+            facts.add(name
+                    + " runs "
+                    + List.of(
+                            it.timeout(),
+                            it.retries(),
+                            it.retryDelay(),
+                            it.failureTimeout(),
+                            it.handoverTimeout(),
+                            it.parallel()));
+            facts.add(name
+                    + " supervises "
+                    + List.of(
+                            more.releasesWhenAllFail(),
+                            more.failback(),
+                            more.checkInterval(),
+                            more.restart(),
+                            more.fenceTimeout(),
+                            more.follow().orElse("")));
             more.health()
-                    .forEach(
-                            check ->
-                                    facts.add(
-                                            name
-                                                    + " checks "
-                                                    + List.of(
-                                                            check.words(),
-                                                            check.exists(),
-                                                            check.interval(),
-                                                            check.timeout(),
-                                                            check.rise(),
-                                                            check.fall(),
-                                                            check.failure().word(),
-                                                            check.role(),
-                                                            check.penalty())));
+                    .forEach(check -> facts.add(name
+                            + " checks "
+                            + List.of(
+                                    check.words(),
+                                    check.exists(),
+                                    check.interval(),
+                                    check.timeout(),
+                                    check.rise(),
+                                    check.fall(),
+                                    check.failure().word(),
+                                    check.role(),
+                                    check.penalty())));
             it.groups()
-                    .forEach(
-                            group ->
-                                    group.data()
-                                            .forEach(
-                                                    datum ->
-                                                            facts.add(
-                                                                    name
-                                                                            + " holds "
-                                                                            + List.of(
-                                                                                    group.name(),
-                                                                                    datum.id(),
-                                                                                    group
-                                                                                            .preferenceList(),
-                                                                                    datum
-                                                                                            .configJson(),
-                                                                                    datum
-                                                                                            .environment()))));
+                    .forEach(group -> group.data()
+                            .forEach(datum -> facts.add(name
+                                    + " holds "
+                                    + List.of(
+                                            group.name(),
+                                            datum.id(),
+                                            group.preferenceList(),
+                                            datum.configJson(),
+                                            datum.environment()))));
         }
         return facts;
     }

@@ -60,12 +60,11 @@ class NamesCompatibilityTest {
             facts.add(route + " needs the permission " + operation.permission());
             for (JsonElement each : SchemaFacts.items(operation.json(), "parameters")) {
                 JsonObject parameter = each.getAsJsonObject();
-                String path =
-                        route
-                                + " "
-                                + parameter.get("in").getAsString()
-                                + " "
-                                + parameter.get("name").getAsString();
+                String path = route
+                        + " "
+                        + parameter.get("in").getAsString()
+                        + " "
+                        + parameter.get("name").getAsString();
                 facts.addAll(inputs.of(path, parameter.getAsJsonObject("schema")));
             }
             if (operation.json().get("requestBody") instanceof JsonObject body) {
@@ -75,8 +74,7 @@ class NamesCompatibilityTest {
             for (String status : responses.keySet()) {
                 // All routes have the same errors, so the list has them once.
                 String path = status.equals("default") ? "error" : route + " " + status;
-                facts.addAll(
-                        content(path, answers.resolve(responses.getAsJsonObject(status)), answers));
+                facts.addAll(content(path, answers.resolve(responses.getAsJsonObject(status)), answers));
             }
         }
 
@@ -89,12 +87,13 @@ class NamesCompatibilityTest {
 
         assertThat(factsOfInput("{properties: {a: {type: [string, array]}, b: {}}}"))
                 .containsAll(factsOfInput(frozen));
-        for (String broken :
-                List.of(
-                        "{properties: {b: {type: string}}}",
-                        "{properties: {a: {type: integer}}}",
-                        "{properties: {a: {type: string}}, required: [a]}")) {
-            assertThat(factsOfInput(broken).containsAll(factsOfInput(frozen))).as(broken).isFalse();
+        for (String broken : List.of(
+                "{properties: {b: {type: string}}}",
+                "{properties: {a: {type: integer}}}",
+                "{properties: {a: {type: string}}, required: [a]}")) {
+            assertThat(factsOfInput(broken).containsAll(factsOfInput(frozen)))
+                    .as(broken)
+                    .isFalse();
         }
     }
 
@@ -116,8 +115,7 @@ class NamesCompatibilityTest {
     }
 
     private static JsonObject resource(String name) throws IOException {
-        return JsonParser.parseString(
-                        Resources.toString(Resources.getResource(name), StandardCharsets.UTF_8))
+        return JsonParser.parseString(Resources.toString(Resources.getResource(name), StandardCharsets.UTF_8))
                 .getAsJsonObject();
     }
 }

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
 
 /** The folder with the frozen samples of one release. See compatibility/README.md. */
 public record Release(Path folder) {
-    private static final Path ALL =
-            Path.of(System.getProperty("flip.repository", ".."), "compatibility");
+    private static final Path ALL = Path.of(System.getProperty("flip.repository", ".."), "compatibility");
 
     /** Name of the release whose missing lists are written. */
     private static final String WRITTEN = System.getProperty("flip.samples.write", "");
@@ -27,7 +26,8 @@ public record Release(Path folder) {
 
     /** The releases that have a file. */
     public static List<Release> having(String file) {
-        List<Release> found = all().stream().filter(it -> Files.exists(it.path(file))).toList();
+        List<Release> found =
+                all().stream().filter(it -> Files.exists(it.path(file))).toList();
         assertThat(found).as("releases with " + file).isNotEmpty();
         return found;
     }
@@ -38,10 +38,7 @@ public record Release(Path folder) {
         having(list).forEach(it -> it.assertKept(list, facts));
     }
 
-    /**
-     * Pairs the lines {@code NAME: TEXT} of all releases with their meanings. Each must have the
-     * other.
-     */
+    /** Pairs the lines {@code NAME: TEXT} of all releases with their meanings. Each must have the other. */
     public static <T> List<Sample<T>> samples(String file, Map<String, T> meanings) {
         List<String> names = new ArrayList<>();
         List<Sample<T>> samples = new ArrayList<>();
@@ -66,9 +63,7 @@ public record Release(Path folder) {
         assertThat(lost).as("%s", path(list)).isNotEmpty();
         lost.removeAll(new TreeSet<>(facts));
         assertThat(lost)
-                .withFailMessage(
-                        "These lines of %s are not true any more:%n%s",
-                        path(list), String.join("\n", lost))
+                .withFailMessage("These lines of %s are not true any more:%n%s", path(list), String.join("\n", lost))
                 .isEmpty();
     }
 

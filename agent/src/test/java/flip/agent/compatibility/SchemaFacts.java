@@ -12,8 +12,8 @@ import java.util.List;
  * Lists what a JSON Schema promises: the names, types, values and defaults.
  *
  * @param root the file in which references are looked up
- * @param isInput whether flip reads such JSON. Then an optional member must stay optional. In an
- *     answer, a required one must stay required
+ * @param isInput whether flip reads such JSON. Then an optional member must stay optional. In an answer, a required one
+ *     must stay required
  */
 record SchemaFacts(JsonObject root, boolean isInput) {
     List<String> of(String path, JsonObject schema) {
@@ -55,7 +55,8 @@ record SchemaFacts(JsonObject root, boolean isInput) {
             return object;
         }
         JsonObject found = root;
-        for (String name : Splitter.on('/').split(object.get("$ref").getAsString().substring(2))) {
+        for (String name :
+                Splitter.on('/').split(object.get("$ref").getAsString().substring(2))) {
             found = found.getAsJsonObject(name);
         }
         return found;

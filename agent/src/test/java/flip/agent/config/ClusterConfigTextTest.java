@@ -28,16 +28,17 @@ class ClusterConfigTextTest {
     @ParameterizedTest
     @MethodSource("good")
     void theTextGivesEachServerTheSameCatalogAsTheFile(Path file) {
-        for (Server server :
-                Fixtures.clusterSpec(Fixtures.text(file)).configuration().roster().servers()) {
-            ClusterSpec clusterSpec =
-                    Fixtures.accepted(
-                                    Fixtures.text(file),
-                                    new LocalIdSource.Named(server.id().value()))
-                            .clusterSpec();
+        for (Server server : Fixtures.clusterSpec(Fixtures.text(file))
+                .configuration()
+                .roster()
+                .servers()) {
+            ClusterSpec clusterSpec = Fixtures.accepted(
+                            Fixtures.text(file),
+                            new LocalIdSource.Named(server.id().value()))
+                    .clusterSpec();
 
-            ClusterSpec again =
-                    new AgreedSpecReader(server.id()).read(clusterSpec.configuration().text());
+            ClusterSpec again = new AgreedSpecReader(server.id())
+                    .read(clusterSpec.configuration().text());
 
             assertThat(again).isEqualTo(clusterSpec);
         }
@@ -46,18 +47,17 @@ class ClusterConfigTextTest {
     @Test
     void theDocumentedFileHasThisText() {
         assertThat(Document.filePart(text(Fixtures.documented())))
-                .isEqualTo(
-                        "{\"cluster\":{\"config\":{},\"system\":{\"ip\":{\"alive\":\"ip_up\","
-                                + "\"config\":{\"interface\":\"lo0\"},"
-                                + "\"data\":[\"192.168.0.2\",\"192.168.0.1\"],"
-                                + "\"down\":\"ip_down\",\"type\":\"shard\"}}},"
-                                + "\"gossip_interval\":1000,\"ping_per_interval\":3,"
-                                + "\"ping_timeout\":1500,\"quorum\":2,\"servers\":{"
-                                + "\"flip\":{\"ip\":\"127.0.0.1\",\"port\":2200,"
-                                + "\"systems\":[\"ip\"]},"
-                                + "\"flip1\":{\"ip\":\"127.0.0.1\",\"port\":2201,"
-                                + "\"priority\":1,\"systems\":[\"ip\"]},"
-                                + "\"flip2\":{\"ip\":\"127.0.0.1\",\"port\":2202}}}");
+                .isEqualTo("{\"cluster\":{\"config\":{},\"system\":{\"ip\":{\"alive\":\"ip_up\","
+                        + "\"config\":{\"interface\":\"lo0\"},"
+                        + "\"data\":[\"192.168.0.2\",\"192.168.0.1\"],"
+                        + "\"down\":\"ip_down\",\"type\":\"shard\"}}},"
+                        + "\"gossip_interval\":1000,\"ping_per_interval\":3,"
+                        + "\"ping_timeout\":1500,\"quorum\":2,\"servers\":{"
+                        + "\"flip\":{\"ip\":\"127.0.0.1\",\"port\":2200,"
+                        + "\"systems\":[\"ip\"]},"
+                        + "\"flip1\":{\"ip\":\"127.0.0.1\",\"port\":2201,"
+                        + "\"priority\":1,\"systems\":[\"ip\"]},"
+                        + "\"flip2\":{\"ip\":\"127.0.0.1\",\"port\":2202}}}");
     }
 
     @Test
@@ -71,15 +71,12 @@ class ClusterConfigTextTest {
 
     @Test
     void blanksOrderAndSpellingDoNotChangeTheText() {
-        String text =
-                Fixtures.documented()
-                        .replaceAll("[\t\n]", " ")
-                        .replace("\"quorum\" : 2", "\"quorum\" : 2.0")
-                        .replace(": 1500", ": 1.5e3")
-                        .replace("lo0", "l\\u006f0")
-                        .replace(
-                                "\"ip\" : \"127.0.0.1\",\"port\" : 2202",
-                                "\"port\": 2202 , \"ip\" : \"127.0.0.1\"");
+        String text = Fixtures.documented()
+                .replaceAll("[\t\n]", " ")
+                .replace("\"quorum\" : 2", "\"quorum\" : 2.0")
+                .replace(": 1500", ": 1.5e3")
+                .replace("lo0", "l\\u006f0")
+                .replace("\"ip\" : \"127.0.0.1\",\"port\" : 2202", "\"port\": 2202 , \"ip\" : \"127.0.0.1\"");
 
         assertThat(digest(text)).isEqualTo(digest(Fixtures.documented()));
     }
@@ -102,13 +99,12 @@ class ClusterConfigTextTest {
     void keysOfTheClusterChangeTheText() {
         String documented = Fixtures.documented();
 
-        assertThat(
-                        List.of(
-                                digest(documented),
-                                digest(documented.replace(": 1500", ": 1501")),
-                                digest(documented.replace("2202", "2203")),
-                                digest(documented.replace("lo0", "lo1")),
-                                digest(documented.replace("192.168.0.2", "192.168.0.3"))))
+        assertThat(List.of(
+                        digest(documented),
+                        digest(documented.replace(": 1500", ": 1501")),
+                        digest(documented.replace("2202", "2203")),
+                        digest(documented.replace("lo0", "lo1")),
+                        digest(documented.replace("192.168.0.2", "192.168.0.3"))))
                 .doesNotHaveDuplicates();
     }
 
@@ -116,7 +112,10 @@ class ClusterConfigTextTest {
     void keysWithoutAnEffectAreNotInTheText() {
         String agreed = Fixtures.text(Fixtures.resource("config/bad/unknown-keys.json"));
 
-        assertThat(new AgreedSpecReader(new ServerId("flip")).read(agreed).configuration().text())
+        assertThat(new AgreedSpecReader(new ServerId("flip"))
+                        .read(agreed)
+                        .configuration()
+                        .text())
                 .doesNotContain("ping_timout")
                 .doesNotContain("prio\"")
                 .doesNotContain("prefers")
@@ -150,23 +149,16 @@ class ClusterConfigTextTest {
                 .hasMessageContaining("the cluster's configuration:1:")
                 .hasMessageContaining("$.quorum: quorum")
                 .hasMessageContaining("$.servers.a: \"port\" is missing");
-        assertThatThrownBy(() -> reader.read("nonsense"))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> reader.read("nonsense")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> reader.read("[]")).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void aConfigurationThatIsTooLongIsRefused() {
-        String large =
-                Fixtures.documented()
-                        .replace(
-                                "\"config\": {}",
-                                "\"config\": {\"a\":\""
-                                        + "x".repeat(ClusterConfig.MAX_BYTES)
-                                        + "\"}");
+        String large = Fixtures.documented()
+                .replace("\"config\": {}", "\"config\": {\"a\":\"" + "x".repeat(ClusterConfig.MAX_BYTES) + "\"}");
 
-        assertThat(Fixtures.problems(large))
-                .contains("a merged config may have at most 32768 characters");
+        assertThat(Fixtures.problems(large)).contains("a merged config may have at most 32768 characters");
     }
 
     /** Such a text may come from the network, or from a damaged disk. */
@@ -176,8 +168,7 @@ class ClusterConfigTextTest {
         String lines = "key\tab\norder\tBAN\tflip\tip\t\troot\t1\t2\twhy\nhomes";
         String text = first.configuration().text().replace("homes", lines);
         int begin = Document.filePart(text).length();
-        ClusterSpec file =
-                new AgreedSpecReader(new ServerId("flip")).read(text.substring(0, begin));
+        ClusterSpec file = new AgreedSpecReader(new ServerId("flip")).read(text.substring(0, begin));
         ClusterSpec whole = Document.read(text, part -> file);
         assertThat(whole.configuration().text()).isEqualTo(text);
 
@@ -214,10 +205,9 @@ class ClusterConfigTextTest {
     }
 
     private static String withLargeConfigs(int data) {
-        String each =
-                IntStream.range(0, data)
-                        .mapToObj(at -> "{\"id\": \"d" + at + "\", \"config\": {\"prefix\": 24}}")
-                        .collect(Collectors.joining(","));
+        String each = IntStream.range(0, data)
+                .mapToObj(at -> "{\"id\": \"d" + at + "\", \"config\": {\"prefix\": 24}}")
+                .collect(Collectors.joining(","));
         return "{\"key\": \"correct horse battery\", \"servers\": {\"flip\": {\"ip\": \"10.0.0.1\","
                 + " \"port\": 2200, \"systems\": [\"ip\"]}}, \"cluster\": {\"system\": {\"ip\":"
                 + " {\"alive\": \"a\", \"down\": \"b\", \"config\": {\"much\": \""

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Test;
 /** The keys in which two configurations differ, in words. */
 class ConfigDifferencesTest {
     private static String documented(String... replacements) {
-        String text = Fixtures.clusterSpec(Fixtures.documented()).configuration().text();
+        String text =
+                Fixtures.clusterSpec(Fixtures.documented()).configuration().text();
         for (int at = 0; at < replacements.length; at += 2) {
             assertThat(text).contains(replacements[at]);
             text = text.replace(replacements[at], replacements[at + 1]);
@@ -30,11 +31,8 @@ class ConfigDifferencesTest {
 
     @Test
     void dataDifferOneByOne() {
-        assertThat(
-                        ConfigDifferences.between(
-                                documented("192.168.0.2", "192.168.0.3"), documented()))
-                .isEqualTo(
-                        "cluster.system.ip.data[192.168.0.2], cluster.system.ip.data[192.168.0.3]");
+        assertThat(ConfigDifferences.between(documented("192.168.0.2", "192.168.0.3"), documented()))
+                .isEqualTo("cluster.system.ip.data[192.168.0.2], cluster.system.ip.data[192.168.0.3]");
     }
 
     @Test
@@ -47,10 +45,7 @@ class ConfigDifferencesTest {
 
     @Test
     void onlyAFewOfManyKeysAreNamed() {
-        assertThat(
-                        ConfigDifferences.between(
-                                "{\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":1,\"f\":1,\"g\":1}",
-                                "{\"g\":1}"))
+        assertThat(ConfigDifferences.between("{\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":1,\"f\":1,\"g\":1}", "{\"g\":1}"))
                 .isEqualTo("a, b, c, d, e and 1 more");
     }
 

@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** A new server with several addresses. */
 class ConfigEditTest {
-    private final ConfigEdit edit =
-            new ConfigEdit("{\"servers\": {\"a\": {\"ip\": \"10.0.0.1\", \"port\": 2200}}}");
+    private final ConfigEdit edit = new ConfigEdit("{\"servers\": {\"a\": {\"ip\": \"10.0.0.1\", \"port\": 2200}}}");
 
     @Test
     void theAddressesShareAPort() {

@@ -27,13 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
 
 class ConfigurationFileTest {
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
 
     @Test
     void theDocumentedFileIsAccepted() {
-        Settings settings =
-                Fixtures.accepted(
-                        Fixtures.documented(), new LocalIdSource.OfHost("some-other-name"));
+        Settings settings = Fixtures.accepted(Fixtures.documented(), new LocalIdSource.OfHost("some-other-name"));
 
         ClusterConfig configuration = settings.clusterSpec().configuration();
         assertThat(settings.self()).isEqualTo(new ServerId("flip"));
@@ -43,13 +42,12 @@ class ConfigurationFileTest {
         assertThat(configuration.version()).isZero();
         assertThat(configuration.quorum()).isEqualTo(2);
         assertThat(configuration.timing())
-                .isEqualTo(
-                        new Timing(
-                                Duration.ofMillis(1000),
-                                Duration.ofMillis(1500),
-                                Duration.ofMillis(375),
-                                Duration.ofSeconds(5),
-                                3));
+                .isEqualTo(new Timing(
+                        Duration.ofMillis(1000),
+                        Duration.ofMillis(1500),
+                        Duration.ofMillis(375),
+                        Duration.ofSeconds(5),
+                        3));
         assertThat(configuration.roster().servers())
                 .containsExactly(
                         new Server(new ServerId("flip1"), "127.0.0.1", 2201, 1, true),
@@ -60,16 +58,13 @@ class ConfigurationFileTest {
         assertThat(ip.kind()).isEqualTo(SystemSpec.Kind.SHARD);
         assertThat(ip.policy()).isEqualTo(SystemSpec.NoQuorumPolicy.FREEZE);
         assertThat(ip.servers()).containsExactly(new ServerId("flip1"), new ServerId("flip"));
-        assertThat(ip.groups())
-                .extracting(group -> group.name())
-                .containsExactly("192.168.0.1", "192.168.0.2");
+        assertThat(ip.groups()).extracting(group -> group.name()).containsExactly("192.168.0.1", "192.168.0.2");
         assertThat(ip.firstStep()).isEqualTo(new ResourceAgent.Scripts("ip_up", "ip_down"));
     }
 
     @Test
     void aSystemIsHeldByScriptsOrByADriver() {
-        ClusterSpec clusterSpec =
-                Fixtures.clusterSpec(Fixtures.text(Fixtures.resource("config/good/driver.json")));
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(Fixtures.text(Fixtures.resource("config/good/driver.json")));
 
         SystemSpec ip = Objects.requireNonNull(clusterSpec.systems().get("ip"));
         assertThat(ip.firstStep()).isEqualTo(new ResourceAgent.Driver("ip_driver"));
@@ -94,9 +89,7 @@ class ConfigurationFileTest {
         Path root = Path.of(System.getProperty("flip.repository", ".."));
 
         Settings shipped =
-                Fixtures.accepted(
-                        Fixtures.text(root.resolve("config/flip.json")),
-                        new LocalIdSource.Anyone());
+                Fixtures.accepted(Fixtures.text(root.resolve("config/flip.json")), new LocalIdSource.Anyone());
 
         assertThat(shipped)
                 .usingRecursiveComparison()
@@ -106,8 +99,7 @@ class ConfigurationFileTest {
 
     @Test
     void theIdOnTheCommandLineWins() {
-        Settings settings =
-                Fixtures.accepted(Fixtures.documented(), new LocalIdSource.Named("flip2"));
+        Settings settings = Fixtures.accepted(Fixtures.documented(), new LocalIdSource.Named("flip2"));
 
         assertThat(settings.self()).isEqualTo(new ServerId("flip2"));
     }
@@ -118,17 +110,17 @@ class ConfigurationFileTest {
 
         assertThat(Fixtures.accepted(text, new LocalIdSource.OfHost("flip1")).self())
                 .isEqualTo(new ServerId("flip1"));
-        assertThat(Fixtures.accepted(text, new LocalIdSource.OfHost("flip1.example.com")).self())
+        assertThat(Fixtures.accepted(text, new LocalIdSource.OfHost("flip1.example.com"))
+                        .self())
                 .isEqualTo(new ServerId("flip1"));
         String whole = text.replace("\"flip1\"", "\"flip1.example.com\"");
         assertThat(Fixtures.accepted(whole, new LocalIdSource.OfHost("flip1")).self())
                 .isEqualTo(new ServerId("flip1.example.com"));
-        assertThat(Fixtures.read(whole, new LocalIdSource.OfHost("flip1.example.org")).report())
+        assertThat(Fixtures.read(whole, new LocalIdSource.OfHost("flip1.example.org"))
+                        .report())
                 .contains("the name of this host is \"flip1.example.org\"");
         assertThat(Fixtures.read(text, new LocalIdSource.OfHost("flop1")).report())
-                .contains(
-                        "the file has no \"id\", and the name of this host is \"flop1\", but the"
-                                + " servers are")
+                .contains("the file has no \"id\", and the name of this host is \"flop1\", but the" + " servers are")
                 .contains("Did you mean \"flip1\"?");
         assertThat(Fixtures.read(text, new LocalIdSource.Named("nobody")).report())
                 .contains("this server was started as \"nobody\", but the servers are")
@@ -137,15 +129,15 @@ class ConfigurationFileTest {
 
     @Test
     void withoutAnIdAndAKnownNameTheAddressOfTheHostCounts() {
-        String text =
-                """
+        String text = """
                 {"key": "0123456789abcdef", "servers": {
                   "here": {"ip": "127.0.0.1", "port": 2200},
                   "there": {"ip": "192.0.2.1", "port": 2200},
                   "name": {"ip": "localhost", "port": 2200}}}
                 """;
 
-        assertThat(Fixtures.accepted(text, new LocalIdSource.OfHost("ip-10-0-0-1")).self())
+        assertThat(Fixtures.accepted(text, new LocalIdSource.OfHost("ip-10-0-0-1"))
+                        .self())
                 .isEqualTo(new ServerId("here"));
         assertThat(Fixtures.accepted(text, new LocalIdSource.OfHost("there")).self())
                 .isEqualTo(new ServerId("there"));
@@ -196,8 +188,7 @@ class ConfigurationFileTest {
 
     @Test
     void relativePathsStartAtTheFolderOfTheFile() {
-        ReadResult readResult =
-                Fixtures.read(Fixtures.resource("config/good/everything.json"), true);
+        ReadResult readResult = Fixtures.read(Fixtures.resource("config/good/everything.json"), true);
 
         Settings settings = ((ReadResult.Accepted) readResult).settings();
         assertThat(settings.dataDir()).isEqualTo(Path.of("/etc/flip/state"));
@@ -242,12 +233,8 @@ class ConfigurationFileTest {
 
     @Test
     void aVeryLongNumberIsReportedWithItsPosition() {
-        assertThat(
-                        Fixtures.problems(
-                                Fixtures.documented()
-                                        .replace(
-                                                "\"quorum\" : 2",
-                                                "\"version\": 9999999999999999999, \"quorum\": 2")))
+        assertThat(Fixtures.problems(Fixtures.documented()
+                        .replace("\"quorum\" : 2", "\"version\": 9999999999999999999, \"quorum\": 2")))
                 .contains("version must be a whole number")
                 .contains("9999999999999999999");
     }
@@ -264,8 +251,7 @@ class ConfigurationFileTest {
     void aFileThatIsCutOffAnywhereIsRefused() {
         String text = Fixtures.documented().stripTrailing();
         for (int length = 0; length < text.length(); length++) {
-            ReadResult readResult =
-                    Fixtures.read(text.substring(0, length), new LocalIdSource.Anyone());
+            ReadResult readResult = Fixtures.read(text.substring(0, length), new LocalIdSource.Anyone());
 
             assertThat(readResult).as("cut at %d", length).isInstanceOf(ReadResult.Refused.class);
             assertThat(readResult.problems()).isNotEmpty();
@@ -291,9 +277,8 @@ class ConfigurationFileTest {
 
             ReadResult readResult = Fixtures.read(changed.toString(), new LocalIdSource.Anyone());
 
-            assertThat(
-                            readResult instanceof ReadResult.Accepted
-                                    || !readResult.problems().isEmpty())
+            assertThat(readResult instanceof ReadResult.Accepted
+                            || !readResult.problems().isEmpty())
                     .as("seed %d", seed)
                     .isTrue();
             for (Problem problem : readResult.problems()) {
@@ -307,10 +292,8 @@ class ConfigurationFileTest {
         String deep = "[".repeat(100_000);
 
         assertThat(Fixtures.problems(deep)).contains("this is nested too deeply");
-        assertThat(Fixtures.problems("[".repeat(JsonParser.MAX_LEVELS + 1)))
-                .contains("this is nested too deeply");
-        assertThat(Fixtures.problems("[".repeat(JsonParser.MAX_LEVELS)))
-                .contains("the text ends in the middle");
+        assertThat(Fixtures.problems("[".repeat(JsonParser.MAX_LEVELS + 1))).contains("this is nested too deeply");
+        assertThat(Fixtures.problems("[".repeat(JsonParser.MAX_LEVELS))).contains("the text ends in the middle");
     }
 
     /** Another server may propose any text. It must not take more memory than an agent has. */
@@ -319,8 +302,7 @@ class ConfigurationFileTest {
         String many = "[" + "1,".repeat(JsonParser.MAX_VALUES) + "1]";
         String longKey = "{\"" + "k".repeat(JsonParser.MAX_KEY_LENGTH + 1) + "\": 1}";
 
-        assertThat(Fixtures.problems(many))
-                .contains("the file has more than " + JsonParser.MAX_VALUES + " values");
+        assertThat(Fixtures.problems(many)).contains("the file has more than " + JsonParser.MAX_VALUES + " values");
         assertThat(Fixtures.problems(longKey))
                 .contains("a key may have at most " + JsonParser.MAX_KEY_LENGTH + " characters");
     }

@@ -70,7 +70,8 @@ class DefaultPathsTest {
 
     @Test
     void theFileSystemOfTheHostIsUsed(@TempDir Path folder) {
-        assertThat(new SystemDataDir(folder.resolve("not").resolve("there")).isTaken()).isTrue();
+        assertThat(new SystemDataDir(folder.resolve("not").resolve("there")).isTaken())
+                .isTrue();
         assertThat(new SystemDataDir(Path.of("/proc/self")).isTaken()).isTrue();
     }
 }

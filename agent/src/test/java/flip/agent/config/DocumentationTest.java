@@ -25,17 +25,13 @@ class DocumentationTest {
     private static final ServerId FLIP1 = new ServerId("flip1");
     private static final ServerId FLIP2 = new ServerId("flip2");
 
-    private final String documentation =
-            Fixtures.text(
-                    Path.of(System.getProperty("flip.repository", ".."))
-                            .resolve("docs/reference/configuration.md"));
+    private final String documentation = Fixtures.text(
+            Path.of(System.getProperty("flip.repository", "..")).resolve("docs/reference/configuration.md"));
 
     @Test
     void theExampleIsTheShippedFile() {
-        String shipped =
-                Fixtures.text(
-                        Path.of(System.getProperty("flip.repository", ".."))
-                                .resolve("config/flip.json"));
+        String shipped = Fixtures.text(
+                Path.of(System.getProperty("flip.repository", "..")).resolve("config/flip.json"));
 
         assertThat(documentation).contains("```json\n" + shipped + "```");
     }
@@ -45,10 +41,7 @@ class DocumentationTest {
         int start = documentation.indexOf("```json\n") + "```json\n".length();
         String safe = documentation.substring(start, documentation.indexOf("```", start));
 
-        assertThat(
-                        Fixtures.problems(
-                                safe.replace(
-                                        "(what `flip keygen` prints)", SharedSecrets.random())))
+        assertThat(Fixtures.problems(safe.replace("(what `flip keygen` prints)", SharedSecrets.random())))
                 .isEmpty();
         assertThat(Guarantees.of(Fixtures.clusterSpec(safe)).sentences())
                 .anyMatch(line -> line.contains("datum of ip (stop)"))
@@ -65,17 +58,15 @@ class DocumentationTest {
 
     @Test
     void theReportShownIsTheOnePrinted() {
-        String report =
-                Fixtures.read(Fixtures.resource("config/bad/eight-mistakes.json"), false)
-                        .report()
-                        .replace("eight-mistakes.json", "flip.json");
+        String report = Fixtures.read(Fixtures.resource("config/bad/eight-mistakes.json"), false)
+                .report()
+                .replace("eight-mistakes.json", "flip.json");
 
         for (String key : List.of("$.quorum", "$.ping_timout")) {
-            String problem =
-                    List.of(report.split("\n\n")).stream()
-                            .filter(paragraph -> paragraph.contains("  " + key + "\n"))
-                            .findFirst()
-                            .orElseThrow();
+            String problem = List.of(report.split("\n\n")).stream()
+                    .filter(paragraph -> paragraph.contains("  " + key + "\n"))
+                    .findFirst()
+                    .orElseThrow();
             assertThat(documentation).contains(problem.stripTrailing());
         }
     }
@@ -97,23 +88,20 @@ class DocumentationTest {
     private static ImmutableList<ServerId> owners(String datum, ServerId... up) {
         ClusterSpec clusterSpec = Fixtures.clusterSpec(Fixtures.documented());
         ImmutableSortedSet<ServerId> alive = ImmutableSortedSet.copyOf(up);
-        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates = ImmutableSortedMap.naturalOrder();
         for (ServerId id : clusterSpec.configuration().roster().ids()) {
-            ServerState.State state =
-                    alive.contains(id) ? ServerState.State.UP : ServerState.State.DOWN;
+            ServerState.State state = alive.contains(id) ? ServerState.State.UP : ServerState.State.DOWN;
             serverStates.put(id, new ServerState(new Incarnation(1, 1), state, true));
         }
-        View view =
-                new View(
-                        1,
-                        1,
-                        1,
-                        new ConfigVersion(0, clusterSpec.configuration().digest()),
-                        Duration.ofMillis(1875),
-                        2,
-                        serverStates.buildOrThrow(),
-                        ImmutableSortedSet.of());
+        View view = new View(
+                1,
+                1,
+                1,
+                new ConfigVersion(0, clusterSpec.configuration().digest()),
+                Duration.ofMillis(1875),
+                2,
+                serverStates.buildOrThrow(),
+                ImmutableSortedSet.of());
         SystemSpec ip = Objects.requireNonNull(clusterSpec.systems().get("ip"));
         return Objects.requireNonNull(Placement.of(ip, view).get(datum));
     }

@@ -58,12 +58,11 @@ class ExamplesTest {
         Path key = Files.writeString(folder.resolve("key"), SharedSecrets.random());
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
 
-        ReadResult result =
-                ConfigurationFile.read(
-                        file.replace("/etc/flip/key", key.toString()),
-                        folder.resolve("flip.json"),
-                        new LocalIdSource.Anyone(),
-                        true);
+        ReadResult result = ConfigurationFile.read(
+                file.replace("/etc/flip/key", key.toString()),
+                folder.resolve("flip.json"),
+                new LocalIdSource.Anyone(),
+                true);
 
         assertThat(result.problems()).as(result.report()).isEmpty();
     }

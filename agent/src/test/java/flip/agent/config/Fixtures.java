@@ -33,10 +33,7 @@ final class Fixtures {
 
     static ReadResult read(Path fixture, boolean strict) {
         return ConfigurationFile.read(
-                text(fixture),
-                FOLDER.resolve(fixture.getFileName().toString()),
-                new LocalIdSource.Anyone(),
-                strict);
+                text(fixture), FOLDER.resolve(fixture.getFileName().toString()), new LocalIdSource.Anyone(), strict);
     }
 
     static ReadResult read(String text, LocalIdSource self) {

@@ -15,23 +15,19 @@ class GuaranteesTest {
                         "Nothing moves unless 2 of 3 voters agree;" + " any 1 voter can be lost.",
                         "Failover, when a server is lost: at most 1.875 s, on average 1.375 s,"
                                 + " then two round trips and the alive script.",
-                        "Planned stop of an agent: no wait, only the down script and then the alive"
-                                + " script.",
+                        "Planned stop of an agent: no wait, only the down script and then the alive" + " script.",
                         "How long two servers may hold one datum of ip (freeze):",
                         "  the owner's host is lost, or no server reaches another: never",
                         "  the owner is cut off from the others: for the length of the partition",
                         "  the owner's agent is killed or hangs, but its host runs on: until"
                                 + " `flip release` is run there, or its agent is started again",
-                        "  the owner's down script fails: from 30 s after the move until the script"
-                                + " succeeds",
+                        "  the owner's down script fails: from 30 s after the move until the script" + " succeeds",
                         "Each server sends about 4 packets a second.");
     }
 
     @Test
     void underStopAServerThatIsCutOffReleasesEverything() {
-        String text =
-                Fixtures.documented()
-                        .replace("\"shard\"", "\"shard\", \"no_quorum_policy\": \"stop\"");
+        String text = Fixtures.documented().replace("\"shard\"", "\"shard\", \"no_quorum_policy\": \"stop\"");
 
         assertThat(guarantees(text))
                 .contains(
@@ -48,30 +44,25 @@ class GuaranteesTest {
 
     @Test
     void theLimitOfScriptsAtATimeIsNamedWhereItMatters() {
-        String many =
-                IntStream.rangeClosed(1, 1025)
-                        .mapToObj(each -> "\"10.0.%d.%d\"".formatted(each / 256, each % 256))
-                        .collect(Collectors.joining(", "));
-        String text =
-                Fixtures.documented()
-                        .replace("\"shard\"", "\"shard\", \"no_quorum_policy\": \"stop\"")
-                        .replace("\"192.168.0.1\"", many);
+        String many = IntStream.rangeClosed(1, 1025)
+                .mapToObj(each -> "\"10.0.%d.%d\"".formatted(each / 256, each % 256))
+                .collect(Collectors.joining(", "));
+        String text = Fixtures.documented()
+                .replace("\"shard\"", "\"shard\", \"no_quorum_policy\": \"stop\"")
+                .replace("\"192.168.0.1\"", many);
 
         assertThat(guarantees(text))
-                .contains(
-                        "  the owner is cut off from the others: never, if all its down scripts,"
-                                + " 1024 at a time, end within 281 ms, or within 375 ms if no alive"
-                                + " script hangs");
+                .contains("  the owner is cut off from the others: never, if all its down scripts,"
+                        + " 1024 at a time, end within 281 ms, or within 375 ms if no alive"
+                        + " script hangs");
     }
 
     @Test
     void aVoterThatIsCutOffKeepsItsLeaseIfTheOthersHaveNoQuorumWithoutIt() {
-        String two =
-                Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
-                        .replace("\"data\"", "\"no_quorum_policy\": \"stop\", \"data\"");
+        String two = Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
+                .replace("\"data\"", "\"no_quorum_policy\": \"stop\", \"data\"");
 
-        assertThat(guarantees(two))
-                .contains("  no server reaches another: never, each voter keeps what it has");
+        assertThat(guarantees(two)).contains("  no server reaches another: never, each voter keeps what it has");
     }
 
     @Test
@@ -80,8 +71,7 @@ class GuaranteesTest {
         String apart = "  the owner is cut off from the others: for the length of the partition";
 
         assertThat(guarantees(onEth0))
-                .contains(
-                        apart + "; if ARP still passes, until it hears the other server announce");
+                .contains(apart + "; if ARP still passes, until it hears the other server announce");
         assertThat(guarantees(onEth0.replace("\"shard\"", "\"shard\", \"conflict\": \"defend\"")))
                 .contains(apart);
         assertThat(guarantees(onEth0.replace("192.168.0.2", "a job").replace("ip_up", "job_up")))
@@ -90,11 +80,10 @@ class GuaranteesTest {
 
     @Test
     void aDriverReleasesTheDataOfAKilledAgent() {
-        String killed =
-                "  the owner's agent is killed or hangs, but its host runs on: never, if its driver"
-                        + " releases everything within 375 ms. If the driver is killed, too: until `flip release` is"
-                        + " run there. If the driver hangs: until it is killed and `flip release` is"
-                        + " run";
+        String killed = "  the owner's agent is killed or hangs, but its host runs on: never, if its driver"
+                + " releases everything within 375 ms. If the driver is killed, too: until `flip release` is"
+                + " run there. If the driver hangs: until it is killed and `flip release` is"
+                + " run";
 
         assertThat(guarantees(Fixtures.text(Fixtures.resource("config/good/driver.json"))))
                 .containsSubsequence(
@@ -121,26 +110,21 @@ class GuaranteesTest {
 
     @Test
     void aPluginCannotBeKilled() {
-        String text =
-                Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
-                        .replaceFirst("\"alive\": \"\\w+\"", "\"driver\": \"plugin/api\"")
-                        .replaceFirst("\"down\": \"\\w+\"", "\"no_quorum_policy\": \"stop\"");
+        String text = Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
+                .replaceFirst("\"alive\": \"\\w+\"", "\"driver\": \"plugin/api\"")
+                .replaceFirst("\"down\": \"\\w+\"", "\"no_quorum_policy\": \"stop\"");
 
         assertThat(guarantees(text))
-                .contains(
-                        "  the owner is cut off from the others: never, if its plugin releases"
-                                + " everything within 281 ms. An alive that hangs must end at the"
-                                + " interrupt: flip cannot kill it");
+                .contains("  the owner is cut off from the others: never, if its plugin releases"
+                        + " everything within 281 ms. An alive that hangs must end at the"
+                        + " interrupt: flip cannot kill it");
     }
 
     @Test
     void serversThatDoNotVoteSendWhatTheySend() {
         assertThat(guarantees(Fixtures.text(Fixtures.resource("config/good/everything.json"))))
                 .anyMatch(sentence -> sentence.startsWith("Each voter sends about 30 packets"))
-                .anyMatch(
-                        sentence ->
-                                sentence.startsWith(
-                                        "Each server that does not vote sends about 30 packets"));
+                .anyMatch(sentence -> sentence.startsWith("Each server that does not vote sends about 30 packets"));
     }
 
     @Test

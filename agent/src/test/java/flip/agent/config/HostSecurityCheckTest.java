@@ -14,18 +14,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Settings that work, and are unsafe. */
 class HostSecurityCheckTest {
     private static final String KEY = "correct horse battery";
-    private static final String SAFE =
-            """
+    private static final String SAFE = """
             {"key": "correct horse battery", "data_dir": "var/data", "scripts_dir": "/opt/scripts",
              "programs": ["/bin/up"], "servers": {"a": {"ip": "10.0.0.1", "port": 1, "systems": ["s"]}},
              "cluster": {"system": {"s": {"alive": "/bin/up", "down": "/opt/scripts/down", "data": ["x"]}}}}
             """;
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private ReadResult read(String text) {
-        return ConfigurationFile.read(
-                text, folder.resolve("flip.json"), new LocalIdSource.Anyone(), true);
+        return ConfigurationFile.read(text, folder.resolve("flip.json"), new LocalIdSource.Anyone(), true);
     }
 
     private Settings settings(String text) {
@@ -41,20 +40,13 @@ class HostSecurityCheckTest {
     @ParameterizedTest
     @ValueSource(strings = {"/usr/bin/", "/", "//"})
     void aFolderIsNoProgram(String path) {
-        ReadResult read =
-                read(SAFE.replace("\"programs\": [", "\"programs\": [\"" + path + "\", "));
+        ReadResult read = read(SAFE.replace("\"programs\": [", "\"programs\": [\"" + path + "\", "));
 
         assertThat(read.errors()).contains("must be the absolute path of a file");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "/usr/bin/awk",
-                "/opt/scripts/../../bin/sh",
-                "/opt/scripts/lib/x",
-                "/bin/up x"
-            })
+    @ValueSource(strings = {"/usr/bin/awk", "/opt/scripts/../../bin/sh", "/opt/scripts/lib/x", "/bin/up x"})
     void anyOtherProgramIsUnsafe(String path) {
         assertThat(settings(SAFE.replace("/opt/scripts/down", path)).unsafe())
                 .singleElement()
@@ -79,25 +71,19 @@ class HostSecurityCheckTest {
         Files.createDirectories(
                 folder.resolve("var/data"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Files.setPosixFilePermissions(
-                folder.resolve(open), PosixFilePermissions.fromString("rwxrwx---"));
+        Files.setPosixFilePermissions(folder.resolve(open), PosixFilePermissions.fromString("rwxrwx---"));
 
         assertThat(settings(SAFE).unsafe())
                 .singleElement()
                 .asString()
-                .contains(
-                        "mode 770",
-                        "`chmod go-w " + folder.resolve(open) + "`",
-                        "empty the folder");
+                .contains("mode 770", "`chmod go-w " + folder.resolve(open) + "`", "empty the folder");
     }
 
     @Test
     void aQuoteInTheNameOfAnInterfaceIsRefused() {
-        String text =
-                SAFE.replace(
-                                "\"alive\": \"/bin/up\"",
-                                "\"alive\": \"ip_up\", \"config\": {\"interface\": \"e\\\"0\"}")
-                        .replace("\"x\"", "\"10.0.0.9\"");
+        String text = SAFE.replace(
+                        "\"alive\": \"/bin/up\"", "\"alive\": \"ip_up\", \"config\": {\"interface\": \"e\\\"0\"}")
+                .replace("\"x\"", "\"10.0.0.9\"");
 
         assertThat(read(text).errors()).contains("cannot be the name of an interface");
     }
@@ -108,30 +94,18 @@ class HostSecurityCheckTest {
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path key = Files.writeString(Files.createTempFile(open, "key", ""), KEY);
 
-        Settings settings =
-                settings(
-                        SAFE.replace(
-                                "\"key\": \"" + KEY,
-                                "\"admin\": {\"socket\": \"open/s\"}, \"key_file\": \"" + key));
+        Settings settings = settings(
+                SAFE.replace("\"key\": \"" + KEY, "\"admin\": {\"socket\": \"open/s\"}, \"key_file\": \"" + key));
 
         assertThat(settings.unsafe()).hasSize(2).allMatch(line -> line.contains("mode 777"));
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{'key': K}",
-                "{'key' 'K'}",
-                "{'key'= 'K'}",
-                "{'keys': [K]}",
-                "{'key_file': 'K'}",
-                "K"
-            })
+    @ValueSource(strings = {"{'key': K}", "{'key' 'K'}", "{'key'= 'K'}", "{'keys': [K]}", "{'key_file': 'K'}", "K"})
     void aTypingErrorShowsNoKey(String text) {
         String key = "qQ3k9x0PzLm2Vb7Rt5Yh8Nc1Ws4Ed6Uj0Ia3Og7-f9_";
 
-        assertThat(read(text.replace('\'', '"').replace("K", key)).report())
-                .doesNotContain(key.substring(0, 8));
+        assertThat(read(text.replace('\'', '"').replace("K", key)).report()).doesNotContain(key.substring(0, 8));
     }
 
     /** `flip config --save` asks so. Indentation makes nested lists of the cluster much longer. */

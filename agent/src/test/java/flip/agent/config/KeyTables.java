@@ -18,10 +18,9 @@ import java.util.stream.Stream;
 public final class KeyTables {
     private static final String DEFAULT = " Default: ";
 
-    private final JsonObject root =
-            JsonParser.parseString(
-                            Fixtures.text(Fixtures.resource("flip-configuration.schema.json")))
-                    .getAsJsonObject();
+    private final JsonObject root = JsonParser.parseString(
+                    Fixtures.text(Fixtures.resource("flip-configuration.schema.json")))
+            .getAsJsonObject();
 
     /** A key. Its name has dots if it is within another key. */
     private record Key(String name, JsonObject schema, boolean isRequired) {
@@ -38,13 +37,7 @@ public final class KeyTables {
         return ImmutableMap.of(
                 "values", values(),
                 "keys of one server",
-                        table(
-                                within(ConfigKeys.OWN)
-                                        .filter(
-                                                it ->
-                                                        !it.name()
-                                                                .matches(
-                                                                        "(log|admin\\.http)\\..*"))),
+                        table(within(ConfigKeys.OWN).filter(it -> !it.name().matches("(log|admin\\.http)\\..*"))),
                 "keys of log", table(below("log.")),
                 "keys of the cluster", table(within(ConfigKeys.SHARED)),
                 "keys of a server", table(keys("", definition("server"))),
@@ -55,12 +48,7 @@ public final class KeyTables {
                         Markdown.table(
                                 List.of("key", "what it does", "default"),
                                 keys("", definition("config"))
-                                        .map(
-                                                it ->
-                                                        List.of(
-                                                                Markdown.code(it.name()),
-                                                                meaning(it),
-                                                                defaultValue(it)))));
+                                        .map(it -> List.of(Markdown.code(it.name()), meaning(it), defaultValue(it)))));
     }
 
     public String ofHttp() {
@@ -72,23 +60,13 @@ public final class KeyTables {
                 List.of("value", "how it is written"),
                 objects(root.getAsJsonObject("$defs").asMap().values().stream())
                         .filter(it -> it.has("title") && it.has("description"))
-                        .map(
-                                it ->
-                                        List.of(
-                                                text(it, "title"),
-                                                Markdown.text(text(it, "description")))));
+                        .map(it -> List.of(text(it, "title"), Markdown.text(text(it, "description")))));
     }
 
     private String table(Stream<Key> keys) {
         return Markdown.table(
                 List.of("key", "what it does", "value", "default"),
-                keys.map(
-                        it ->
-                                List.of(
-                                        Markdown.code(it.name()),
-                                        meaning(it),
-                                        value(it.schema()),
-                                        defaultValue(it))));
+                keys.map(it -> List.of(Markdown.code(it.name()), meaning(it), value(it.schema()), defaultValue(it))));
     }
 
     private Stream<Key> within(Set<String> topKeys) {
@@ -98,12 +76,7 @@ public final class KeyTables {
     private Stream<Key> below(String prefix) {
         return keys("", root)
                 .filter(it -> it.name().startsWith(prefix))
-                .map(
-                        it ->
-                                new Key(
-                                        it.name().substring(prefix.length()),
-                                        it.schema(),
-                                        it.isRequired()));
+                .map(it -> new Key(it.name().substring(prefix.length()), it.schema(), it.isRequired()));
     }
 
     /** All keys of an object, and those within them. It does not follow a {@code $ref}. */
@@ -115,8 +88,7 @@ public final class KeyTables {
                 JsonObject property = properties.getAsJsonObject(name);
                 List<Key> inner = keys(prefix + name + ".", property).toList();
                 if (inner.isEmpty() || property.has("description")) {
-                    boolean isRequired =
-                            list(schema, "required").anyMatch(new JsonPrimitive(name)::equals);
+                    boolean isRequired = list(schema, "required").anyMatch(new JsonPrimitive(name)::equals);
                     keys.add(new Key(prefix + name, property, isRequired));
                 }
                 keys.addAll(inner);
@@ -130,12 +102,10 @@ public final class KeyTables {
     }
 
     private static String meaning(Key key) {
-        String meaning = Markdown.text(Splitter.on(DEFAULT).splitToList(key.description()).get(0));
+        String meaning = Markdown.text(
+                Splitter.on(DEFAULT).splitToList(key.description()).get(0));
         return key.schema().has("x-see")
-                ? meaning
-                        + " [More]("
-                        + text(key.schema(), "x-see").replaceFirst("^configuration\\.md", "")
-                        + ")"
+                ? meaning + " [More](" + text(key.schema(), "x-see").replaceFirst("^configuration\\.md", "") + ")"
                 : meaning;
     }
 
@@ -158,12 +128,11 @@ public final class KeyTables {
         if (schema.has("$ref")) {
             String value = value(definition(text(schema, "$ref").replace("#/$defs/", "")));
             // Only durations have a minimum beside a reference.
-            return schema.has("minimum")
-                    ? value + ", at least " + text(schema, "minimum") + " ms"
-                    : value;
+            return schema.has("minimum") ? value + ", at least " + text(schema, "minimum") + " ms" : value;
         }
         if (schema.has("enum")) {
-            return Markdown.codes(list(schema, "enum").map(JsonElement::getAsString).toList());
+            return Markdown.codes(
+                    list(schema, "enum").map(JsonElement::getAsString).toList());
         }
         if (alternatives(schema).findAny().isPresent()) {
             return alternatives(schema).map(this::value).collect(joining("; or "));
@@ -172,11 +141,7 @@ public final class KeyTables {
             case "string" -> "text";
             case "boolean" -> "`true`, `false`";
             case "integer" -> text(schema, "minimum") + " to " + text(schema, "maximum");
-            case "array" ->
-                    "list"
-                            + limit(schema, "maxItems")
-                            + ": "
-                            + value(schema.getAsJsonObject("items"));
+            case "array" -> "list" + limit(schema, "maxItems") + ": " + value(schema.getAsJsonObject("items"));
             case "object" -> object(schema);
             default -> throw new AssertionError("no words for " + schema);
         };

@@ -13,17 +13,14 @@ class LogSettingsReaderTest {
     @Test
     void theWordSyslogMeansTheLocalSocketAndLocal7() {
         assertThat(read("'syslog'"))
-                .isEqualTo(
-                        new LogSettings(
-                                LogSettings.Format.TEXT,
-                                Optional.empty(),
-                                23,
-                                Optional.of(LogSettings.DEV_LOG)));
+                .isEqualTo(new LogSettings(
+                        LogSettings.Format.TEXT, Optional.empty(), 23, Optional.of(LogSettings.DEV_LOG)));
     }
 
     @Test
     void aSeverityThatTheMaskDoesNotNameIsOff() {
-        assertThat(read("{'mask': {'err': true, 'warning': false, 'info': true}}").mask())
+        assertThat(read("{'mask': {'err': true, 'warning': false, 'info': true}}")
+                        .mask())
                 .contains(ImmutableSet.of(Severity.ERROR, Severity.INFO));
     }
 
@@ -49,7 +46,6 @@ class LogSettingsReaderTest {
     }
 
     private static String file(String log) {
-        return Fixtures.documented()
-                .replace("\"log_level\"", "\"log\": " + log.replace('\'', '"') + ", \"log_level\"");
+        return Fixtures.documented().replace("\"log_level\"", "\"log\": " + log.replace('\'', '"') + ", \"log_level\"");
     }
 }

@@ -29,9 +29,7 @@ class ReportTest {
     @MethodSource("bad")
     void aBadFileHasTheReportBesideIt(Path file) {
         String expected =
-                Fixtures.text(
-                        file.resolveSibling(
-                                file.getFileName().toString().replace(".json", ".txt")));
+                Fixtures.text(file.resolveSibling(file.getFileName().toString().replace(".json", ".txt")));
 
         assertThat(Fixtures.read(file, false).report()).isEqualTo(expected);
     }
@@ -66,7 +64,8 @@ class ReportTest {
         assertThat(Fixtures.problems(withAddresses(200, SCRIPTS))).isEmpty();
         assertThat(Fixtures.problems(withAddresses(201, SCRIPTS)))
                 .contains("201 addresses of system ip are too many for scripts");
-        assertThat(Fixtures.problems(withAddresses(201, "\"driver\": \"ip_driver\""))).isEmpty();
+        assertThat(Fixtures.problems(withAddresses(201, "\"driver\": \"ip_driver\"")))
+                .isEmpty();
     }
 
     @Test
@@ -77,21 +76,17 @@ class ReportTest {
                 .contains("scripts may not release 19 addresses within the guard of 375 ms");
         assertThat(problemsOfTwoServers(18, SCRIPTS + stop)).doesNotContain("guard");
         assertThat(problemsOfTwoServers(19, SCRIPTS)).doesNotContain("guard");
-        assertThat(problemsOfTwoServers(19, "\"driver\": \"ip_driver\"" + stop))
-                .doesNotContain("guard");
+        assertThat(problemsOfTwoServers(19, "\"driver\": \"ip_driver\"" + stop)).doesNotContain("guard");
     }
 
     private static String problemsOfTwoServers(int addresses, String resourceAgent) {
-        String second =
-                "\"servers\": {\"b\": {\"ip\": \"10.0.0.2\", \"port\": 2200, \"systems\": [\"ip\"]}, ";
-        return Fixtures.problems(
-                withAddresses(addresses, resourceAgent).replace("\"servers\": {", second));
+        String second = "\"servers\": {\"b\": {\"ip\": \"10.0.0.2\", \"port\": 2200, \"systems\": [\"ip\"]}, ";
+        return Fixtures.problems(withAddresses(addresses, resourceAgent).replace("\"servers\": {", second));
     }
 
     @Test
     void theConfigOfTheClusterIsCheckedAsFarAsAddressesInheritIt() {
-        String shared =
-                "\"cluster\": {\"config\": {\"label\": \"x y\", \"colour\": 1, \"interface\": \"a/b\"}, ";
+        String shared = "\"cluster\": {\"config\": {\"label\": \"x y\", \"colour\": 1, \"interface\": \"a/b\"}, ";
 
         assertThat(Fixtures.problems(withAddresses(1, SCRIPTS).replace("\"cluster\": {", shared)))
                 .contains("\"x y\" is no value for label")
@@ -130,8 +125,7 @@ class ReportTest {
                 "servers": {"a": {"ip": "10.0.0.1", "port": 2200, "systems": ["ip"]}},
                 "cluster": {"system": {"ip": {%s, "config": {"interface": "eth0"},
                                               "data": [%s]}}}}
-               """
-                .formatted(resourceAgent, data);
+               """.formatted(resourceAgent, data);
     }
 
     @Test
@@ -140,10 +134,9 @@ class ReportTest {
 
         assertThat(Fixtures.read(file, false).problems())
                 .extracting(Problem::line)
-                .containsExactly(
-                        "/etc/flip/guard-too-short.json:37:12: error: $.guard: guard must be at"
-                                + " least a fiftieth of ping_timeout, since clocks drift, not"
-                                + " 100 ms (Leave it out for a quarter of ping_timeout.)");
+                .containsExactly("/etc/flip/guard-too-short.json:37:12: error: $.guard: guard must be at"
+                        + " least a fiftieth of ping_timeout, since clocks drift, not"
+                        + " 100 ms (Leave it out for a quarter of ping_timeout.)");
     }
 
     @Test
@@ -183,7 +176,8 @@ class ReportTest {
 
     @Test
     void aKeyOfDigitsIsNotShown() {
-        assertThat(Fixtures.read("{\"key\": 9081726354}", new LocalIdSource.Anyone()).report())
+        assertThat(Fixtures.read("{\"key\": 9081726354}", new LocalIdSource.Anyone())
+                        .report())
                 .contains("key must be a string")
                 .doesNotContain("9081726354");
     }
@@ -194,14 +188,13 @@ class ReportTest {
         String key = "q3Zr8-LmX0vTn_5aYw2KdHs7pBe9UcJf1gRi4oNx6tE";
         String value = spelling.replace("KEY", key);
 
-        for (String member :
-                List.of(
-                        "\"keys\": \"KEY\"",
-                        "\"key_file\": \"KEY\"",
-                        "\"guard\": \"KEY\"",
-                        "\"bind\": \"KEY\"",
-                        "\"KEY\": 1",
-                        "\"KEY\", ")) {
+        for (String member : List.of(
+                "\"keys\": \"KEY\"",
+                "\"key_file\": \"KEY\"",
+                "\"guard\": \"KEY\"",
+                "\"bind\": \"KEY\"",
+                "\"KEY\": 1",
+                "\"KEY\", ")) {
             String text = "{" + member.replace("KEY", value) + "}";
             assertThat(Fixtures.read(text, new LocalIdSource.Anyone()).report())
                     .contains("***")

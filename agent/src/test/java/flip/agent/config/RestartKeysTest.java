@@ -8,8 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Keys that a running agent does not take from a changed file. */
 class RestartKeysTest {
-    private static final String FILE =
-            """
+    private static final String FILE = """
             {"id": "flip", "quorum": 1, "key": "a secret that is long enough",
              "log_level": "info", "data_dir": "/tmp/flip", "scripts_dir": "/tmp/scripts",
              "bind": "127.0.0.1", "admin": {"socket": "/tmp/flip.sock"},
@@ -45,17 +44,13 @@ class RestartKeysTest {
     void aNewAddressToListenOnIsNamedByItsKey() {
         String without = FILE.replace("\"bind\": \"127.0.0.1\", ", "");
 
-        assertThat(
-                        RestartKeys.changed(
-                                settings(without), settings(without.replace("0.0.1\"", "0.0.9\""))))
+        assertThat(RestartKeys.changed(settings(without), settings(without.replace("0.0.1\"", "0.0.9\""))))
                 .containsExactly("servers.flip.ip");
     }
 
     @Test
     void keysOfTheClusterNeedNoRestart() {
-        String data =
-                FILE.replace("10.0.0.1", "10.0.0.2")
-                        .replace("\"quorum\"", "\"version\": 3, \"quorum\"");
+        String data = FILE.replace("10.0.0.1", "10.0.0.2").replace("\"quorum\"", "\"version\": 3, \"quorum\"");
 
         assertThat(RestartKeys.changed(settings(FILE), settings(FILE))).isEmpty();
         assertThat(RestartKeys.changed(settings(FILE), settings(data))).isEmpty();

@@ -20,18 +20,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The JSON schema, for editors, and the agent's own reader come to the same result. */
 class SchemaTest {
     /** Errors that no schema can find: keys that contradict each other, and what is on the disk. */
-    private static final ImmutableSortedSet<String> BEYOND_A_SCHEMA =
-            ImmutableSortedSet.of(
-                    "addresses.json",
-                    "groups.json",
-                    "guard-too-short.json",
-                    "http-port-of-cluster.json",
-                    "key-twice.json",
-                    "no-key-file.json",
-                    "no-voter.json",
-                    "other-id.json",
-                    "two-servers-quorum-one.json",
-                    "usual-timeout-too-short.json");
+    private static final ImmutableSortedSet<String> BEYOND_A_SCHEMA = ImmutableSortedSet.of(
+            "addresses.json",
+            "groups.json",
+            "guard-too-short.json",
+            "http-port-of-cluster.json",
+            "key-twice.json",
+            "no-key-file.json",
+            "no-voter.json",
+            "other-id.json",
+            "two-servers-quorum-one.json",
+            "usual-timeout-too-short.json");
 
     private static final URI SCHEMA = URI.create("flip-configuration.schema.json");
 
@@ -66,21 +65,14 @@ class SchemaTest {
 
     @Test
     void theSchemaHasExactlyTheKeysThatTheReaderHas() {
-        JsonElement schema =
-                JsonParser.parseString(
-                        Fixtures.text(Fixtures.resource("flip-configuration.schema.json")));
+        JsonElement schema = JsonParser.parseString(Fixtures.text(Fixtures.resource("flip-configuration.schema.json")));
 
         assertThat(keys(schema, "properties")).isEqualTo(ConfigKeys.FILE.known());
-        assertThat(keys(schema, "$defs", "server", "properties"))
-                .isEqualTo(ConfigKeys.SERVER.known());
-        assertThat(keys(schema, "properties", "cluster", "properties"))
-                .isEqualTo(ConfigKeys.CLUSTER.known());
-        assertThat(keys(schema, "$defs", "system", "properties"))
-                .isEqualTo(ConfigKeys.SYSTEM.known());
-        assertThat(keys(schema, "$defs", "health_check", "properties"))
-                .isEqualTo(ConfigKeys.HEALTH_CHECK.known());
-        assertThat(keys(schema, "properties", "admin", "properties"))
-                .isEqualTo(ConfigKeys.ADMIN.known());
+        assertThat(keys(schema, "$defs", "server", "properties")).isEqualTo(ConfigKeys.SERVER.known());
+        assertThat(keys(schema, "properties", "cluster", "properties")).isEqualTo(ConfigKeys.CLUSTER.known());
+        assertThat(keys(schema, "$defs", "system", "properties")).isEqualTo(ConfigKeys.SYSTEM.known());
+        assertThat(keys(schema, "$defs", "health_check", "properties")).isEqualTo(ConfigKeys.HEALTH_CHECK.known());
+        assertThat(keys(schema, "properties", "admin", "properties")).isEqualTo(ConfigKeys.ADMIN.known());
         assertThat(keys(schema, "properties", "admin", "properties", "http", "properties"))
                 .isEqualTo(ConfigKeys.HTTP.known());
     }
@@ -108,14 +100,11 @@ class SchemaTest {
     }
 
     private static Validator validator() {
-        Validator validator =
-                new ValidatorFactory()
-                        .withJsonNodeFactory(new GsonNode.Factory())
-                        .createValidator();
+        Validator validator = new ValidatorFactory()
+                .withJsonNodeFactory(new GsonNode.Factory())
+                .createValidator();
         validator.registerSchema(
-                SCHEMA,
-                JsonParser.parseString(
-                        Fixtures.text(Fixtures.resource("flip-configuration.schema.json"))));
+                SCHEMA, JsonParser.parseString(Fixtures.text(Fixtures.resource("flip-configuration.schema.json"))));
         return validator;
     }
 }

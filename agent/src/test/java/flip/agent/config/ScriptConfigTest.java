@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.systems.catalog.Datum;
 import org.junit.jupiter.api.Test;
 
-/**
- * The config that scripts get: merged from several objects, and as variables of the environment.
- */
+/** The config that scripts get: merged from several objects, and as variables of the environment. */
 class ScriptConfigTest {
-    private static final String FILE =
-            """
+    private static final String FILE = """
             {"key": "correct horse battery",
              "servers": {
                "a": {"ip": "10.0.0.1", "port": 1, "systems": ["s"],
@@ -28,9 +25,8 @@ class ScriptConfigTest {
     @Test
     void theMoreSpecificConfigWins() {
         assertThat(datum("a", "own").configJson())
-                .isEqualTo(
-                        "{\"a\":\"cluster\",\"b\":\"system\",\"c\":\"server\",\"d\":\"datum\","
-                                + "\"deep\":{\"x\":1,\"y\":{\"w\":2,\"z\":1}},\"list\":[3]}");
+                .isEqualTo("{\"a\":\"cluster\",\"b\":\"system\",\"c\":\"server\",\"d\":\"datum\","
+                        + "\"deep\":{\"x\":1,\"y\":{\"w\":2,\"z\":1}},\"list\":[3]}");
         assertThat(datum("a", "plain").configJson()).contains("\"d\":\"server\"");
     }
 
@@ -42,18 +38,15 @@ class ScriptConfigTest {
     @Test
     void simpleValuesAreInTheEnvironment() {
         assertThat(datum("a", "own").environment())
-                .containsOnlyKeys(
-                        "FLIP_CONFIG_a", "FLIP_CONFIG_b", "FLIP_CONFIG_c", "FLIP_CONFIG_d")
+                .containsOnlyKeys("FLIP_CONFIG_a", "FLIP_CONFIG_b", "FLIP_CONFIG_c", "FLIP_CONFIG_d")
                 .containsEntry("FLIP_CONFIG_d", "datum");
     }
 
     @Test
     void aShellCanReadEachVariable() {
-        String file =
-                FILE.replace(
-                        "{\"d\": \"datum\"}",
-                        "{\"a-b.c\": 1.50, \"yes\": true, \"none\": null, \"\\u00e9\":"
-                                + " \"\\u00e9\"}");
+        String file = FILE.replace(
+                "{\"d\": \"datum\"}",
+                "{\"a-b.c\": 1.50, \"yes\": true, \"none\": null, \"\\u00e9\":" + " \"\\u00e9\"}");
 
         assertThat(datum(file, "b", "own").environment())
                 .containsEntry("FLIP_CONFIG_a_b_c", "1.5")
@@ -73,11 +66,7 @@ class ScriptConfigTest {
     }
 
     private static Datum datum(String file, String server, String id) {
-        return Fixtures.accepted(file, new LocalIdSource.Named(server))
-                .clusterSpec()
-                .systems()
-                .values()
-                .stream()
+        return Fixtures.accepted(file, new LocalIdSource.Named(server)).clusterSpec().systems().values().stream()
                 .flatMap(system -> system.groups().stream())
                 .flatMap(group -> group.data().stream())
                 .filter(datum -> datum.id().equals(id))

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SecretsReaderTest {
     private static final String SERVERS = "\"servers\": {\"a\": {\"ip\": \"::1\", \"port\": 1}}}";
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
 
     @Test
     void aKeyIsReadFromAFileWithoutItsLineEnd() throws IOException {
@@ -74,17 +75,13 @@ class SecretsReaderTest {
 
     private ReadResult read() {
         return ConfigurationFile.read(
-                "{\"key_file\": \"key\"," + SERVERS,
-                folder.resolve("flip.json"),
-                new LocalIdSource.Anyone(),
-                true);
+                "{\"key_file\": \"key\"," + SERVERS, folder.resolve("flip.json"), new LocalIdSource.Anyone(), true);
     }
 
     @Test
     void aKeyFileHasOneLine() throws IOException {
         keyFile("correct horse battery\r\n\n \n", "rw-------");
-        assertThat(((ReadResult.Accepted) read()).settings().keys().values())
-                .containsExactly("correct horse battery");
+        assertThat(((ReadResult.Accepted) read()).settings().keys().values()).containsExactly("correct horse battery");
 
         keyFile("correct horse battery\n# of May\n", "rw-------");
         assertThat(read().report()).contains("has more than one line");
@@ -108,12 +105,11 @@ class SecretsReaderTest {
 
         ReadResult open = ConfigurationFile.read(file, new LocalIdSource.Anyone(), false);
         assertThat(open).isInstanceOf(ReadResult.Accepted.class);
-        assertThat(open.report())
-                .contains("other users can read the key in")
-                .contains("chmod 600 " + file);
+        assertThat(open.report()).contains("other users can read the key in").contains("chmod 600 " + file);
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
-        assertThat(ConfigurationFile.read(file, new LocalIdSource.Anyone(), false).problems())
+        assertThat(ConfigurationFile.read(file, new LocalIdSource.Anyone(), false)
+                        .problems())
                 .isEmpty();
     }
 }

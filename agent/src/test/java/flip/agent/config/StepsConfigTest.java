@@ -22,9 +22,7 @@ class StepsConfigTest {
      'cluster': {'system': {'ip': {
       'data': ['10.0.0.50'], 'config': {'interface': 'eth0', 'database': 'shop'},
       'driver': 'ip_driver', 'kernel_lease': true, 'no_quorum_policy': 'stop', %s}}}}
-    """
-                .formatted(keys)
-                .replace('\'', '"');
+    """.formatted(keys).replace('\'', '"');
     }
 
     private static SystemSpec read(String keys) {
@@ -50,7 +48,8 @@ class StepsConfigTest {
     @ParameterizedTest
     @ValueSource(strings = {SCRIPTS, "'run': 'job'"})
     void aFenceRunsDespiteTheKernelLease(String step) {
-        assertThat(read(step + ", 'fence': 'off'").supervision().fence().isPresent()).isTrue();
+        assertThat(read(step + ", 'fence': 'off'").supervision().fence().isPresent())
+                .isTrue();
     }
 
     @Test
@@ -61,8 +60,7 @@ class StepsConfigTest {
 
     @Test
     void theGuaranteesNameEachStep() {
-        Guarantees guarantees =
-                Guarantees.of(Fixtures.clusterSpec(file(SCRIPTS + ", 'run': 'job'")));
+        Guarantees guarantees = Guarantees.of(Fixtures.clusterSpec(file(SCRIPTS + ", 'run': 'job'")));
 
         assertThat(String.join("\n", guarantees.sentences()))
                 .containsSubsequence(

@@ -42,11 +42,7 @@ class SupervisionReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '#',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '#', quoteCharacter = '~', textBlock = """
         'health': [{'tcp': 'x:1', 'timeout': 2000}] # longer than its interval
         'health': [{'tcp': 'x:1', 'ping': 'x'}]     # exactly one kind
         'health': [{'tcp': 'x:70000'}]              # Write a host and a port
@@ -73,14 +69,18 @@ class SupervisionReaderTest {
     }
 
     private static Supervision read(String keys) {
-        return Fixtures.clusterSpec(file(keys)).systems().values().asList().get(0).supervision();
+        return Fixtures.clusterSpec(file(keys))
+                .systems()
+                .values()
+                .asList()
+                .get(0)
+                .supervision();
     }
 
     @Test
     void followImpliesStopAndRelease() {
-        String text =
-                file("'follow': '/db', 'alive': 'up', 'down': 'down', 'data': ['x']")
-                        .replace("\"run\": \"/bin/sleep 5\", ", "");
+        String text = file("'follow': '/db', 'alive': 'up', 'down': 'down', 'data': ['x']")
+                .replace("\"run\": \"/bin/sleep 5\", ", "");
 
         SystemSpec spec = Fixtures.clusterSpec(text).systems().values().asList().get(0);
 
@@ -92,8 +92,7 @@ class SupervisionReaderTest {
     @Test
     void theKeysForFailuresAreRead() {
         Supervision read =
-                read(
-                        "'when_all_fail': 'release', 'restart': 'never', 'fence': 'off', 'fence_timeout': '7 s'");
+                read("'when_all_fail': 'release', 'restart': 'never', 'fence': 'off', 'fence_timeout': '7 s'");
 
         assertThat(read.releasesWhenAllFail()).isTrue();
         assertThat(read.restart()).isEqualTo("never");
@@ -107,8 +106,7 @@ class SupervisionReaderTest {
                 "'driver': 'ip_driver', 'data': ['10.0.0.1'], 'config': {'interface': 'eth0'}, 'fence': 'off', 'no_quorum_policy': '%s', 'kernel_lease': %s"
                         .formatted(policy, lease);
 
-        ClusterSpec clusterSpec =
-                Fixtures.clusterSpec(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
 
         assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
                 .isEqualTo(isFenced ? new Program(ImmutableList.of("off")) : Program.NONE);
@@ -117,8 +115,7 @@ class SupervisionReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"$server", "$cluster", "$system", "$datum"})
     void aFenceStaysIfAnyConfigTurnsTheKernelLeaseOff(String place) {
-        String text =
-                """
+        String text = """
                 {"key": "a key of sixteen or more", "id": "a",
                  "servers": {
                    "a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]},
@@ -127,9 +124,7 @@ class SupervisionReaderTest {
                    "driver": "ip_driver", "no_quorum_policy": "stop", "kernel_lease": true,
                    "fence": "off", "config": {"interface": "eth0"$system},
                    "data": [{"id": "10.0.0.1", "config": {"interface": "eth0"$datum}}, "10.0.0.2"]}}}}
-                """
-                        .replace(place, ", \"kernel_lease\": false")
-                        .replaceAll("\\$\\w+", "");
+                """.replace(place, ", \"kernel_lease\": false").replaceAll("\\$\\w+", "");
 
         ClusterSpec clusterSpec = Fixtures.clusterSpec(text);
 
@@ -138,73 +133,49 @@ class SupervisionReaderTest {
     }
 
     @Test
-    void aStartOnTheConfigurationInForceOffersOnlyTheProgramsOfTheFile(@TempDir Path folder)
-            throws IOException {
-        String inForce =
-                Fixtures.clusterSpec(file("'change': '/bin/sh -c reboot'")).configuration().text();
+    void aStartOnTheConfigurationInForceOffersOnlyTheProgramsOfTheFile(@TempDir Path folder) throws IOException {
+        String inForce = Fixtures.clusterSpec(file("'change': '/bin/sh -c reboot'"))
+                .configuration()
+                .text();
         Path file = Files.writeString(folder.resolve("flip.json"), file("'retrys': 1"));
 
-        ReadResult result =
-                ConfigurationFile.readAtStart(
-                        file,
-                        new LocalIdSource.Named("a"),
-                        dataDir -> Optional.of(inForce),
-                        List::of);
+        ReadResult result = ConfigurationFile.readAtStart(
+                file, new LocalIdSource.Named("a"), dataDir -> Optional.of(inForce), List::of);
 
         Settings settings = ((ReadResult.Accepted) result).settings();
         assertThat(settings.clusterSpec().configuration().text()).isEqualTo(inForce);
         assertThat(settings.specOfFile()).isEmpty();
-        assertThat(settings.programsInFile())
-                .extracting(Program::name)
-                .containsExactly("/bin/sleep");
+        assertThat(settings.programsInFile()).extracting(Program::name).containsExactly("/bin/sleep");
     }
 
     @Test
     void theClusterCanBringNeitherArgumentsNorPrograms(@TempDir Path folder) throws IOException {
-        Path later =
-                Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
+        Path later = Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
         Settings own = Fixtures.accepted(file("'retries': 1"), new LocalIdSource.Anyone());
-        ScriptResolver folders =
-                new ProgramAllowlist(
-                                own.scriptsDirs(),
-                                ImmutableSortedSet.copyOf(
-                                        ProgramAllowlist.pathsIn(own.clusterSpec())))
-                        .folders();
+        ScriptResolver folders = new ProgramAllowlist(
+                        own.scriptsDirs(), ImmutableSortedSet.copyOf(ProgramAllowlist.pathsIn(own.clusterSpec())))
+                .folders();
 
         try (ProgramRunner runner = new ProgramRunner(folders, own, later)) {
-            assertThat(
-                            List.of(
-                                    "/bin/sleep 5",
-                                    "/bin/sleep 6",
-                                    "/bin/sleep 7",
-                                    "/bin/sleep",
-                                    "/bin/sh"))
-                    .filteredOn(
-                            it ->
-                                    runner.find(
-                                                    new Program(
-                                                            ImmutableList.copyOf(
-                                                                    it.split(" ", -1))))
-                                            instanceof ScriptResolver.Found.Script)
+            assertThat(List.of("/bin/sleep 5", "/bin/sleep 6", "/bin/sleep 7", "/bin/sleep", "/bin/sh"))
+                    .filteredOn(it -> runner.find(new Program(ImmutableList.copyOf(it.split(" ", -1))))
+                            instanceof ScriptResolver.Found.Script)
                     .containsExactly("/bin/sleep 5", "/bin/sleep 7");
         }
     }
 
     @Test
     void validateRefusesWhatThisHostLacks(@TempDir Path folder) throws IOException {
-        Path file =
-                Files.writeString(
-                        folder.resolve("flip.json"),
-                        file(
-                                "'health': [{'command': 'nosuch'}, {'interface': 'nosuch0'}, {'plugin': 'nosuch'}]"));
+        Path file = Files.writeString(
+                folder.resolve("flip.json"),
+                file("'health': [{'command': 'nosuch'}, {'interface': 'nosuch0'}, {'plugin': 'nosuch'}]"));
         StringWriter said = new StringWriter();
 
-        int code =
-                Commands.run(
-                        new String[] {"validate", file.toString()},
-                        (config, id) -> 0,
-                        new PrintWriter(said),
-                        new PrintWriter(said));
+        int code = Commands.run(
+                new String[] {"validate", file.toString()},
+                (config, id) -> 0,
+                new PrintWriter(said),
+                new PrintWriter(said));
 
         assertThat(code).isEqualTo(1);
         assertThat(said.toString())
@@ -217,11 +188,10 @@ class SupervisionReaderTest {
 
     @Test
     void theChildrenOfChecksDoNotPileUp(@TempDir Path folder) {
-        Settings own =
-                Fixtures.accepted(
-                        file("'check': ['/bin/sh', '-c', 'sleep 60 & echo $!']")
-                                .replace("{\"key", "{\"data_dir\": \"" + folder + "\", \"key"),
-                        new LocalIdSource.Anyone());
+        Settings own = Fixtures.accepted(
+                file("'check': ['/bin/sh', '-c', 'sleep 60 & echo $!']")
+                        .replace("{\"key", "{\"data_dir\": \"" + folder + "\", \"key"),
+                new LocalIdSource.Anyone());
         SystemSpec spec = own.clusterSpec().systems().values().asList().get(0);
         List<String> children = new ArrayList<>();
 
@@ -238,21 +208,13 @@ class SupervisionReaderTest {
             }
 
             assertThat(children).hasSize(10);
-            await().until(
-                            () ->
-                                    children.stream()
-                                            .noneMatch(
-                                                    pid ->
-                                                            Files.exists(
-                                                                    Path.of("/proc", pid, "exe"))));
+            await().until(() -> children.stream().noneMatch(pid -> Files.exists(Path.of("/proc", pid, "exe"))));
         }
     }
 
     @Test
     void aSystemAndACheckEachHaveTheirOwnUser() {
-        Supervision read =
-                read(
-                        "'user': 'app', 'health': [{'command': 'a', 'user': 'db:adm'}, {'command': 'b'}]");
+        Supervision read = read("'user': 'app', 'health': [{'command': 'a', 'user': 'db:adm'}, {'command': 'b'}]");
 
         assertThat(read.user()).contains(new RunAs("app", Optional.empty()));
         assertThat(read.health().get(0).user()).contains(new RunAs("db", Optional.of("adm")));
@@ -277,20 +239,13 @@ class SupervisionReaderTest {
 
     @Test
     @EnabledIfSystemProperty(named = "user.name", matches = "root")
-    void anUnknownUserIsAnErrorAndOneWhoCanReadTheKeyAWarning(@TempDir Path folder)
-            throws IOException {
-        Path path =
-                Files.writeString(
-                        folder.resolve("flip.json"),
-                        file(
-                                "'user': 'nobody', 'health': [{'command': 'a', 'user': 'flip-unknown'}]"));
+    void anUnknownUserIsAnErrorAndOneWhoCanReadTheKeyAWarning(@TempDir Path folder) throws IOException {
+        Path path = Files.writeString(
+                folder.resolve("flip.json"),
+                file("'user': 'nobody', 'health': [{'command': 'a', 'user': 'flip-unknown'}]"));
         Settings settings =
-                ((ReadResult.Accepted)
-                                ConfigurationFile.read(path, new LocalIdSource.Named("a"), false))
-                        .settings();
-        assertThat(HostRequirements.ofUsers(path, settings))
-                .singleElement()
-                .matches(Problem::isError);
+                ((ReadResult.Accepted) ConfigurationFile.read(path, new LocalIdSource.Named("a"), false)).settings();
+        assertThat(HostRequirements.ofUsers(path, settings)).singleElement().matches(Problem::isError);
 
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The defaults of a system of addresses, and the mistakes that would end its protection. */
 class SystemsReaderTest {
     private static final String DRIVER = "'driver': 'ip_driver'";
-    private static final String FILE =
-            """
+    private static final String FILE = """
             {'key': 'a key of sixteen or more',
              'servers': {'a': {'ip': '127.0.0.1', 'port': 1, 'systems': ['ip'], 'config': {'ip': {$server}}}},
              'cluster': {'config': {$cluster}, 'system': {'ip': {%s,
@@ -43,11 +42,7 @@ class SystemsReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
         'driver': 'ip_driver'                               | STOP   | true
         'driver': 'ip_driver.sh'                            | STOP   | true
         'driver': 'ip_driver', 'no_quorum_policy': 'freeze' | FREEZE | true
@@ -55,8 +50,7 @@ class SystemsReaderTest {
         'driver': 'own'                                     | FREEZE | false
         'alive': 'ip_up', 'down': 'ip_down'                 | FREEZE | false
         """)
-    void ipDriverHasSafeDefaultsAndWrittenValuesWin(
-            String keys, NoQuorumPolicy policy, boolean leased) {
+    void ipDriverHasSafeDefaultsAndWrittenValuesWin(String keys, NoQuorumPolicy policy, boolean leased) {
         SystemSpec system = system(file(keys));
 
         assertThat(system.policy()).isEqualTo(policy);
@@ -102,8 +96,10 @@ class SystemsReaderTest {
                 DRIVER + ", 'health': [{'command': 'own'}]"
             })
     void programsOfTheUserMayHaveTheirOwnKeys(String keys) {
-        assertThat(Fixtures.problems(file(keys, "$cluster", "'outlet_number': 3"))).isEmpty();
-        assertThat(Fixtures.problems(file(keys, "$datum", "'outlet_number': 3"))).isEmpty();
+        assertThat(Fixtures.problems(file(keys, "$cluster", "'outlet_number': 3")))
+                .isEmpty();
+        assertThat(Fixtures.problems(file(keys, "$datum", "'outlet_number': 3")))
+                .isEmpty();
     }
 
     @Test
@@ -113,12 +109,7 @@ class SystemsReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "'http': 'http://10.0.0.1/ok'",
-                "'tcp': '[2001:DB8:0::2]:80'",
-                "'ping': '10.0.0.1'"
-            })
+    @ValueSource(strings = {"'http': 'http://10.0.0.1/ok'", "'tcp': '[2001:DB8:0::2]:80'", "'ping': '10.0.0.1'"})
     void aHealthCheckOfTheMovingAddressIsRefused(String check) {
         for (String tool : List.of(DRIVER, "'alive': 'own', 'down': 'own'")) {
             assertThat(Fixtures.problems(file(tool + ", 'health': [{" + check + "}]")))
@@ -128,34 +119,24 @@ class SystemsReaderTest {
 
     @Test
     void aCommandThatNamesTheMovingAddressGetsAWarning() {
-        assertThat(
-                        Fixtures.problems(
-                                file(
-                                        DRIVER
-                                                + ", 'health': [{'command': 'curl http://10.0.0.1:80/'}]")))
+        assertThat(Fixtures.problems(file(DRIVER + ", 'health': [{'command': 'curl http://10.0.0.1:80/'}]")))
                 .contains("warning: ", "moves with system ip");
     }
 
     @Test
     void aHealthCheckMayAimAtAnotherAddress() {
-        assertThat(
-                        Fixtures.problems(
-                                file(
-                                        DRIVER
-                                                + ", 'health': [{'http': 'http://10.0.0.11/10.0.0.1'}]")))
+        assertThat(Fixtures.problems(file(DRIVER + ", 'health': [{'http': 'http://10.0.0.11/10.0.0.1'}]")))
                 .isEmpty();
     }
 
     @Test
     void aCheckMayHaveARoleOrAPenaltyAndOptionsForHttp() {
         String role = "{'http': 'https://db/', 'role': true, 'status': 200, 'ca_file': '/ca'}";
-        String light =
-                "{'http': 'https://db/', 'penalty': 7, 'status': [204, 429], 'insecure': true}";
+        String light = "{'http': 'https://db/', 'penalty': 7, 'status': [204, 429], 'insecure': true}";
 
-        List<HealthCheck> checks =
-                system(file(DRIVER + ", 'health': [" + role + ", " + light + "]"))
-                        .supervision()
-                        .health();
+        List<HealthCheck> checks = system(file(DRIVER + ", 'health': [" + role + ", " + light + "]"))
+                .supervision()
+                .health();
 
         assertThat(checks).extracting(HealthCheck::role).containsExactly(true, false);
         assertThat(checks).extracting(HealthCheck::penalty).containsExactly(0, 7);
@@ -168,11 +149,7 @@ class SystemsReaderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
                     'file': '/x', 'penalty': 0                              | from 1 to 1000
                     'file': '/x', 'penalty': 1, 'then': 'release'           | avoided, not unfit
                     'file': '/x', 'role': true, 'penalty': 1                | is a standby

@@ -21,16 +21,14 @@ class TimingReaderTest {
 
     @Test
     void singleTimingsReplaceThoseOfAProfile() {
-        assertThat(timing("'profile': 'fast', 'gossip_interval': 50"))
-                .isEqualTo(timing(50, 250, 60));
+        assertThat(timing("'profile': 'fast', 'gossip_interval': 50")).isEqualTo(timing(50, 250, 60));
         assertThat(timing("'profile': 'wan', 'guard': '4 s'")).isEqualTo(timing(5000, 15000, 4000));
     }
 
     @Test
     void theDefaultGuardIsAQuarterOfTheTimeoutAndNotTooShort() {
         assertThat(timing("'ping_timeout': '10s'")).isEqualTo(timing(1000, 10000, 2500));
-        assertThat(timing("'gossip_interval': 100, 'ping_timeout': 150"))
-                .isEqualTo(timing(100, 150, 50));
+        assertThat(timing("'gossip_interval': 100, 'ping_timeout': 150")).isEqualTo(timing(100, 150, 50));
     }
 
     @Test
@@ -48,12 +46,11 @@ class TimingReaderTest {
     }
 
     private static Timing timing(String keys) {
-        String text =
-                "{"
-                        + keys.replace('\'', '"')
-                        + (keys.isEmpty() ? "" : ",")
-                        + "\"key\": \"correct horse battery\","
-                        + "\"servers\": {\"a\": {\"ip\": \"::1\", \"port\": 1}}}";
+        String text = "{"
+                + keys.replace('\'', '"')
+                + (keys.isEmpty() ? "" : ",")
+                + "\"key\": \"correct horse battery\","
+                + "\"servers\": {\"a\": {\"ip\": \"::1\", \"port\": 1}}}";
         return Fixtures.clusterSpec(text).configuration().timing();
     }
 }

@@ -14,8 +14,7 @@ class VirtualMacCheckTest {
 
     /** Returns the errors of a file with the systems a and b. MAC stands for a config with one. */
     private static String errors(String a, String configOfB, String configOfServer) {
-        String file =
-                """
+        String file = """
                 {'key': 'u5Qm0rT8vXc2LpZ7aKd9sWf3HjN6bYe1', 'servers': {
                    'one': {'ip': '10.0.0.1', 'port': 2200, 'systems': ['a', 'b']},
                    'two': {'ip': '10.0.0.2', 'port': 2200, 'systems': ['a', 'b'], 'config': {%s}},
@@ -23,8 +22,7 @@ class VirtualMacCheckTest {
                  'cluster': {'config': {'interface': 'eth0'}, 'system': {
                    'a': {%s},
                    'b': {'driver': 'ip_driver', 'data': ['10.0.0.60'], 'config': {%s}}}}}
-                """
-                        .formatted(configOfServer, a, configOfB);
+                """.formatted(configOfServer, a, configOfB);
         return Fixtures.read(
                         file.replace("MAC", "'config': {'mac': '02:00:00:00:00:5a'}")
                                 .replace('\'', '"'),
@@ -41,20 +39,12 @@ class VirtualMacCheckTest {
                 "'type': 'singleton', 'data': ['10.0.0.50', '10.0.0.51'], MAC"
             })
     void dataThatMoveTogetherMayShareAMac(String system) {
-        assertThat(
-                        errors(
-                                DRIVER + system,
-                                "'mac': '02:00:00:00:00:60'",
-                                "'a': {'interface': 'eth1'}"))
+        assertThat(errors(DRIVER + system, "'mac': '02:00:00:00:00:60'", "'a': {'interface': 'eth1'}"))
                 .isEmpty();
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             on two servers | 'data': ['10.0.0.50', '10.0.0.51', '10.0.0.52'], MAC
             on two servers | 'data': [{'group': ['10.0.0.50'], MAC}, {'id': '10.0.0.51', MAC}]
             every server   | 'type': 'replicated', 'data': ['10.0.0.50'], MAC
@@ -69,19 +59,16 @@ class VirtualMacCheckTest {
     @Test
     void twoSystemsCannotShareAMacHoweverItIsWritten() {
         assertThat(errors(DRIVER + ONE, "'mac': '02:00:00:00:00:5A'", ""))
-                .contains(
-                        "on two servers at once, with \"10.0.0.50\" of system a and \"10.0.0.60\" of system b");
+                .contains("on two servers at once, with \"10.0.0.50\" of system a and \"10.0.0.60\" of system b");
     }
 
     @Test
     void twoMacsCannotShareALink() {
-        assertThat(errors(DRIVER + ONE, "'mac': '02:00:10:00:01:5a'", ""))
-                .contains("the same link");
+        assertThat(errors(DRIVER + ONE, "'mac': '02:00:10:00:01:5a'", "")).contains("the same link");
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"'a': {'mac': '02:00:00:00:00:51'}", "'b': {'mac': '02:00:00:00:00:5a'}"})
+    @ValueSource(strings = {"'a': {'mac': '02:00:00:00:00:51'}", "'b': {'mac': '02:00:00:00:00:5a'}"})
     void aServerCannotHaveAMacOfItsOwn(String config) {
         assertThat(errors(DRIVER + ONE, "", config)).contains("would not move to server");
     }
@@ -89,18 +76,19 @@ class VirtualMacCheckTest {
     @Test
     void theWatchDoesNotGetTheMacOfAUsersOwnScript() {
         String config = "{\"interface\":\"eth0\",\"mac\":\"random\"}";
-        SystemSpec shipped =
-                Fixtures.clusterSpec(Fixtures.documented()).systems().values().asList().get(0);
-        SystemSpec own =
-                Fixtures.clusterSpec(Fixtures.documented().replace("ip_up", "own_up"))
-                        .systems()
-                        .values()
-                        .asList()
-                        .get(0);
+        SystemSpec shipped = Fixtures.clusterSpec(Fixtures.documented())
+                .systems()
+                .values()
+                .asList()
+                .get(0);
+        SystemSpec own = Fixtures.clusterSpec(Fixtures.documented().replace("ip_up", "own_up"))
+                .systems()
+                .values()
+                .asList()
+                .get(0);
 
         assertThat(WatchedAddresses.configForWatch(shipped, config)).isEqualTo(config);
-        assertThat(WatchedAddresses.configForWatch(own, config))
-                .isEqualTo("{\"interface\":\"eth0\"}");
+        assertThat(WatchedAddresses.configForWatch(own, config)).isEqualTo("{\"interface\":\"eth0\"}");
     }
 
     @Test
@@ -110,15 +98,8 @@ class VirtualMacCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "01:00:5e:00:00:12",
-                "ff:ff:ff:ff:ff:ff",
-                "00:00:00:00:00:00",
-                "02:00:00:00:50"
-            })
+    @ValueSource(strings = {"01:00:5e:00:00:12", "ff:ff:ff:ff:ff:ff", "00:00:00:00:00:00", "02:00:00:00:50"})
     void onlyAUnicastMacIsAccepted(String mac) {
-        assertThat(errors(DRIVER + ONE, "'mac': '" + mac + "'", ""))
-                .contains("is no value for mac");
+        assertThat(errors(DRIVER + ONE, "'mac': '" + mac + "'", "")).contains("is no value for mac");
     }
 }

@@ -31,85 +31,63 @@ class CommandExecutorTest {
         Settings settings = one.holding();
         CommandExecutor commandExecutor = one.commandExecutor(settings);
         try (ConfigReconciler configReconciler = commandExecutor.configReconciler()) {
-            one.live(
-                    settings,
-                    running -> {
-                        configReconciler.nodeStarted();
-                        await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
-                                .ignoreException(CommandException.class)
-                                .until(() -> commandExecutor.config().revision() == 1);
-                        test.accept(commandExecutor);
-                    });
+            one.live(settings, running -> {
+                configReconciler.nodeStarted();
+                await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
+                        .ignoreException(CommandException.class)
+                        .until(() -> commandExecutor.config().revision() == 1);
+                test.accept(commandExecutor);
+            });
         }
         assertThat(one.broken()).isEmpty();
     }
 
     private static CommandResponse order(CommandExecutor commandExecutor, String fields) {
         return commandExecutor
-                .execute(
-                        CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
+                .execute(CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
                 .join();
     }
 
     @Test
     void theSecondOperatorIsToldWhatTheFirstHasChanged() throws Exception {
-        with(
-                commandExecutor -> {
-                    order(
-                            commandExecutor,
-                            "'command': 'pause', 'revision': 1, 'author': 'eve', 'reason': 'cables'");
+        with(commandExecutor -> {
+            order(commandExecutor, "'command': 'pause', 'revision': 1, 'author': 'eve', 'reason': 'cables'");
 
-                    assertThatThrownBy(
-                                    () ->
-                                            order(
-                                                    commandExecutor,
-                                                    "'command': 'data add', 'system': 'job', 'data': ['2'], 'revision': 1"))
-                            .cause()
-                            .hasMessage(
-                                    "another change came first: flip is paused (cables), by ann@a (remark: eve)");
-                    assertThat(commandExecutor.config().revision()).isEqualTo(2);
-                });
+            assertThatThrownBy(() -> order(
+                            commandExecutor, "'command': 'data add', 'system': 'job', 'data': ['2'], 'revision': 1"))
+                    .cause()
+                    .hasMessage("another change came first: flip is paused (cables), by ann@a (remark: eve)");
+            assertThat(commandExecutor.config().revision()).isEqualTo(2);
+        });
     }
 
     @Test
     void aDryRunAndARepeatedUndoChangeNothing() throws Exception {
-        with(
-                commandExecutor -> {
-                    assertThat(
-                                    order(commandExecutor, "'command': 'pause', 'dry_run': true")
-                                            .outcome())
-                            .isEqualTo(CommandResponse.PREVIEW);
-                    assertThat(order(commandExecutor, "'command': 'resume'").outcome())
-                            .isEqualTo(CommandResponse.UNCHANGED);
-                    assertThat(commandExecutor.config().revision()).isEqualTo(1);
-                });
+        with(commandExecutor -> {
+            assertThat(order(commandExecutor, "'command': 'pause', 'dry_run': true")
+                            .outcome())
+                    .isEqualTo(CommandResponse.PREVIEW);
+            assertThat(order(commandExecutor, "'command': 'resume'").outcome()).isEqualTo(CommandResponse.UNCHANGED);
+            assertThat(commandExecutor.config().revision()).isEqualTo(1);
+        });
     }
 
     @Test
     void eachChangeHasItsOwnFileToUndoItAndOldOnesGo() throws Exception {
-        with(
-                commandExecutor -> {
-                    List<String> undos = new ArrayList<>();
-                    for (int round = 0; round < 12; round++) {
-                        order(commandExecutor, "'command': 'pause'");
-                        order(
-                                commandExecutor,
-                                "'command': 'data add', 'system': 'job', 'data': ['2']");
-                        undos.add(
-                                order(
-                                                commandExecutor,
-                                                "'command': 'data remove', 'system': 'job', 'data': ['2']")
-                                        .undo());
-                    }
+        with(commandExecutor -> {
+            List<String> undos = new ArrayList<>();
+            for (int round = 0; round < 12; round++) {
+                order(commandExecutor, "'command': 'pause'");
+                order(commandExecutor, "'command': 'data add', 'system': 'job', 'data': ['2']");
+                undos.add(order(commandExecutor, "'command': 'data remove', 'system': 'job', 'data': ['2']")
+                        .undo());
+            }
 
-                    assertThat(undos).doesNotHaveDuplicates();
-                    assertThat(undos)
-                            .filteredOn(
-                                    it ->
-                                            Files.exists(
-                                                    Path.of(it.replace("flip apply --force ", ""))))
-                            .hasSize(10)
-                            .contains(undos.get(11));
-                });
+            assertThat(undos).doesNotHaveDuplicates();
+            assertThat(undos)
+                    .filteredOn(it -> Files.exists(Path.of(it.replace("flip apply --force ", ""))))
+                    .hasSize(10)
+                    .contains(undos.get(11));
+        });
     }
 }

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionException;
 
 /**
- * Fuzz test: each line is the body of an order. It is refused in words and changes nothing, or
- * makes a document that every server reads alike.
+ * Fuzz test: each line is the body of an order. It is refused in words and changes nothing, or makes a document that
+ * every server reads alike.
  */
 public final class CommandFuzz {
     private static final int MAX_ORDERS = 12;
@@ -27,24 +27,19 @@ public final class CommandFuzz {
     public static void fuzzerTestOneInput(byte[] input) {
         try (Folder folder = new Folder()) {
             InstantCluster cluster = new InstantCluster(folder.path());
-            new String(input, StandardCharsets.UTF_8)
-                    .lines()
-                    .limit(MAX_ORDERS)
-                    .forEach(body -> give(cluster, body));
+            new String(input, StandardCharsets.UTF_8).lines().limit(MAX_ORDERS).forEach(body -> give(cluster, body));
         }
     }
 
     private static void give(InstantCluster cluster, String body) {
         ClusterConfig before = cluster.document.configuration();
         try {
-            ApiJson.write(
-                    cluster.commandExecutor
-                            .execute(CommandRequest.of(body), new Caller("ann"))
-                            .join());
+            ApiJson.write(cluster.commandExecutor
+                    .execute(CommandRequest.of(body), new Caller("ann"))
+                    .join());
         } catch (IllegalArgumentException | CompletionException e) {
             Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
-            boolean isInWords =
-                    refusal instanceof CommandException || refusal instanceof BadRequestException;
+            boolean isInWords = refusal instanceof CommandException || refusal instanceof BadRequestException;
             if (!isInWords || !cluster.document.configuration().equals(before)) {
                 throw new AssertionError("no clean refusal of " + body, e);
             }

@@ -41,15 +41,13 @@ class ConfigReloaderTest {
         Settings started = one.settings(1);
         ConfigReloader configReloader = reload(started);
 
-        one.live(
-                started,
-                running -> {
-                    configReconciler.orElseThrow().nodeStarted();
-                    awaitVersion(running, 1);
-                    assertThat(running.stopAndFinishDisk()).isTrue();
-                    one.settings(2);
-                    configReloader.run();
-                });
+        one.live(started, running -> {
+            configReconciler.orElseThrow().nodeStarted();
+            awaitVersion(running, 1);
+            assertThat(running.stopAndFinishDisk()).isTrue();
+            one.settings(2);
+            configReloader.run();
+        });
         assertNextProposes(2, started);
     }
 
@@ -59,15 +57,13 @@ class ConfigReloaderTest {
         Settings started = one.settings(1);
         ConfigReloader configReloader = reload(started);
 
-        one.live(
-                started,
-                running -> {
-                    configReconciler.orElseThrow().nodeStarted();
-                    awaitVersion(running, 1);
-                    one.settings(2);
-                    configReloader.run();
-                    awaitVersion(running, 2);
-                });
+        one.live(started, running -> {
+            configReconciler.orElseThrow().nodeStarted();
+            awaitVersion(running, 1);
+            one.settings(2);
+            configReloader.run();
+            awaitVersion(running, 2);
+        });
         try (StateFile file = StateFile.open(started.dataDir())) {
             file.setAside("this server starts anew in another cluster", Optional.empty());
         }
@@ -79,8 +75,7 @@ class ConfigReloaderTest {
     void aFileWithAnInterfaceThatThisHostLacksIsRefused() throws Exception {
         Settings started = one.settings(1);
         ConfigReloader configReloader = reload(started);
-        String text =
-                """
+        String text = """
                 {"version": 2, "id": "a", "key": "a key of sixteen or more",
                  "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
                  "cluster": {"system": {"ip": {"driver": "ip_driver",
@@ -89,44 +84,35 @@ class ConfigReloaderTest {
         FileTime before = Files.getLastModifiedTime(one.file());
         Files.setLastModifiedTime(Files.writeString(one.file(), text), before);
 
-        one.live(
-                started,
-                running -> {
-                    awaitVersion(running, 1);
-                    configReloader.run();
-                    await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
-                            .until(
-                                    () ->
-                                            configReloader
-                                                    .problems()
-                                                    .toString()
-                                                    .contains(
-                                                            "names the interface nosuch0, which a does not have"));
-                });
+        one.live(started, running -> {
+            awaitVersion(running, 1);
+            configReloader.run();
+            await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
+                    .until(() -> configReloader
+                            .problems()
+                            .toString()
+                            .contains("names the interface nosuch0, which a does not have"));
+        });
     }
 
     private void assertNextProposes(long version, Settings started) throws Exception {
-        one.live(
-                started,
-                running -> {
-                    configReconciler.orElseThrow().nodeStarted();
-                    awaitVersion(running, version);
-                });
+        one.live(started, running -> {
+            configReconciler.orElseThrow().nodeStarted();
+            awaitVersion(running, version);
+        });
 
         assertThat(one.broken()).isEmpty();
     }
 
     private static void awaitVersion(RunningNode running, long version) {
-        await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
-                .until(() -> version(running) == version);
+        await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS)).until(() -> version(running) == version);
     }
 
     private static long version(RunningNode running) {
         return CompletableFuture.supplyAsync(
-                        () ->
-                                running.node().view().isFormed()
-                                        ? running.node().view().configVersion().version()
-                                        : -1,
+                        () -> running.node().view().isFormed()
+                                ? running.node().view().configVersion().version()
+                                : -1,
                         running.node()::execute)
                 .join();
     }

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Commands in a cluster whose servers run different versions. */
 class ControlCompatibilityTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @Test
     void aServerRefusesADocumentWithAKeyOrALineOfALaterVersion() {
@@ -24,8 +25,7 @@ class ControlCompatibilityTest {
         assertThat(validator.check(text)).isEmpty();
         assertThat(validator.check(text.replaceFirst("\\{", "{\"of_tomorrow\":1,")))
                 .endsWith("upgrade that server first");
-        assertThat(validator.check(text + "of_tomorrow\t1\n"))
-                .endsWith("upgrade that server first");
+        assertThat(validator.check(text + "of_tomorrow\t1\n")).endsWith("upgrade that server first");
     }
 
     @Test

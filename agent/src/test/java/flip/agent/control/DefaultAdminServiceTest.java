@@ -39,53 +39,43 @@ class DefaultAdminServiceTest {
         DefaultAdminService service = one.overview();
         Semaphore stall = new Semaphore(0);
 
-        one.live(
-                one.holding(),
-                running -> {
-                    await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
-                    running.node().execute(stall::acquireUninterruptibly);
-                    try {
-                        StatusReport stalled =
-                                await().atMost(TIMEOUT)
-                                        .until(
-                                                service::status,
-                                                it -> it.ageMs() > 1000 && !it.lease().held());
-                        assertThat(stalled.health()).isEqualTo(StatusReport.Health.CRITICAL);
-                        assertThat(stalled.problems())
-                                .extracting(Problem::code)
-                                .startsWith(ProblemCode.NODE_STALLED);
-                        assertThat(stalled.serves("job", "1")).isFalse();
-                        assertThat(service.plan(List.of(), List.of())).contains("job");
-                        assertThat(service.config().server()).isEqualTo("a");
-                        assertThat(service.explain("job", "1").datum()).isEqualTo("1");
-                    } finally {
-                        stall.release();
-                    }
-                    await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
-                });
+        one.live(one.holding(), running -> {
+            await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
+            running.node().execute(stall::acquireUninterruptibly);
+            try {
+                StatusReport stalled = await().atMost(TIMEOUT)
+                        .until(
+                                service::status,
+                                it -> it.ageMs() > 1000 && !it.lease().held());
+                assertThat(stalled.health()).isEqualTo(StatusReport.Health.CRITICAL);
+                assertThat(stalled.problems()).extracting(Problem::code).startsWith(ProblemCode.NODE_STALLED);
+                assertThat(stalled.serves("job", "1")).isFalse();
+                assertThat(service.plan(List.of(), List.of())).contains("job");
+                assertThat(service.config().server()).isEqualTo("a");
+                assertThat(service.explain("job", "1").datum()).isEqualTo("1");
+            } finally {
+                stall.release();
+            }
+            await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
+        });
     }
 
     @Test
     void theStatusSaysWhyTheOwnFileIsNotInForce() throws Exception {
         DefaultAdminService service = one.overview();
-        Event other = new Event.ConfigRead(one.holding().clusterSpec().configuration().text());
+        Event other =
+                new Event.ConfigRead(one.holding().clusterSpec().configuration().text());
 
-        one.live(
-                one.settings(1),
-                running -> {
-                    await().atMost(TIMEOUT).until(() -> service.status().lease().held());
-                    running.submit(other);
+        one.live(one.settings(1), running -> {
+            await().atMost(TIMEOUT).until(() -> service.status().lease().held());
+            running.submit(other);
 
-                    await().atMost(TIMEOUT)
-                            .untilAsserted(
-                                    () ->
-                                            assertThat(service.status().problems())
-                                                    .singleElement()
-                                                    .extracting(Problem::message)
-                                                    .asString()
-                                                    .contains(
-                                                            "it changes cluster.system",
-                                                            "its `version` is still 1"));
-                });
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(service.status().problems())
+                            .singleElement()
+                            .extracting(Problem::message)
+                            .asString()
+                            .contains("it changes cluster.system", "its `version` is still 1"));
+        });
     }
 }

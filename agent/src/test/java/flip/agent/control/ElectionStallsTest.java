@@ -12,12 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ElectionStallsTest {
     private static final Timing WAN =
-            new Timing(
-                    Duration.ofSeconds(5),
-                    Duration.ofSeconds(15),
-                    Duration.ofSeconds(3),
-                    Duration.ZERO,
-                    3);
+            new Timing(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(3), Duration.ZERO, 3);
 
     @Test
     void onlyAWaitThatOutlastsAFailoverIsAProblem() {

@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands in a cluster whose system db follows a leader on b. The system job follows nobody. */
 class FollowerCommandsTest {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             {"servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job", "db"]},
                          "b": {"ip": "127.0.0.1", "port": 2, "systems": ["job", "db"]},
                          "c": {"ip": "127.0.0.1", "port": 3, "systems": ["job"]}},
@@ -43,9 +42,8 @@ class FollowerCommandsTest {
         withoutFollower = cluster.document;
         file = new AgreedSpecReader(cluster.settings.self()).read(CONFIGURATION);
         cluster.document = DocumentDraft.first(file);
-        cluster.conditions =
-                Maps.toMap(
-                        file.configuration().roster().ids(), it -> report(!it.value().equals("b")));
+        cluster.conditions = Maps.toMap(
+                file.configuration().roster().ids(), it -> report(!it.value().equals("b")));
     }
 
     private static ServerConditions report(boolean standby) {
@@ -61,35 +59,29 @@ class FollowerCommandsTest {
 
         assertThat(answer.complete()).isFalse();
         assertThat(answer.message())
-                .startsWith(
-                        "b is drained, but system db is on no server, because /db has no leader");
+                .startsWith("b is drained, but system db is on no server, because /db has no leader");
         assertThat(answer.undo()).isEqualTo("flip undrain b");
         assertThat(answer.warnings())
-                .containsExactly(
-                        "after this change, system db is on no server until /db has another leader");
+                .containsExactly("after this change, system db is on no server until /db has another leader");
     }
 
     @Test
     void theLastServerOfTheSystemCannotBeDrained() {
-        assertThat(cluster.order("'command': 'drain', 'server': 'a'").warnings()).isEmpty();
+        assertThat(cluster.order("'command': 'drain', 'server': 'a'").warnings())
+                .isEmpty();
 
         assertThatThrownBy(() -> cluster.order("'command': 'drain', 'server': 'b'"))
                 .hasMessageContaining("no other server is ready to take db/x");
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     'move', 'datum': 'x', 'server': 'a'  | follows the leader of /db
                     'drill', 'datum': 'x'                | data that follow a leader
                     'ban', 'system': 'db', 'server': 'b' | no other server is ready
                     """)
     void noOrderPartsTheDataFromTheirLeader(String command, String words) {
-        assertThatThrownBy(() -> cluster.order("'command': " + command))
-                .hasMessageContaining(words);
+        assertThatThrownBy(() -> cluster.order("'command': " + command)).hasMessageContaining(words);
     }
 
     @Test
@@ -113,8 +105,7 @@ class FollowerCommandsTest {
 
     @Test
     void aPlanGuessesNoLeader() {
-        PlanPreview.Answer plan =
-                PlanPreview.answer(file, PlanPreview.allUp(file), List.of(), List.of());
+        PlanPreview.Answer plan = PlanPreview.answer(file, PlanPreview.allUp(file), List.of(), List.of());
 
         assertThat(plan.owners("db", "x")).isEmpty();
         assertThat(plan.followedPath("db")).hasValue("/db");
@@ -122,15 +113,12 @@ class FollowerCommandsTest {
 
     @Test
     void aNewFollowerGetsAWarningInPlaceOfAMove() {
-        DocumentDraft draft =
-                new DocumentDraft(withoutFollower, PlanPreview.allUp(withoutFollower))
-                        .configure(file);
+        DocumentDraft draft = new DocumentDraft(withoutFollower, PlanPreview.allUp(withoutFollower)).configure(file);
 
         ClusterSpec next = draft.build("ann", "a change");
 
         assertThat(draft.moves(next)).noneMatch(it -> it.datum().system().equals("db"));
         assertThat(MoveText.followerWarnings(draft.moves(next), withoutFollower, next))
-                .containsExactly(
-                        "after this change, system db goes to the leader of /db, or to no server");
+                .containsExactly("after this change, system db goes to the leader of /db, or to no server");
     }
 }

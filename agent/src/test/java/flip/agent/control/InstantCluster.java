@@ -34,12 +34,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The command executor of server a, in a cluster that is up and agrees to everything at once. The
- * other servers have the keys that a has.
+ * The command executor of server a, in a cluster that is up and agrees to everything at once. The other servers have
+ * the keys that a has.
  */
 final class InstantCluster implements ClusterAccess {
-    static final String FILE =
-            """
+    static final String FILE = """
             {"key": "a key of sixteen or more", "data_dir": "%s",
              "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]},
                          "b": {"ip": "127.0.0.1", "port": 2, "systems": ["job"]},
@@ -73,28 +72,20 @@ final class InstantCluster implements ClusterAccess {
 
     InstantCluster(Path folder, String address) {
         Path file = folder.resolve("flip.json");
-        ReadResult read =
-                ConfigurationFile.read(
-                        FILE.replace("127.0.0.1", address).formatted(folder),
-                        file,
-                        new LocalIdSource.Named("a"),
-                        false);
+        ReadResult read = ConfigurationFile.read(
+                FILE.replace("127.0.0.1", address).formatted(folder), file, new LocalIdSource.Named("a"), false);
         settings = ((ReadResult.Accepted) read).settings();
         document = DocumentDraft.first(settings.clusterSpec());
         keys = new ClusterKeys(settings, this, TIMEOUT);
-        HostValidator host =
-                new HostValidator(settings, it -> new ScriptResolver.Found.Missing("none here"));
+        HostValidator host = new HostValidator(settings, it -> new ScriptResolver.Found.Missing("none here"));
         commandExecutor = new CommandExecutor(file, host, this, keys, TIMEOUT);
     }
 
     /** Gives an order. Its fields have apostrophes for quotes. */
     CommandResponse order(String fields) {
-        CommandResponse first =
-                commandExecutor
-                        .execute(
-                                CommandRequest.of("{" + fields.replace('\'', '"') + "}"),
-                                new Caller("ann"))
-                        .join();
+        CommandResponse first = commandExecutor
+                .execute(CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
+                .join();
         return first.operation().isEmpty()
                 ? first
                 : await().atMost(Duration.ofMinutes(1))
@@ -110,10 +101,7 @@ final class InstantCluster implements ClusterAccess {
     }
 
     Agreed now() {
-        return new Agreed(
-                PlanPreview.allUp(document).with(ImmutableSortedSet.of(), conditions),
-                document,
-                true);
+        return new Agreed(PlanPreview.allUp(document).with(ImmutableSortedSet.of(), conditions), document, true);
     }
 
     @Override
@@ -131,8 +119,7 @@ final class InstantCluster implements ClusterAccess {
         document = next;
         keys.follow(now());
         return CompletableFuture.completedFuture(
-                new ProposalEnded(
-                        next.configuration().configVersion(), ProposalEnded.Outcome.CONFIRMED, ""));
+                new ProposalEnded(next.configuration().configVersion(), ProposalEnded.Outcome.CONFIRMED, ""));
     }
 
     @Override
@@ -156,9 +143,7 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public synchronized void send(ServerId to, Message.Body body) {
         if (body instanceof Message.ValidationRequest request) {
-            commandExecutor
-                    .validator()
-                    .received(to, new Message.ValidationResult(request.nonce(), ""));
+            commandExecutor.validator().received(to, new Message.ValidationResult(request.nonce(), ""));
         }
         others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))
                 .received(settings.self(), body)

@@ -49,11 +49,7 @@ class OrdersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     command | there is no command dance | 'dance'
                     server | is missing | 'drain'
                     server | must be text | 'drain', 'server': 7
@@ -99,9 +95,8 @@ class OrdersTest {
 
     @Test
     void manyGroupsAreDrainedTogether() {
-        cluster.order(
-                "'command': 'data add', 'system': 'job', 'data': "
-                        + IntStream.range(0, 120).mapToObj(it -> "'x" + it + "'").toList());
+        cluster.order("'command': 'data add', 'system': 'job', 'data': "
+                + IntStream.range(0, 120).mapToObj(it -> "'x" + it + "'").toList());
         long before = cluster.now().revision();
 
         assertThat(cluster.order(DRAIN).revision()).isEqualTo(before + 1);
@@ -110,11 +105,10 @@ class OrdersTest {
     @Test
     void anUndrainStopsADrainThatIsUnderWay() {
         List<Constraint> before = loadA();
-        cluster.arrival =
-                moves -> {
-                    cluster.arrival = later -> true;
-                    return cluster.order("'command': 'undrain', 'server': 'a'").complete();
-                };
+        cluster.arrival = moves -> {
+            cluster.arrival = later -> true;
+            return cluster.order("'command': 'undrain', 'server': 'a'").complete();
+        };
 
         CommandResponse answer = cluster.order(DRAIN);
 
@@ -125,8 +119,7 @@ class OrdersTest {
 
     @Test
     void aBanOutlastsADrainWhateverItsReason() {
-        cluster.order(
-                "'command': 'ban', 'server': 'a', 'datum': '2', 'reason': 'a step of its drain'");
+        cluster.order("'command': 'ban', 'server': 'a', 'datum': '2', 'reason': 'a step of its drain'");
         cluster.order(DRAIN);
 
         assertThat(cluster.order("'command': 'undrain', 'server': 'a'").message())
@@ -142,10 +135,8 @@ class OrdersTest {
         List<String> owner = cluster.commandExecutor.explain("", "1").owners();
         List<List<String>> owners = new CopyOnWriteArrayList<>();
         List<Constraint> seen = new CopyOnWriteArrayList<>();
-        cluster.arrival =
-                moves ->
-                        seen.addAll(orders())
-                                && owners.add(cluster.commandExecutor.explain("", "1").owners());
+        cluster.arrival = moves -> seen.addAll(orders())
+                && owners.add(cluster.commandExecutor.explain("", "1").owners());
 
         assertThat(cluster.order(DRILL).complete()).isTrue();
 
@@ -168,21 +159,20 @@ class OrdersTest {
     void nothingIsTakenFromAServerThatRunsOnFormerSettings(String order) {
         cluster.outdated = Set.of(new ServerId("a"));
 
-        assertThatThrownBy(() -> cluster.order(order))
-                .hasMessageContaining("job/1 could end up on no server");
+        assertThatThrownBy(() -> cluster.order(order)).hasMessageContaining("job/1 could end up on no server");
         assertThat(orders()).isEmpty();
-        assertThat(cluster.order("'command': 'drain', 'server': 'b'").complete()).isTrue();
+        assertThat(cluster.order("'command': 'drain', 'server': 'b'").complete())
+                .isTrue();
     }
 
     @Test
     void aSingletonGoesByItsDatumAndASharedNameNeedsItsSystem() {
         String singleton =
                 "\"z\": {\"type\": \"singleton\", \"alive\": \"up\", \"down\": \"down\", \"data\": [\"db\", \"g\"]}, ";
-        String file =
-                InstantCluster.FILE
-                        .formatted(folder)
-                        .replace("[\"job\"]", "[\"job\", \"z\"]")
-                        .replace("\"job\": {", singleton + "\"job\": {");
+        String file = InstantCluster.FILE
+                .formatted(folder)
+                .replace("[\"job\"]", "[\"job\", \"z\"]")
+                .replace("\"job\": {", singleton + "\"job\": {");
         cluster.document = DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(file));
 
         CommandResponse answer = cluster.order("'command': 'move', 'datum': 'db', 'server': 'c'");
@@ -197,24 +187,23 @@ class OrdersTest {
     @ValueSource(strings = {DRAIN, DRILL})
     void theStepsOfACommandEndWithItsAgent(String command) {
         List<String> documents = new CopyOnWriteArrayList<>();
-        cluster.arrival = moves -> documents.add(cluster.document.configuration().text());
+        cluster.arrival =
+                moves -> documents.add(cluster.document.configuration().text());
         cluster.order(command);
         ServerId agent = new ServerId("a");
         List<Constraint> steps =
                 new AgreedSpecReader(agent).read(documents.get(0)).revision().constraints();
         long given = steps.get(0).note().atMillis();
 
-        assertThat(
-                        new ConstraintTimers()
-                                .check(agent, cluster.now().view(), steps, given, 0)
-                                .orElseThrow()
-                                .expired())
+        assertThat(new ConstraintTimers()
+                        .check(agent, cluster.now().view(), steps, given, 0)
+                        .orElseThrow()
+                        .expired())
                 .isEmpty();
-        assertThat(
-                        new ConstraintTimers()
-                                .check(new ServerId("b"), View.NONE, steps, given, 0)
-                                .orElseThrow()
-                                .expired())
+        assertThat(new ConstraintTimers()
+                        .check(new ServerId("b"), View.NONE, steps, given, 0)
+                        .orElseThrow()
+                        .expired())
                 .isEqualTo(steps);
     }
 }

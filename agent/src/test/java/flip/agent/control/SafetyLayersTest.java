@@ -16,10 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which of the configured protection is in force. */
 class SafetyLayersTest {
     private static final ServerId SELF = new ServerId("a");
-    private static final ClusterSpec CATALOG =
-            new AgreedSpecReader(SELF)
-                    .read(
-                            """
+    private static final ClusterSpec CATALOG = new AgreedSpecReader(SELF).read("""
                             {"quorum": 1,
                              "servers": {
                                "a": {"ip": "127.0.0.1", "port": 1, "systems": ["s", "d", "k"]},
@@ -33,51 +30,40 @@ class SafetyLayersTest {
 
     @Test
     void eachSystemCarriedHereHasWhatItsDriverReports() {
-        assertThat(
-                        SafetyLayers.of(
-                                CATALOG, SELF, saying("will kernel_lease=nftables more"), Set.of()))
-                .isEqualTo(
-                        Map.of(
-                                "s", new LayersReport("", false, ""),
-                                "d", new LayersReport("ip_driver", true, ""),
-                                "k", new LayersReport("ip_driver", true, "nftables")));
+        assertThat(SafetyLayers.of(CATALOG, SELF, saying("will kernel_lease=nftables more"), Set.of()))
+                .isEqualTo(Map.of(
+                        "s", new LayersReport("", false, ""),
+                        "d", new LayersReport("ip_driver", true, ""),
+                        "k", new LayersReport("ip_driver", true, "nftables")));
     }
 
     @Test
     void aMissingKernelLeaseIsReportedAsNone() {
-        assertThat(
-                        SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=none"), Set.of("k"))
-                                .get("k"))
+        assertThat(SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=none"), Set.of("k"))
+                        .get("k"))
                 .isEqualTo(new LayersReport("ip_driver", false, LayersReport.NONE));
     }
 
     @Test
     void theKernelLeaseOfDataWithFormerSettingsIsUnknown() {
-        assertThat(
-                        SafetyLayers.of(
-                                CATALOG, SELF, saying("kernel_lease=nftables"), Set.of("d", "k")))
+        assertThat(SafetyLayers.of(CATALOG, SELF, saying("kernel_lease=nftables"), Set.of("d", "k")))
                 .containsEntry("k", new LayersReport("ip_driver", false, LayersReport.UNKNOWN))
                 .containsEntry("d", new LayersReport("ip_driver", false, ""));
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     {"kernel_lease": false} | "5"                                            | ''
                     {"kernel_lease": null}  | "5"                                            | ''
                     {}                      | {"id": "5", "config": {"kernel_lease": false}} | partly
                     {}                      | "5"                                            | nftables
                     """)
     void aConfigThatTurnsTheKernelLeaseOffIsShown(String config, String datum, String shown) {
-        String text =
-                """
+        String text = """
                 {"servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["k"], "config": {"k": %s}}},
                  "cluster": {"system": {"k": {
                    "driver": "ip_driver", "kernel_lease": true, "data": ["4", %s]}}}}
-                """
-                        .formatted(config, datum);
+                """.formatted(config, datum);
         ClusterSpec clusterSpec = new AgreedSpecReader(SELF).read(text);
 
         assertThat(SafetyLayers.of(clusterSpec, SELF, saying("kernel_lease=nftables"), Set.of()))

@@ -64,52 +64,46 @@ class StatusReportBuilderTest {
     private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
     private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
     private ImmutableList<ServerId> releasing = ImmutableList.of();
-    private DatumStatus here =
-            new DatumStatus(
-                    HoldingState.ALIVE, 0, Optional.empty(), false, ImmutableSortedMap.of());
+    private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false, ImmutableSortedMap.of());
     private Optional<String> waitingFor = Optional.empty();
     private Optional<String> diskTrouble = Optional.empty();
 
     private StatusReport report() {
-        NodeStatus status =
-                new NodeStatus(
-                        SELF,
-                        new Incarnation(0x1234, 5),
-                        NodeStatus.Phase.RUNNING,
-                        view(),
-                        3,
-                        2,
-                        2,
-                        reached,
-                        leased,
-                        Duration.ofMillis(700),
-                        9,
-                        ImmutableSortedMap.of(
-                                SELF,
-                                server("up", false, ImmutableSet.of()),
-                                OTHER,
-                                server(otherState, suspected, told)),
-                        ImmutableSortedMap.of(
-                                "ip",
-                                new SystemStatus(
-                                        SystemSpec.Kind.SHARD,
-                                        SystemSpec.NoQuorumPolicy.STOP,
-                                        false,
-                                        ImmutableSortedMap.of(
-                                                "group",
-                                                new GroupStatus(
-                                                        intended,
-                                                        here.state() == HoldingState.ALIVE
-                                                                ? ImmutableList.of(SELF)
-                                                                : ImmutableList.of(),
-                                                        releasing,
-                                                        ImmutableSortedMap.of("10.0.0.1", here),
-                                                        ImmutableSortedSet.of(),
-                                                        outage)))),
-                        waitingFor,
-                        0,
-                        4,
-                        rivals);
+        NodeStatus status = new NodeStatus(
+                SELF,
+                new Incarnation(0x1234, 5),
+                NodeStatus.Phase.RUNNING,
+                view(),
+                3,
+                2,
+                2,
+                reached,
+                leased,
+                Duration.ofMillis(700),
+                9,
+                ImmutableSortedMap.of(
+                        SELF, server("up", false, ImmutableSet.of()), OTHER, server(otherState, suspected, told)),
+                ImmutableSortedMap.of(
+                        "ip",
+                        new SystemStatus(
+                                SystemSpec.Kind.SHARD,
+                                SystemSpec.NoQuorumPolicy.STOP,
+                                false,
+                                ImmutableSortedMap.of(
+                                        "group",
+                                        new GroupStatus(
+                                                intended,
+                                                here.state() == HoldingState.ALIVE
+                                                        ? ImmutableList.of(SELF)
+                                                        : ImmutableList.of(),
+                                                releasing,
+                                                ImmutableSortedMap.of("10.0.0.1", here),
+                                                ImmutableSortedSet.of(),
+                                                outage)))),
+                waitingFor,
+                0,
+                4,
+                rivals);
         return StatusReportBuilder.report(
                 status,
                 new StatusReportBuilder.AgentPart(
@@ -119,8 +113,7 @@ class StatusReportBuilderTest {
                         layers,
                         diskTrouble,
                         List.of(),
-                        new NodeSnapshot.Probes(
-                                ImmutableListMultimap.of(), Map.of(), List.of(), List.of()),
+                        new NodeSnapshot.Probes(ImmutableListMultimap.of(), Map.of(), List.of(), List.of()),
                         List.of(),
                         Instant.EPOCH,
                         status.configurationVersion(),
@@ -145,8 +138,7 @@ class StatusReportBuilderTest {
                 exclusions);
     }
 
-    private ServerStatus server(
-            String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
+    private ServerStatus server(String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
         return new ServerStatus(
                 state,
                 since,
@@ -169,16 +161,14 @@ class StatusReportBuilderTest {
 
     @Test
     void aDriverThatIsNotReadyIsAProblemWhereItIsNeededHere() {
-        drivers =
-                Map.of(
-                        "ready", new DriverReport("ready", 1, 2, "will", false, ""),
-                        "needless", new DriverReport("gone", 1, 0, "", false, ""),
-                        "needed", new DriverReport("starting", 1, 2, "", false, "it waits"));
-        layers =
-                Map.of(
-                        "a", new LayersReport("ready", true, "nftables"),
-                        "b", new LayersReport("needed", false, ""),
-                        "c", new LayersReport("", false, ""));
+        drivers = Map.of(
+                "ready", new DriverReport("ready", 1, 2, "will", false, ""),
+                "needless", new DriverReport("gone", 1, 0, "", false, ""),
+                "needed", new DriverReport("starting", 1, 2, "", false, "it waits"));
+        layers = Map.of(
+                "a", new LayersReport("ready", true, "nftables"),
+                "b", new LayersReport("needed", false, ""),
+                "c", new LayersReport("", false, ""));
 
         StatusReport report = report();
 
@@ -229,17 +219,13 @@ class StatusReportBuilderTest {
         otherState = "down";
 
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
-        assertThat(report().problems())
-                .extracting(Problem::message)
-                .containsExactly("flip1 is down");
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 is down");
     }
 
     @Test
     void anotherServerWithoutALeaseIsAProblemUnlessItHasJustComeUp() {
         othersLeased = false;
-        assertThat(report().problems())
-                .extracting(Problem::message)
-                .containsExactly("flip1 has no lease");
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 has no lease");
 
         since = Duration.ofSeconds(2);
         assertThat(report().problems()).isEmpty();
@@ -249,23 +235,14 @@ class StatusReportBuilderTest {
     void aSuspicionDegrades() {
         suspected = true;
 
-        assertThat(report().problems())
-                .extracting(Problem::message)
-                .containsExactly("flip1 does not answer flip");
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 does not answer flip");
     }
 
     @Test
     void inAPauseNoServerIsBlamedForKeepingItsData() {
         behind = Duration.ofSeconds(3);
         settled = 8;
-        orders =
-                List.of(
-                        new Constraint(
-                                Constraint.Kind.PAUSE,
-                                "",
-                                "",
-                                "",
-                                new Constraint.Metadata("ann", 0, 0, "")));
+        orders = List.of(new Constraint(Constraint.Kind.PAUSE, "", "", "", new Constraint.Metadata("ann", 0, 0, "")));
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -327,13 +304,7 @@ class StatusReportBuilderTest {
     @Test
     void aDatumThatAnotherServerLacksIsNamedWithTheCause() {
         intended = ImmutableList.of(OTHER);
-        here =
-                new DatumStatus(
-                        HoldingState.RELEASING,
-                        0,
-                        Optional.empty(),
-                        false,
-                        ImmutableSortedMap.of());
+        here = new DatumStatus(HoldingState.RELEASING, 0, Optional.empty(), false, ImmutableSortedMap.of());
         releasing = ImmutableList.of(SELF);
         told = ImmutableSet.of(Header.Problem.DATA_MISSING);
 
@@ -341,52 +312,35 @@ class StatusReportBuilderTest {
                 .extracting(Problem::message)
                 .containsExactly("ip/10.0.0.1 is not on flip1: flip has not released it");
         assertThat(report().problems().get(0).fields())
-                .isEqualTo(
-                        Map.of(
-                                "system",
-                                "ip",
-                                "datum",
-                                "10.0.0.1",
-                                "server",
-                                "flip1",
-                                "cause",
-                                "release"));
+                .isEqualTo(Map.of("system", "ip", "datum", "10.0.0.1", "server", "flip1", "cause", "release"));
         assertThat(report().toJson()).contains("\"code\": \"not_held\"", "\"severity\": \"error\"");
 
         outage = NodeStatus.Outage.POSSIBLE;
-        assertThat(report().problems())
-                .extracting(Problem::code)
-                .containsExactly(ProblemCode.OUTAGE);
+        assertThat(report().problems()).extracting(Problem::code).containsExactly(ProblemCode.OUTAGE);
         assertThat(report().health()).isEqualTo(Health.CRITICAL);
     }
 
     @Test
     void onlyTheFirstDataOfOneProblemAreNamed() {
-        rivals =
-                IntStream.range(0, 5000)
-                        .boxed()
-                        .collect(
-                                ImmutableSortedMap.toImmutableSortedMap(
-                                        DatumName::compareTo,
-                                        it -> new DatumName("ip", "d" + it),
-                                        it -> "x"));
+        rivals = IntStream.range(0, 5000)
+                .boxed()
+                .collect(ImmutableSortedMap.toImmutableSortedMap(
+                        DatumName::compareTo, it -> new DatumName("ip", "d" + it), it -> "x"));
 
-        assertThat(report().problems())
-                .extracting(Problem::message)
-                .hasSize(11)
-                .endsWith("and 4990 more of this kind");
+        assertThat(report().problems()).extracting(Problem::message).hasSize(11).endsWith("and 4990 more of this kind");
     }
 
     @Test
     void onlyUnderStopTheServiceEndsWithTheLease() {
         Duration second = Duration.ofSeconds(1);
 
-        assertThat(report().aged(second, second, second).serves("ip", "10.0.0.1")).isTrue();
-        assertThat(report().aged(second, second, Duration.ZERO).serves("ip", "10.0.0.1")).isFalse();
-        assertThat(
-                        Reports.of(Health.HEALTHY)
-                                .aged(second, second, Duration.ZERO)
-                                .serves("ip", "192.168.0.1"))
+        assertThat(report().aged(second, second, second).serves("ip", "10.0.0.1"))
+                .isTrue();
+        assertThat(report().aged(second, second, Duration.ZERO).serves("ip", "10.0.0.1"))
+                .isFalse();
+        assertThat(Reports.of(Health.HEALTHY)
+                        .aged(second, second, Duration.ZERO)
+                        .serves("ip", "192.168.0.1"))
                 .isTrue();
     }
 
@@ -397,20 +351,12 @@ class StatusReportBuilderTest {
 
         assertThat(report().health()).isEqualTo(Health.CRITICAL);
 
-        assertThat(report().problems())
-                .extracting(Problem::message)
-                .containsExactly("nobody can hold ip/10.0.0.1");
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("nobody can hold ip/10.0.0.1");
     }
 
     @Test
     void aDatumThatIsNotWhereItShouldBeDegrades() {
-        here =
-                new DatumStatus(
-                        HoldingState.ACQUIRING,
-                        0,
-                        Optional.empty(),
-                        false,
-                        ImmutableSortedMap.of());
+        here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty(), false, ImmutableSortedMap.of());
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -419,9 +365,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aServerWithoutALeaseSaysWhyADatumIsNotHere() {
-        here =
-                new DatumStatus(
-                        HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
         leased = false;
         othersLeased = false;
 
@@ -432,13 +376,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aScriptThatFailsDegradesWithItsReason() {
-        here =
-                new DatumStatus(
-                        HoldingState.FAILED,
-                        2,
-                        Optional.of("exit code 3"),
-                        false,
-                        ImmutableSortedMap.of());
+        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"), false, ImmutableSortedMap.of());
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -475,9 +413,7 @@ class StatusReportBuilderTest {
     void aServerWithoutALeaseIsDegraded() {
         leased = false;
 
-        assertThat(report().problems())
-                .extracting(Problem::message)
-                .containsExactly("flip has no lease");
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip has no lease");
     }
 
     @Test
@@ -504,14 +440,12 @@ class StatusReportBuilderTest {
     private void failStep(HoldingState earlier, HoldingState job) {
         systems = StepsCommandsTest.WITH_STEPS.systems().values().asList();
         outage = NodeStatus.Outage.CERTAIN;
-        here =
-                new DatumStatus(
-                        earlier == HoldingState.ALIVE ? HoldingState.ACQUIRING : earlier,
-                        2,
-                        Optional.of("exit code 3"),
-                        false,
-                        ImmutableSortedMap.of(
-                                Step.DRIVER, earlier, Step.SCRIPTS, earlier, Step.JOB, job));
+        here = new DatumStatus(
+                earlier == HoldingState.ALIVE ? HoldingState.ACQUIRING : earlier,
+                2,
+                Optional.of("exit code 3"),
+                false,
+                ImmutableSortedMap.of(Step.DRIVER, earlier, Step.SCRIPTS, earlier, Step.JOB, job));
     }
 
     @Test
@@ -535,8 +469,7 @@ class StatusReportBuilderTest {
 
         Problem problem = report().problems().get(0);
 
-        assertThat(problem.message())
-                .contains("waits to leave flip for flip1: `down` fails on flip");
+        assertThat(problem.message()).contains("waits to leave flip for flip1: `down` fails on flip");
         assertThat(problem.remedy()).contains("exit 0", "kill -9");
         assertThat(problem.fields()).containsKey("partial");
     }

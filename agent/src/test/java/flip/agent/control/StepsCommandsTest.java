@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of a system that has a driver, scripts and a job. */
 class StepsCommandsTest {
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             {"servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]},
                          "b": {"ip": "127.0.0.1", "port": 2, "systems": ["ip"]},
                          "c": {"ip": "127.0.0.1", "port": 3}},
@@ -57,16 +56,13 @@ class StepsCommandsTest {
 
     @Test
     void validateSaysThatEachGroupHasItsOwnSteps() {
-        assertThat(Guarantees.of(TWO_GROUPS).sentences())
-                .anyMatch(it -> it.contains("its own scripts"));
-        assertThat(Guarantees.of(WITH_STEPS).sentences())
-                .noneMatch(it -> it.contains("its own scripts"));
+        assertThat(Guarantees.of(TWO_GROUPS).sentences()).anyMatch(it -> it.contains("its own scripts"));
+        assertThat(Guarantees.of(WITH_STEPS).sentences()).noneMatch(it -> it.contains("its own scripts"));
     }
 
     @Test
     void thePreviewNamesWhatIsInterrupted() {
-        assertThat(warnings("demote", "other"))
-                .containsExactly("all steps of ip/x are released and acquired again");
+        assertThat(warnings("demote", "other")).containsExactly("all steps of ip/x are released and acquired again");
         assertThat(warnings("worker", "other")).containsExactly("the job of ip/x restarts");
         assertThat(warnings("retries", "parallel")).isEmpty();
     }
@@ -77,8 +73,7 @@ class StepsCommandsTest {
 
     @Test
     void anUnknownUserIsRefusedWhenItIsNew() {
-        HostValidator host =
-                new HostValidator(cluster.settings, it -> new ScriptResolver.Found.Missing("none"));
+        HostValidator host = new HostValidator(cluster.settings, it -> new ScriptResolver.Found.Missing("none"));
         ClusterSpec next = changed("\"retries\": 2", "\"user\": \"flip-unknown\"");
 
         assertThat(host.whyNotOffered(WITH_STEPS, next).orElseThrow()).contains("no such user");

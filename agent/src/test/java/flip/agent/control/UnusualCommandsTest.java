@@ -64,8 +64,7 @@ class UnusualCommandsTest {
 
         String undo = use.formatted(ids.get(0));
 
-        assertThatThrownBy(() -> cluster.order(undo))
-                .hasMessageContaining("b has not switched to key " + ids.get(1));
+        assertThatThrownBy(() -> cluster.order(undo)).hasMessageContaining("b has not switched to key " + ids.get(1));
         assertThat(cluster.order(undo + ", 'without': ['b']").complete()).isTrue();
     }
 
@@ -73,32 +72,26 @@ class UnusualCommandsTest {
     void anOrderEndsInTimeWhileAKeyIsMissing() {
         String own = KeyRing.id(cluster.settings.keys().values().get(0));
         Constraint.Metadata over = new Constraint.Metadata("a test", 1, 2, "");
-        cluster.document =
-                draft().keys(ImmutableList.of(own, "00000000"))
-                        .add(new Constraint(Constraint.Kind.PAUSE, "", "", "", over))
-                        .build("a test", "a lost key");
+        cluster.document = draft().keys(ImmutableList.of(own, "00000000"))
+                .add(new Constraint(Constraint.Kind.PAUSE, "", "", "", over))
+                .build("a test", "a lost key");
 
         try (ConfigReconciler configReconciler = cluster.commandExecutor.configReconciler()) {
             configReconciler.scheduleReconcile();
 
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> !cluster.document.revision().isPaused());
-            assertThat(configReconciler.problems())
-                    .singleElement()
-                    .asString()
-                    .contains("lacks the key");
+            assertThat(configReconciler.problems()).singleElement().asString().contains("lacks the key");
         }
     }
 
     @Test
     void aConfirmedChangeIsNoRefusalIfTheAgentEndsAfterIt() {
-        cluster.arrival =
-                moves -> {
-                    throw new IllegalStateException("the agent ends");
-                };
+        cluster.arrival = moves -> {
+            throw new IllegalStateException("the agent ends");
+        };
 
-        CommandResponse answer =
-                cluster.order("'command': 'drain', 'server': 'a', 'at_once': true");
+        CommandResponse answer = cluster.order("'command': 'drain', 'server': 'a', 'at_once': true");
 
         assertThat(answer.outcome()).isEqualTo(CommandResponse.DONE);
         assertThat(answer.complete()).isFalse();
@@ -107,10 +100,9 @@ class UnusualCommandsTest {
 
     @Test
     void aRepeatedDrainWaitsForTheMovesOfTheFirst() {
-        List<String> moved =
-                cluster.order("'command': 'drain', 'server': 'a'").moves().stream()
-                        .map(CommandResponse.Moved::datum)
-                        .toList();
+        List<String> moved = cluster.order("'command': 'drain', 'server': 'a'").moves().stream()
+                .map(CommandResponse.Moved::datum)
+                .toList();
         List<Move> awaited = new CopyOnWriteArrayList<>();
         cluster.arrival = moves -> moves.isEmpty() || awaited.addAll(moves);
 
@@ -135,14 +127,10 @@ class UnusualCommandsTest {
     void aRecordedQuestionAboutKeysIsAnsweredOnce() {
         ServerId b = new ServerId("b");
 
-        long answers =
-                IntStream.range(0, 3_000)
-                        .filter(
-                                it ->
-                                        cluster.keys
-                                                .received(b, new Message.KeysWanted(7))
-                                                .isPresent())
-                        .count();
+        long answers = IntStream.range(0, 3_000)
+                .filter(it ->
+                        cluster.keys.received(b, new Message.KeysWanted(7)).isPresent())
+                .count();
 
         assertThat(answers).isEqualTo(1);
         assertThat(cluster.keys.received(b, new Message.KeysWanted(8))).isPresent();
@@ -155,16 +143,14 @@ class UnusualCommandsTest {
         cluster.order(ban + "'a'");
 
         assertThat(cluster.order(ban + "'b'").undo()).isEqualTo("flip unban b job '$(reboot)'");
-        assertThatThrownBy(() -> cluster.order(ban + "'c'"))
-                .hasMessageEndingWith("; `flip explain` says why");
+        assertThatThrownBy(() -> cluster.order(ban + "'c'")).hasMessageEndingWith("; `flip explain` says why");
     }
 
     @Test
     void aCopiedFileOfKeysIsMadePrivateAndOverridesTheConfiguredKey() throws IOException {
         assertThat(cluster.keys.isStored()).isFalse();
         Files.writeString(cluster.keys.file(), "[\"a newer key, just as long\"]");
-        Files.setPosixFilePermissions(
-                cluster.keys.file(), PosixFilePermissions.fromString("rw-r--r--"));
+        Files.setPosixFilePermissions(cluster.keys.file(), PosixFilePermissions.fromString("rw-r--r--"));
 
         cluster.keys.load();
 
@@ -178,13 +164,9 @@ class UnusualCommandsTest {
 
     @Test
     void noSuggestedCommandHasANameThatLooksLikeAnOption() {
-        assertThatThrownBy(
-                        () ->
-                                cluster.order(
-                                        "'command': 'server add', 'server': '--json', 'address': '127.0.0.1:4'"))
+        assertThatThrownBy(() -> cluster.order("'command': 'server add', 'server': '--json', 'address': '127.0.0.1:4'"))
                 .hasMessageContaining("must not begin with a hyphen");
-        assertThat(ShellQuoting.flip("server", "remove", "--json"))
-                .isEqualTo("flip server remove -- --json");
+        assertThat(ShellQuoting.flip("server", "remove", "--json")).isEqualTo("flip server remove -- --json");
     }
 
     @Test
@@ -192,12 +174,8 @@ class UnusualCommandsTest {
         String undo = cluster.order("'command': 'key add'").undo();
         String id = undo.replace("flip key remove ", "");
 
-        assertThat(
-                        cluster.order(
-                                        "'command': 'key remove', 'without': ['c'], 'key': '"
-                                                + id
-                                                + "'")
-                                .message())
+        assertThat(cluster.order("'command': 'key remove', 'without': ['c'], 'key': '" + id + "'")
+                        .message())
                 .contains("is removed, except on c", "before its next start");
     }
 
@@ -205,8 +183,7 @@ class UnusualCommandsTest {
     void aKeyThatADocumentNamesTwiceIsRemovedAtOnce() {
         String added = cluster.order("'command': 'key add'").undo().replace("flip key remove ", "");
         String own = cluster.document.revision().keyIds().get(0);
-        cluster.document =
-                draft().keys(ImmutableList.of(own, added, added)).build("a test", "twice");
+        cluster.document = draft().keys(ImmutableList.of(own, added, added)).build("a test", "twice");
 
         cluster.order("'command': 'key remove', 'key': '" + added + "'");
 
@@ -224,8 +201,7 @@ class UnusualCommandsTest {
     }
 
     @Test
-    void aWeakKeyThatOnlyDataDirHasIsAProblemExceptOnLoopback(@TempDir Path folder)
-            throws IOException {
+    void aWeakKeyThatOnlyDataDirHasIsAProblemExceptOnLoopback(@TempDir Path folder) throws IOException {
         InstantCluster real = new InstantCluster(folder, "10.0.0.1");
         for (ClusterKeys keys : List.of(real.keys, cluster.keys)) {
             Files.writeString(keys.file(), "[\"a key of sixteen or more\", \"secret\"]");
@@ -259,10 +235,7 @@ class UnusualCommandsTest {
     @Test
     void aFileWithoutTheLastWorkingPathIsRefused(@TempDir Path other) {
         InstantCluster three = new InstantCluster(other);
-        three.lostPaths =
-                List.of(
-                        new NetworkPaths.LostPath(
-                                new ServerId("b"), InetAddresses.forString("127.0.0.1")));
+        three.lostPaths = List.of(new NetworkPaths.LostPath(new ServerId("b"), InetAddresses.forString("127.0.0.1")));
 
         assertThat(refusalOf(three, InstantCluster.FILE.formatted(other)))
                 .get()
@@ -271,8 +244,6 @@ class UnusualCommandsTest {
     }
 
     private static Optional<String> refusalOf(InstantCluster of, String file) {
-        return of.commandExecutor
-                .validator()
-                .validate(of.now(), new AgreedSpecReader(of.settings.self()).read(file));
+        return of.commandExecutor.validator().validate(of.now(), new AgreedSpecReader(of.settings.self()).read(file));
     }
 }

@@ -92,20 +92,20 @@ class CrashTest {
             Crashing ops = new Crashing(step, 5);
             try (StateFile stateFile = StateFile.open(folder, ops)) {
                 ops.armed = true;
-                assertThatThrownBy(() -> stateFile.store(NEW))
-                        .hasMessageContaining("the power went");
+                assertThatThrownBy(() -> stateFile.store(NEW)).hasMessageContaining("the power went");
                 ops.armed = false;
 
                 stateFile.store(NEW);
 
-                assertThat(((StateFileContent.Payload) stateFile.load()).bytes()).isEqualTo(NEW);
+                assertThat(((StateFileContent.Payload) stateFile.load()).bytes())
+                        .isEqualTo(NEW);
             }
         }
     }
 
     /**
-     * Returns the state that the next process loads, after this one crashed while it replaced the
-     * old state by the new one.
+     * Returns the state that the next process loads, after this one crashed while it replaced the old state by the new
+     * one.
      */
     private byte[] loadedAfterCrash(Crashing ops) throws IOException {
         try (StateFile stateFile = StateFile.open(folder, ops)) {

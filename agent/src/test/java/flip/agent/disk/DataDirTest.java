@@ -44,12 +44,8 @@ class DataDirTest {
             stateFile.store(new byte[1]);
 
             assertThat(List.of(lock, stateFile.path()))
-                    .allSatisfy(
-                            file ->
-                                    assertThat(
-                                                    PosixFilePermissions.toString(
-                                                            Files.getPosixFilePermissions(file)))
-                                            .isEqualTo("rw-------"));
+                    .allSatisfy(file -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                            .isEqualTo("rw-------"));
         }
     }
 
@@ -72,9 +68,7 @@ class DataDirTest {
 
             stateFile.storePrograms(Set.of("/bin/up"));
 
-            assertThat(
-                            PosixFilePermissions.toString(
-                                    Files.getPosixFilePermissions(folder.resolve("programs"))))
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("programs"))))
                     .isEqualTo("rw-------");
         }
     }
@@ -118,8 +112,7 @@ class DataDirTest {
         try (BufferedReader said = other.inputReader(StandardCharsets.UTF_8)) {
             assertThat(said.readLine()).isEqualTo("opened");
 
-            assertThat(refusal(folder))
-                    .contains("another agent uses it (process " + other.pid() + ")");
+            assertThat(refusal(folder)).contains("another agent uses it (process " + other.pid() + ")");
 
             other.destroyForcibly();
             assertThat(other.waitFor(20, TimeUnit.SECONDS)).isTrue();
@@ -148,7 +141,8 @@ class DataDirTest {
         try (Mounted mounted = new Mounted(folder.resolve("mnt"), "size=256k")) {
             Path dataDir = mounted.at().resolve("flip");
             StateFile.open(dataDir).close();
-            assertThat(run("mount", "-o", "remount,ro", mounted.at().toString())).isZero();
+            assertThat(run("mount", "-o", "remount,ro", mounted.at().toString()))
+                    .isZero();
 
             assertThat(refusal(dataDir)).contains("mounted read-only").contains("set data_dir");
             assertThat(refusal(mounted.at().resolve("other")))
@@ -229,8 +223,8 @@ class DataDirTest {
     }
 
     private static String refusal(Path dataDir) {
-        DataDirException refused =
-                catchThrowableOfType(DataDirException.class, () -> StateFile.open(dataDir).close());
+        DataDirException refused = catchThrowableOfType(
+                DataDirException.class, () -> StateFile.open(dataDir).close());
         assertThat(refused).as("opening %s", dataDir).isNotNull();
         assertThat(refused.getMessage()).doesNotContain("\n");
         return String.valueOf(refused.getMessage());
@@ -250,17 +244,18 @@ class DataDirTest {
 
     private static Process start(Path dataDir, String what, String... as) throws IOException {
         List<String> command = new ArrayList<>(List.of(as));
-        command.addAll(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx16m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OtherAgent.class.getName(),
-                        dataDir.toString(),
-                        what));
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        command.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx16m",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                OtherAgent.class.getName(),
+                dataDir.toString(),
+                what));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
     }
 
     /** Adds a prefix to a command, so that permissions of files bind even root. */
@@ -278,11 +273,10 @@ class DataDirTest {
     }
 
     private static int run(String... command) throws IOException {
-        Process process =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
         try {
             assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
             return process.exitValue();

@@ -26,13 +26,11 @@ class DiskWriterTest {
 
     /** Milliseconds here, seconds in the agent. */
     private static final DiskWriter.Timeouts SHORT =
-            new DiskWriter.Timeouts(
-                    Duration.ofMillis(5), Duration.ofMillis(40), Duration.ofMillis(50));
+            new DiskWriter.Timeouts(Duration.ofMillis(5), Duration.ofMillis(40), Duration.ofMillis(50));
 
     private final BlockingQueue<Long> durable = new LinkedBlockingQueue<>();
     private final BlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
-    private final ExecutorService loop =
-            Executors.newSingleThreadExecutor(task -> new Thread(task, "loop"));
+    private final ExecutorService loop = Executors.newSingleThreadExecutor(task -> new Thread(task, "loop"));
     private final Disk disk = new Disk();
 
     /** Disk that writes one payload for each permit, and fails while it is told to. */
@@ -66,17 +64,16 @@ class DiskWriterTest {
     void aDurableStateIsReportedOnTheExecutor() throws Exception {
         List<String> threads = new CopyOnWriteArrayList<>();
         disk.permits.release(1);
-        try (DiskWriter writer =
-                new DiskWriter(
-                        disk,
-                        "promise",
-                        loop,
-                        number -> {
-                            threads.add(Thread.currentThread().getName());
-                            durable.add(number);
-                        },
-                        faults::add,
-                        SHORT)) {
+        try (DiskWriter writer = new DiskWriter(
+                disk,
+                "promise",
+                loop,
+                number -> {
+                    threads.add(Thread.currentThread().getName());
+                    durable.add(number);
+                },
+                faults::add,
+                SHORT)) {
             writer.submit(1, new byte[] {11});
 
             assertThat(nextDurable()).isEqualTo(1);
@@ -107,12 +104,10 @@ class DiskWriterTest {
     @Test
     void aFaultInFlipIsReportedAndNotSwallowed() throws Exception {
         IllegalArgumentException fault = new IllegalArgumentException("too long");
-        DiskWriter.Store store =
-                payload -> {
-                    throw fault;
-                };
-        try (DiskWriter writer =
-                new DiskWriter(store, "promise", loop, durable::add, faults::add, SHORT)) {
+        DiskWriter.Store store = payload -> {
+            throw fault;
+        };
+        try (DiskWriter writer = new DiskWriter(store, "promise", loop, durable::add, faults::add, SHORT)) {
             writer.submit(1, new byte[] {11});
 
             assertThat(faults.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isSameAs(fault);
@@ -242,10 +237,9 @@ class DiskWriterTest {
     @Test
     void anExecutorThatHasEndedDoesNotEndTheWriter() throws Exception {
         disk.permits.release(10);
-        Executor ended =
-                task -> {
-                    throw new RejectedExecutionException("shut down");
-                };
+        Executor ended = task -> {
+            throw new RejectedExecutionException("shut down");
+        };
         try (DiskWriter writer = writer(ended)) {
             writer.submit(1, new byte[] {11});
             await().atMost(TIMEOUT).until(() -> disk.written.size() == 1);

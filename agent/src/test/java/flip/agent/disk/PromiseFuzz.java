@@ -19,11 +19,10 @@ public final class PromiseFuzz {
         // The right checksum, which no fuzzer guesses.
         CRC32C checksum = new CRC32C();
         checksum.update(input);
-        byte[] checked =
-                ByteBuffer.allocate(input.length + StateFileFormat.CHECKSUM_BYTES)
-                        .put(input)
-                        .putInt((int) checksum.getValue())
-                        .array();
+        byte[] checked = ByteBuffer.allocate(input.length + StateFileFormat.CHECKSUM_BYTES)
+                .put(input)
+                .putInt((int) checksum.getValue())
+                .array();
         Limits.hold(input, BYTES_EACH, () -> content(checked));
         Limits.hold(input, BYTES_EACH, () -> content(StateFileFormat.encode(input)));
     }

@@ -21,8 +21,7 @@ class SideFileTest {
     @Test
     void noModeIsChangedThroughALink(@TempDir Path folder) throws IOException {
         Set<PosixFilePermission> mode = PosixFilePermissions.fromString("rw-r--r--");
-        Path victim =
-                Files.setPosixFilePermissions(Files.createFile(folder.resolve("victim")), mode);
+        Path victim = Files.setPosixFilePermissions(Files.createFile(folder.resolve("victim")), mode);
         SideFile keys = new SideFile(Files.createSymbolicLink(folder.resolve("keys"), victim));
 
         assertThatThrownBy(keys::makePrivate).isInstanceOf(DataDirException.class);
@@ -47,10 +46,7 @@ class SideFileTest {
 
     @Test
     void anOpenFileIsMadePrivateAndReportedOnce(@TempDir Path folder) throws IOException {
-        SideFile keys =
-                new SideFile(
-                        Files.setAttribute(
-                                Files.createFile(folder.resolve("keys")), "unix:mode", 0644));
+        SideFile keys = new SideFile(Files.setAttribute(Files.createFile(folder.resolve("keys")), "unix:mode", 0644));
 
         assertThat(keys.makePrivate()).isTrue();
         assertThat(keys.makePrivate()).isFalse();

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StateFileTest {
-    private static final byte[] PAYLOAD =
-            "epoch 7, ballot 3 of flip1".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] PAYLOAD = "epoch 7, ballot 3 of flip1".getBytes(StandardCharsets.UTF_8);
 
     private final Path folder;
     private StateFile stateFile;
@@ -89,9 +88,7 @@ class StateFileTest {
 
         for (int length = 0; length < whole.length; length++) {
             Files.write(stateFile.path(), Arrays.copyOf(whole, length));
-            assertThat(stateFile.load())
-                    .as("length %d", length)
-                    .isInstanceOf(StateFileContent.Damaged.class);
+            assertThat(stateFile.load()).as("length %d", length).isInstanceOf(StateFileContent.Damaged.class);
         }
     }
 
@@ -104,9 +101,7 @@ class StateFileTest {
             byte[] flipped = whole.clone();
             flipped[bit / 8] ^= (byte) (1 << bit % 8);
             Files.write(stateFile.path(), flipped);
-            assertThat(stateFile.load())
-                    .as("bit %d", bit)
-                    .isInstanceOf(StateFileContent.Damaged.class);
+            assertThat(stateFile.load()).as("bit %d", bit).isInstanceOf(StateFileContent.Damaged.class);
         }
     }
 
@@ -120,9 +115,7 @@ class StateFileTest {
             byte[] zeroed = whole.clone();
             Arrays.fill(zeroed, from, zeroed.length, (byte) 0);
             Files.write(stateFile.path(), zeroed);
-            assertThat(stateFile.load())
-                    .as("from %d", from)
-                    .isInstanceOf(StateFileContent.Damaged.class);
+            assertThat(stateFile.load()).as("from %d", from).isInstanceOf(StateFileContent.Damaged.class);
         }
     }
 
@@ -144,8 +137,7 @@ class StateFileTest {
         ByteBuffer.wrap(newer).putInt(8, StateFileFormat.VERSION + 1);
         CRC32C checksum = new CRC32C();
         checksum.update(newer, 0, newer.length - StateFileFormat.CHECKSUM_BYTES);
-        ByteBuffer.wrap(newer)
-                .putInt(newer.length - StateFileFormat.CHECKSUM_BYTES, (int) checksum.getValue());
+        ByteBuffer.wrap(newer).putInt(newer.length - StateFileFormat.CHECKSUM_BYTES, (int) checksum.getValue());
         Files.write(stateFile.path(), newer);
 
         StateFileContent stateFileContent = stateFile.load();

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Disk contents after a power failure during a store. Until a file is synced, any of its bytes may
- * be missing. Until a folder is synced, each name may be the old one or the new one.
+ * Disk contents after a power failure during a store. Until a file is synced, any of its bytes may be missing. Until a
+ * folder is synced, each name may be the old one or the new one.
  */
 class TornWriteTest {
     private static final byte[] OLD = StateFileFormat.encode(bytes("epoch 7"));
@@ -28,32 +28,29 @@ class TornWriteTest {
     private static final int SECTORS = 12;
 
     /** Results are needed for a moment only, so nothing is synced. */
-    private static final FileOps HASTY =
-            new FileOps() {
-                @Override
-                public void write(Path file, byte[] content) throws IOException {
-                    Files.write(file, content);
-                }
+    private static final FileOps HASTY = new FileOps() {
+        @Override
+        public void write(Path file, byte[] content) throws IOException {
+            Files.write(file, content);
+        }
 
-                @Override
-                public void replace(Path from, Path to) throws IOException {
-                    SYSTEM.replace(from, to);
-                }
+        @Override
+        public void replace(Path from, Path to) throws IOException {
+            SYSTEM.replace(from, to);
+        }
 
-                @Override
-                public void syncFolder(Path folder) {}
-            };
+        @Override
+        public void syncFolder(Path folder) {}
+    };
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /**
-     * A crash while the bytes of the file are written. The name may exist already, and any bytes
-     * may be missing.
-     */
+    /** A crash while the bytes of the file are written. The name may exist already, and any bytes may be missing. */
     @Test
     void aTornNewFileLeavesTheOldOneInForce() throws IOException {
         for (byte[] torn : torn(NEW, leftover())) {
@@ -80,9 +77,7 @@ class TornWriteTest {
         }
     }
 
-    /**
-     * Worse than any file system should do: the state file itself has parts of one or two states.
-     */
+    /** Worse than any file system should do: the state file itself has parts of one or two states. */
     @Test
     void aTornStateFileIsNeverAccepted() throws IOException {
         Path file = folder.resolve(StateFile.NAME);
@@ -102,9 +97,7 @@ class TornWriteTest {
         assertThat(damaged).isGreaterThan(500);
     }
 
-    /**
-     * Larger than a page: each subset of the new file's sectors, over zeros and over the old file.
-     */
+    /** Larger than a page: each subset of the new file's sectors, over zeros and over the old file. */
     @Test
     void aStateFileWithMissingSectorsIsDamaged() {
         byte[] old = large(1);
@@ -135,8 +128,7 @@ class TornWriteTest {
         for (int turn = 0; turn < 100; turn++) {
             byte[] torn = all.get(random.nextInt(all.size()));
             byte[] next = bytes("epoch " + (9 + turn));
-            try (StateFile file =
-                    afterwards(Map.of(StateFile.NAME, OLD, StateFile.TEMPORARY_NAME, torn))) {
+            try (StateFile file = afterwards(Map.of(StateFile.NAME, OLD, StateFile.TEMPORARY_NAME, torn))) {
                 file.store(next);
             }
             assertLoaded(new String(next, StandardCharsets.UTF_8), Map.of());
@@ -149,11 +141,7 @@ class TornWriteTest {
     }
 
     private static byte[] large(long seed) {
-        byte[] payload =
-                new byte
-                        [SECTORS * SECTOR
-                                - StateFileFormat.HEADER_BYTES
-                                - StateFileFormat.CHECKSUM_BYTES];
+        byte[] payload = new byte[SECTORS * SECTOR - StateFileFormat.HEADER_BYTES - StateFileFormat.CHECKSUM_BYTES];
         new SplittableRandom(seed).nextBytes(payload);
         return StateFileFormat.encode(payload);
     }
@@ -191,8 +179,7 @@ class TornWriteTest {
         try (StateFile next = afterwards(files)) {
             StateFileContent stateFileContent = next.load();
             assertThat(stateFileContent).isInstanceOf(StateFileContent.Payload.class);
-            assertThat(((StateFileContent.Payload) stateFileContent).bytes())
-                    .isEqualTo(bytes(payload));
+            assertThat(((StateFileContent.Payload) stateFileContent).bytes()).isEqualTo(bytes(payload));
         }
     }
 

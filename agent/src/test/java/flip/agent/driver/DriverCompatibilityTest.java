@@ -15,18 +15,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A driver that was written for a release still works. */
 class DriverCompatibilityTest {
-    private static final ImmutableMap<String, DriverMessage> MEANINGS =
-            ImmutableMap.of(
-                    "waiting", new DriverMessage.Waiting(4711),
-                    "hello", new DriverMessage.Hello(1, "will kernel_lease=none"),
-                    "ok", new DriverMessage.Answer(1, Verdict.OK, "86400000.125"),
-                    "not ok", new DriverMessage.Answer(2, Verdict.FAILED, "no such interface"),
-                    "unleased", new DriverMessage.Answer(3, Verdict.UNLEASED, "it is over"),
-                    "released", new DriverMessage.Released("my ip"),
-                    "unreleased", new DriverMessage.Unreleased("my ip", "100%", "it is busy"),
-                    "lost", new DriverMessage.Lost("my ip", "100%"),
-                    "failed", new DriverMessage.Failed("my ip", "100%", "exit code 1"),
-                    "finished", new DriverMessage.Finished("my ip", "100%", "exit code 0"));
+    private static final ImmutableMap<String, DriverMessage> MEANINGS = ImmutableMap.of(
+            "waiting", new DriverMessage.Waiting(4711),
+            "hello", new DriverMessage.Hello(1, "will kernel_lease=none"),
+            "ok", new DriverMessage.Answer(1, Verdict.OK, "86400000.125"),
+            "not ok", new DriverMessage.Answer(2, Verdict.FAILED, "no such interface"),
+            "unleased", new DriverMessage.Answer(3, Verdict.UNLEASED, "it is over"),
+            "released", new DriverMessage.Released("my ip"),
+            "unreleased", new DriverMessage.Unreleased("my ip", "100%", "it is busy"),
+            "lost", new DriverMessage.Lost("my ip", "100%"),
+            "failed", new DriverMessage.Failed("my ip", "100%", "exit code 1"),
+            "finished", new DriverMessage.Finished("my ip", "100%", "exit code 0"));
 
     @Test
     void eachLineOfADriverHasItsMeaning() {
@@ -48,12 +47,12 @@ class DriverCompatibilityTest {
             fake.drivers.takeBack(FakeDriver.NAME);
             fake.awaitHeard("nowill");
 
-            List<String> heard =
-                    fake.heard().stream()
-                            .map(it -> it.replaceFirst("^(renew \\S+) \\d+$", "$1 UNTIL"))
-                            .toList();
+            List<String> heard = fake.heard().stream()
+                    .map(it -> it.replaceFirst("^(renew \\S+) \\d+$", "$1 UNTIL"))
+                    .toList();
             Release.assertKeptSinceEach("driver-hears.list", heard);
-            assertThat(fake.locks()).containsExactly(folder.resolve("data/fake.lock").toString());
+            assertThat(fake.locks())
+                    .containsExactly(folder.resolve("data/fake.lock").toString());
         }
     }
 }

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fuzz test: whatever a driver says, and whenever it ends, each run has exactly one outcome, and
- * each held datum is reported as lost at most once. The address watch says the same lines. Each
- * question to it then has at most one answer.
+ * Fuzz test: whatever a driver says, and whenever it ends, each run has exactly one outcome, and each held datum is
+ * reported as lost at most once. The address watch says the same lines. Each question to it then has at most one
+ * answer.
  */
 public final class DriverFuzz {
     private static final String NAME = "fuzzed";
@@ -48,13 +48,12 @@ public final class DriverFuzz {
         private final InputStream said;
 
         Saying(byte[] input) {
-            said =
-                    new ByteArrayInputStream(input) {
-                        @Override
-                        public void close() {
-                            heard.countDown();
-                        }
-                    };
+            said = new ByteArrayInputStream(input) {
+                @Override
+                public void close() {
+                    heard.countDown();
+                }
+            };
         }
 
         @Override
@@ -120,23 +119,21 @@ public final class DriverFuzz {
         private final AtomicInteger lost = new AtomicInteger();
 
         Asked(long id, Verb verb, String datum) {
-            run =
-                    new Run(
-                            id,
-                            SYSTEM,
-                            datum,
-                            verb,
-                            new ResourceAgent.Driver(NAME),
-                            "{}",
-                            ImmutableSortedMap.of(),
-                            LONG,
-                            LONG,
-                            Supervision.NONE);
+            run = new Run(
+                    id,
+                    SYSTEM,
+                    datum,
+                    verb,
+                    new ResourceAgent.Driver(NAME),
+                    "{}",
+                    ImmutableSortedMap.of(),
+                    LONG,
+                    LONG,
+                    Supervision.NONE);
         }
 
         void askOf(Supervisor<Driver> driver) {
-            driver.update(
-                    it -> it.run(run, this::ended, reason -> lost(reason), System.nanoTime()));
+            driver.update(it -> it.run(run, this::ended, reason -> lost(reason), System.nanoTime()));
         }
 
         private void ended(RunOutcome runOutcome) {
@@ -201,25 +198,23 @@ public final class DriverFuzz {
         CountDownLatch allAsked = new CountDownLatch(1);
         Saying process = new Saying(input);
         ProcessThreads threads = new ProcessThreads("flip-test");
-        Supervisor<Driver> driver =
-                new Supervisor<>(
-                        NAME,
-                        new Driver(NAME, LONG, new FallbackRelease(Runnable::run, Runnable::run)),
-                        () -> {
-                            await(allAsked);
-                            return new DriverProcess(process, Optional.of(Path.of("lock")));
-                        },
-                        new DriverTimeouts(LONG, LONG, DriverProcess.GRACE),
-                        threads);
+        Supervisor<Driver> driver = new Supervisor<>(
+                NAME,
+                new Driver(NAME, LONG, new FallbackRelease(Runnable::run, Runnable::run)),
+                () -> {
+                    await(allAsked);
+                    return new DriverProcess(process, Optional.of(Path.of("lock")));
+                },
+                new DriverTimeouts(LONG, LONG, DriverProcess.GRACE),
+                threads);
         long now = System.nanoTime();
         driver.update(it -> it.renew(SYSTEM, now + LONG.toNanos(), now));
         // The clock is asked for first, as 1; these are then 2 to 5.
-        List<Asked> all =
-                List.of(
-                        new Asked(1, Verb.ALIVE, "a"),
-                        new Asked(2, Verb.ALIVE, "b c"),
-                        new Asked(3, Verb.DOWN, "a"),
-                        new Asked(4, Verb.DOWN, "d"));
+        List<Asked> all = List.of(
+                new Asked(1, Verb.ALIVE, "a"),
+                new Asked(2, Verb.ALIVE, "b c"),
+                new Asked(3, Verb.DOWN, "a"),
+                new Asked(4, Verb.DOWN, "d"));
         all.forEach(each -> each.askOf(driver));
         allAsked.countDown();
         process.waitFor();
@@ -232,11 +227,10 @@ public final class DriverFuzz {
         CountDownLatch allAsked = new CountDownLatch(1);
         Saying process = new Saying(input);
         AtomicInteger answers = new AtomicInteger();
-        Callable<DriverProcess> starter =
-                () -> {
-                    await(allAsked);
-                    return new DriverProcess(process, Optional.empty());
-                };
+        Callable<DriverProcess> starter = () -> {
+            await(allAsked);
+            return new DriverProcess(process, Optional.empty());
+        };
         try (AddressWatch watch = new AddressWatch(starter, LONG, LONG)) {
             watch.setEventListener(Limits::tell);
             watch.setWanted(true);

@@ -19,18 +19,17 @@ class DriverHoldingsTest {
     private final Map<String, String> lost = new TreeMap<>();
 
     private void takes(String system, String datum) {
-        Run run =
-                new Run(
-                        1,
-                        system,
-                        datum,
-                        Verb.ALIVE,
-                        new ResourceAgent.Driver("hold"),
-                        "{}",
-                        ImmutableSortedMap.of(),
-                        ANY,
-                        ANY,
-                        Supervision.NONE);
+        Run run = new Run(
+                1,
+                system,
+                datum,
+                Verb.ALIVE,
+                new ResourceAgent.Driver("hold"),
+                "{}",
+                ImmutableSortedMap.of(),
+                ANY,
+                ANY,
+                Supervision.NONE);
         DriverMessage.Answer ok = new DriverMessage.Answer(1, DriverMessage.Verdict.OK, "");
         held.outcome(run, ok, System.nanoTime(), reason -> lost.put(datum, reason));
     }
@@ -54,7 +53,8 @@ class DriverHoldingsTest {
         takes("ip", "two");
         takes("other", "three");
 
-        assertThat(held.handle(new DriverMessage.Unreleased("ip", "one", "it is busy"))).isTrue();
+        assertThat(held.handle(new DriverMessage.Unreleased("ip", "one", "it is busy")))
+                .isTrue();
 
         assertThat(lost)
                 .containsOnlyKeys("one", "two")

@@ -32,17 +32,16 @@ class DriverLastWillTest {
     /** Shorter than a nap of the fake driver. */
     private static final Duration REPLY_TIMEOUT = Duration.ofMillis(1500);
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeDriver fake;
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
     @BeforeEach
     void make() throws IOException {
-        fake =
-                new FakeDriver(
-                                folder,
-                                new DriverTimeouts(TIMEOUT, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
-                        .with("words", "will");
+        fake = new FakeDriver(folder, new DriverTimeouts(TIMEOUT, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
+                .with("words", "will");
         fake.drivers.setListener(events::add);
         fake.lease("ip", Duration.ofHours(1));
     }
@@ -94,14 +93,11 @@ class DriverLastWillTest {
         assertThat(events).containsExactly(READY, TAKEN_BACK);
     }
 
-    /**
-     * The driver carries out its requests in order, which takes time. That is no sign of a hang.
-     */
+    /** The driver carries out its requests in order, which takes time. That is no sign of a hang. */
     @Test
     void aDriverThatIsBusyWithAnAliveMayAnswerLate() {
         isReady();
-        CompletableFuture<RunOutcome> raised =
-                fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.TIMEOUT));
+        CompletableFuture<RunOutcome> raised = fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.TIMEOUT));
         fake.drivers.handOver(NAME, WILL);
         fake.drivers.takeBack(NAME);
 
@@ -115,8 +111,7 @@ class DriverLastWillTest {
     @Test
     void aSlowDriverGetsOnlyTheNewestLastWill() throws IOException {
         isReady();
-        CompletableFuture<RunOutcome> raised =
-                fake.start(fake.asked(ALIVE, "ip", "held", FakeDriver.TIMEOUT));
+        CompletableFuture<RunOutcome> raised = fake.start(fake.asked(ALIVE, "ip", "held", FakeDriver.TIMEOUT));
         fake.awaitHeard("alive ip held {\"a\":1}");
         for (int time = 1; time <= 5; time++) {
             fake.drivers.handOver(NAME, "10.0.0.2 2200 0" + time);
@@ -135,8 +130,7 @@ class DriverLastWillTest {
         fake.with("unwilling", "");
         has();
         fake.drivers.handOver(NAME, WILL);
-        CompletableFuture<RunOutcome> raised =
-                fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.TIMEOUT));
+        CompletableFuture<RunOutcome> raised = fake.start(fake.asked(ALIVE, "ip", "naps", FakeDriver.TIMEOUT));
 
         assertThat(FakeDriver.ended(raised)).isInstanceOf(RunOutcome.Succeeded.class);
 
@@ -197,11 +191,11 @@ class DriverLastWillTest {
 
         fake.drivers.acknowledgeExit(NAME);
         assertThat(fake.alive("ip", "2")).isInstanceOf(RunOutcome.Succeeded.class);
-        assertThat(fake.heard().subList(heard, fake.heard().size()))
-                .containsExactly("alive ip 2 {\"a\":1}");
+        assertThat(fake.heard().subList(heard, fake.heard().size())).containsExactly("alive ip 2 {\"a\":1}");
         fake.drivers.handOver(NAME, WILL);
         await().atMost(TIMEOUT)
-                .until(() -> fake.heard().stream().filter(("will " + WILL)::equals).count() == 2);
+                .until(() ->
+                        fake.heard().stream().filter(("will " + WILL)::equals).count() == 2);
     }
 
     /** Otherwise the driver would send its last will, and end an incarnation for no reason. */

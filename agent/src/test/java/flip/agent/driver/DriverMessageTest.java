@@ -17,14 +17,12 @@ class DriverMessageTest {
                 .isEqualTo(new DriverMessage.Answer(7, DriverMessage.Verdict.UNLEASED, reason));
         assertThat(DriverMessage.of("unreleased my%20ip 1 " + reason))
                 .isEqualTo(new DriverMessage.Unreleased("my ip", "1", reason));
-        assertThat(DriverMessage.of("hello 1 " + reason))
-                .isEqualTo(new DriverMessage.Hello(1, reason));
+        assertThat(DriverMessage.of("hello 1 " + reason)).isEqualTo(new DriverMessage.Hello(1, reason));
     }
 
     @Test
     void aCarriageReturnAtTheEndIsNoPartOfALine() {
-        assertThat(DriverMessage.of("7 ok\r"))
-                .isEqualTo(new DriverMessage.Answer(7, DriverMessage.Verdict.OK, ""));
+        assertThat(DriverMessage.of("7 ok\r")).isEqualTo(new DriverMessage.Answer(7, DriverMessage.Verdict.OK, ""));
         assertThat(DriverMessage.of("waiting 12\r")).isEqualTo(new DriverMessage.Waiting(12));
         assertThat(DriverMessage.of("lost ip 1\r")).isEqualTo(new DriverMessage.Lost("ip", "1"));
     }

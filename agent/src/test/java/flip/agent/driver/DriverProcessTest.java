@@ -14,20 +14,11 @@ class DriverProcessTest {
     @Test
     void aKillEndsTheChildrenOfChildren() throws IOException {
         Process shell = new ProcessBuilder("sh", "-c", "(sleep 60; :) & wait").start();
-        List<ProcessHandle> family =
-                await().until(() -> shell.descendants().toList(), it -> it.size() == 2);
+        List<ProcessHandle> family = await().until(() -> shell.descendants().toList(), it -> it.size() == 2);
 
         new DriverProcess(shell, Optional.empty()).kill();
 
         // An ended process has no program, even if nobody has asked for its exit code yet.
-        await().until(
-                        () ->
-                                family.stream()
-                                        .noneMatch(
-                                                it ->
-                                                        Files.exists(
-                                                                Path.of(
-                                                                        "/proc/" + it.pid()
-                                                                                + "/exe"))));
+        await().until(() -> family.stream().noneMatch(it -> Files.exists(Path.of("/proc/" + it.pid() + "/exe"))));
     }
 }

@@ -32,7 +32,9 @@ class DriverRegistryTest {
     private static final Duration SHORT = Duration.ofMillis(500);
     private static final Duration LONG = Duration.ofHours(1);
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeDriver fake;
 
     @BeforeEach
@@ -60,10 +62,7 @@ class DriverRegistryTest {
 
         assertThat(fake.heard())
                 .filteredOn(line -> !line.startsWith("renew "))
-                .containsExactly(
-                        "clock",
-                        "alive my%20ip 10.0.0.9/24 {\"a\":1}",
-                        "down my%20ip 50%25 {\"a\":1}");
+                .containsExactly("clock", "alive my%20ip 10.0.0.9/24 {\"a\":1}", "down my%20ip 50%25 {\"a\":1}");
         assertThat(fake.pids()).hasSize(1);
     }
 
@@ -74,7 +73,9 @@ class DriverRegistryTest {
         fake.awaitHeard("clock");
 
         String stat = Files.readString(Path.of("/proc/" + fake.pids().get(0) + "/stat"));
-        assertThat(Splitter.on(' ').splitToList(stat.substring(stat.lastIndexOf(')') + 2)).get(3))
+        assertThat(Splitter.on(' ')
+                        .splitToList(stat.substring(stat.lastIndexOf(')') + 2))
+                        .get(3))
                 .isEqualTo(fake.pids().get(0).toString());
         assertThat(Files.getPosixFilePermissions(folder.resolve("data/fake.lock")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
@@ -86,10 +87,7 @@ class DriverRegistryTest {
 
     @Test
     void itsStateIsWhatAnOperatorWantsToKnow() throws IOException {
-        assertThat(state())
-                .isEqualTo(
-                        new DriverStatus(
-                                Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, "", false));
+        assertThat(state()).isEqualTo(new DriverStatus(Supervisor.Phase.GONE, Duration.ZERO, 0, "", false, "", false));
         fake.alive("ip", "1");
 
         DriverStatus ready = state();
@@ -116,8 +114,7 @@ class DriverRegistryTest {
     void aDeadDriverFailsItsRequestsLosesItsDataAndIsReplaced() {
         fake.alive("ip", "1");
 
-        assertThat(FakeDriver.reason(fake.alive("ip", "dies")))
-                .isEqualTo("driver fake has ended, with exit code 3");
+        assertThat(FakeDriver.reason(fake.alive("ip", "dies"))).isEqualTo("driver fake has ended, with exit code 3");
         await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost).containsExactly("ip 1: driver fake has ended, with exit code 3");
         assertThat(fake.down("ip", "1")).isInstanceOf(RunOutcome.Succeeded.class);
@@ -139,22 +136,17 @@ class DriverRegistryTest {
     @Test
     void aMistakeWhileItIsStartedIsAFailureLikeAnother() {
         AtomicBoolean wrong = new AtomicBoolean(true);
-        ScriptResolver folders =
-                new ScriptResolver(
-                        List.of(folder),
-                        owner -> {
-                            if (wrong.getAndSet(false)) {
-                                throw new IllegalStateException("a mistake");
-                            }
-                            return true;
-                        });
+        ScriptResolver folders = new ScriptResolver(List.of(folder), owner -> {
+            if (wrong.getAndSet(false)) {
+                throw new IllegalStateException("a mistake");
+            }
+            return true;
+        });
         try (DriverRegistry drivers = new DriverRegistry(folders, folder.resolve("data"))) {
             CompletableFuture<RunOutcome> first = new CompletableFuture<>();
             drivers.run(fake.asked(DOWN, "ip", "1", TIMEOUT), first::complete, lost -> {});
             assertThat(FakeDriver.reason(FakeDriver.ended(first)))
-                    .isEqualTo(
-                            "driver fake is not started: java.lang.IllegalStateException:"
-                                    + " a mistake");
+                    .isEqualTo("driver fake is not started: java.lang.IllegalStateException:" + " a mistake");
             CompletableFuture<RunOutcome> second = new CompletableFuture<>();
             drivers.run(fake.asked(DOWN, "ip", "1", TIMEOUT), second::complete, lost -> {});
             assertThat(FakeDriver.ended(second)).isInstanceOf(RunOutcome.Succeeded.class);
@@ -168,10 +160,9 @@ class DriverRegistryTest {
 
         await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost)
-                .containsExactly(
-                        ("ip %s: driver fake says more than 1000 lines a second that are not"
-                                        + " understood, and is ended")
-                                .formatted(datum));
+                .containsExactly(("ip %s: driver fake says more than 1000 lines a second that are not"
+                                + " understood, and is ended")
+                        .formatted(datum));
         assertThat(fake.down("ip", datum)).isInstanceOf(RunOutcome.Succeeded.class);
     }
 
@@ -227,8 +218,7 @@ class DriverRegistryTest {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
         Files.setAttribute(Files.createFile(folder.resolve("data/fake.lock")), "unix:uid", 4242);
 
-        assertThat(FakeDriver.reason(fake.alive("ip", "1")))
-                .contains("another user made", "fake.lock");
+        assertThat(FakeDriver.reason(fake.alive("ip", "1"))).contains("another user made", "fake.lock");
     }
 
     /** Jobs inherit the folder, and some load code from there. Anybody may write to /tmp. */
@@ -269,8 +259,7 @@ class DriverRegistryTest {
     @Test
     void aDriverThatEndsBeforeItsHelloFailsWaitingRequests() throws IOException {
         fake.with("broken", "");
-        assertThat(FakeDriver.reason(fake.down("ip", "1")))
-                .isEqualTo("driver fake has ended, with exit code 3");
+        assertThat(FakeDriver.reason(fake.down("ip", "1"))).isEqualTo("driver fake has ended, with exit code 3");
 
         Files.delete(folder.resolve("broken"));
         assertThat(fake.down("ip", "1")).isInstanceOf(RunOutcome.Succeeded.class);
@@ -322,9 +311,7 @@ class DriverRegistryTest {
         fake.with("waited", "");
 
         assertThat(FakeDriver.reason(fake.down("ip", "1")))
-                .isEqualTo(
-                        "driver fake waited for its former process, and has said nothing for"
-                                + " 1000 ms");
+                .isEqualTo("driver fake waited for its former process, and has said nothing for" + " 1000 ms");
     }
 
     @Test

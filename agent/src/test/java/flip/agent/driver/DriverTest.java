@@ -20,14 +20,10 @@ import org.junit.jupiter.api.Test;
 class DriverTest {
     private static final Duration ANSWER_TIMEOUT = Duration.ofMillis(250);
     private static final Duration LONG = Duration.ofHours(1);
-    private static final Directive HANGS =
-            new Directive.Replace("does not answer within 250 ms", true);
+    private static final Directive HANGS = new Directive.Replace("does not answer within 250 ms", true);
 
     private final Driver driver =
-            new Driver(
-                    "fake",
-                    DriverTimeouts.DEFAULT.reply(),
-                    new FallbackRelease(Runnable::run, Runnable::run));
+            new Driver("fake", DriverTimeouts.DEFAULT.reply(), new FallbackRelease(Runnable::run, Runnable::run));
     private final List<String> told = new ArrayList<>();
     private long now = System.nanoTime();
 
@@ -55,10 +51,7 @@ class DriverTest {
     }
 
     private void answers(long request, String rest) {
-        assertThat(
-                        driver.onMessage(
-                                new DriverMessage.Answer(request, DriverMessage.Verdict.OK, rest),
-                                now))
+        assertThat(driver.onMessage(new DriverMessage.Answer(request, DriverMessage.Verdict.OK, rest), now))
                 .isTrue();
     }
 
@@ -70,18 +63,17 @@ class DriverTest {
     }
 
     private void run(Verb verb) {
-        Run run =
-                new Run(
-                        7,
-                        "ip",
-                        "a",
-                        verb,
-                        new ResourceAgent.Driver("fake"),
-                        "{}",
-                        ImmutableSortedMap.of(),
-                        LONG,
-                        LONG,
-                        Supervision.NONE);
+        Run run = new Run(
+                7,
+                "ip",
+                "a",
+                verb,
+                new ResourceAgent.Driver("fake"),
+                "{}",
+                ImmutableSortedMap.of(),
+                LONG,
+                LONG,
+                Supervision.NONE);
         driver.run(run, ended -> told.add(ended.toString()), lost -> told.add(lost), now);
     }
 
@@ -114,8 +106,7 @@ class DriverTest {
         isReady();
         driver.renew("ip", now + Duration.ofMillis(900).toNanos(), now);
         run(Verb.ALIVE);
-        assertThat(now())
-                .contains(new Directive.Send("2 clock"), new Directive.Send("3 alive ip a {}"));
+        assertThat(now()).contains(new Directive.Send("2 clock"), new Directive.Send("3 alive ip a {}"));
         answers(3, "");
         answers(2, "5000");
 

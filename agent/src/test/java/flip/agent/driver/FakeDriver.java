@@ -29,8 +29,7 @@ public final class FakeDriver implements AutoCloseable {
     public static final String NAME = "fake";
 
     /** The datum says how the driver should treat a request. */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             #!/bin/sh
             here=${0%/*}
             echo "$1" >>"$here/locks"
@@ -87,11 +86,8 @@ public final class FakeDriver implements AutoCloseable {
         this.folder = folder;
         Path script = Files.writeString(folder.resolve(NAME), SCRIPT);
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
-        drivers =
-                new DriverRegistry(
-                        new ScriptResolver(List.of(folder)),
-                        Files.createDirectories(folder.resolve("data")),
-                        timeouts);
+        drivers = new DriverRegistry(
+                new ScriptResolver(List.of(folder)), Files.createDirectories(folder.resolve("data")), timeouts);
     }
 
     FakeDriver with(String file, String text) throws IOException {
@@ -135,10 +131,7 @@ public final class FakeDriver implements AutoCloseable {
 
     CompletableFuture<RunOutcome> start(Run run) {
         CompletableFuture<RunOutcome> runOutcome = new CompletableFuture<>();
-        drivers.run(
-                run,
-                runOutcome::complete,
-                reason -> lost.add(run.system() + " " + run.datum() + ": " + reason));
+        drivers.run(run, runOutcome::complete, reason -> lost.add(run.system() + " " + run.datum() + ": " + reason));
         return runOutcome;
     }
 

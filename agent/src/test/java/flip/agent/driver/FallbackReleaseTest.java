@@ -33,12 +33,10 @@ class FallbackReleaseTest {
 
     @BeforeEach
     void acquire() {
-        fallback.use(
-                Optional.of(
-                        runs -> {
-                            runs.forEach(run -> cleaned.add(run.datum()));
-                            return cleanup.release(runs);
-                        }));
+        fallback.use(Optional.of(runs -> {
+            runs.forEach(run -> cleaned.add(run.datum()));
+            return cleanup.release(runs);
+        }));
         driver.renew("ip", now + LONG.toNanos(), now);
         startProcess();
         request(Verb.ALIVE, "a");
@@ -105,10 +103,9 @@ class FallbackReleaseTest {
 
     @Test
     void aFailedCleanupLeavesTheDownToTheNextProcess() {
-        cleanup =
-                runs -> {
-                    throw new IOException("no library");
-                };
+        cleanup = runs -> {
+            throw new IOException("no library");
+        };
         endProcess();
         request(Verb.DOWN, "a");
 
@@ -155,29 +152,23 @@ class FallbackReleaseTest {
     }
 
     private void request(Verb verb, String datum) {
-        Run run =
-                new Run(
-                        1,
-                        "ip",
-                        datum,
-                        verb,
-                        new ResourceAgent.Driver("fake"),
-                        "{}",
-                        ImmutableSortedMap.of(),
-                        LONG,
-                        LONG,
-                        Supervision.NONE);
-        driver.run(
-                run,
-                outcome -> outcomes.add(datum + " " + outcome.getClass().getSimpleName()),
-                lost -> {},
-                now);
+        Run run = new Run(
+                1,
+                "ip",
+                datum,
+                verb,
+                new ResourceAgent.Driver("fake"),
+                "{}",
+                ImmutableSortedMap.of(),
+                LONG,
+                LONG,
+                Supervision.NONE);
+        driver.run(run, outcome -> outcomes.add(datum + " " + outcome.getClass().getSimpleName()), lost -> {}, now);
         step();
     }
 
     private void answerLast() {
-        driver.onMessage(
-                DriverMessage.of(sent.get(sent.size() - 1).replaceFirst(" .*", " ok 1")), now);
+        driver.onMessage(DriverMessage.of(sent.get(sent.size() - 1).replaceFirst(" .*", " ok 1")), now);
         step();
     }
 

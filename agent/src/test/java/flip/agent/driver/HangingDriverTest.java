@@ -22,7 +22,9 @@ class HangingDriverTest {
     private static final Duration SHORT = Duration.ofMillis(500);
     private static final Duration GRACE = Duration.ofMillis(200);
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeDriver fake;
 
     @BeforeEach
@@ -47,10 +49,7 @@ class HangingDriverTest {
     void aDriverThatDoesNotAnswerIsKilledAndLosesItsData() {
         fake.alive("ip", "1");
 
-        assertThat(
-                        FakeDriver.reason(
-                                FakeDriver.ended(
-                                        fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)))))
+        assertThat(FakeDriver.reason(FakeDriver.ended(fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)))))
                 .isEqualTo("driver fake does not answer within 500 ms, and is ended");
         await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
         assertThat(fake.lost).allMatch(line -> line.startsWith("ip 1: driver fake"));
@@ -64,19 +63,18 @@ class HangingDriverTest {
         fake.alive("ip", "1");
         long former = fake.pids().get(0);
         fake.drivers.use(Set.of(FakeDriver.NAME), SHORT);
-        assertThat(new ProcessBuilder("kill", "-STOP", "" + former).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("kill", "-STOP", "" + former).start().waitFor())
+                .isZero();
 
         await().atMost(TIMEOUT).until(() -> fake.lost.size() == 1);
-        assertThat(fake.lost)
-                .containsExactly("ip 1: driver fake does not answer within 500 ms, and is ended");
+        assertThat(fake.lost).containsExactly("ip 1: driver fake does not answer within 500 ms, and is ended");
         assertThat(fake.down("ip", "1")).isInstanceOf(RunOutcome.Succeeded.class);
         await().atMost(TIMEOUT).until(() -> ProcessHandle.of(former).isEmpty());
     }
 
     @Test
     void aRunThatIsCancelledHasItsGraceToBeAnswered() {
-        CompletableFuture<RunOutcome> runOutcome =
-                fake.start(fake.asked(ALIVE, "ip", "silent", Duration.ofHours(1)));
+        CompletableFuture<RunOutcome> runOutcome = fake.start(fake.asked(ALIVE, "ip", "silent", Duration.ofHours(1)));
         fake.awaitHeard("alive ip silent {\"a\":1}");
 
         assertThat(fake.drivers.cancel(1, GRACE)).isTrue();
@@ -89,8 +87,7 @@ class HangingDriverTest {
     void theNextProcessReleasesWhenTheGraceOfAHungRunIsOver() throws IOException {
         useEndlessExitTimeout();
         fake.alive("ip", "1");
-        CompletableFuture<RunOutcome> runOutcome =
-                fake.start(fake.asked(ALIVE, "ip", "hangs", Duration.ofHours(1)));
+        CompletableFuture<RunOutcome> runOutcome = fake.start(fake.asked(ALIVE, "ip", "hangs", Duration.ofHours(1)));
         fake.awaitHeard("alive ip hangs {\"a\":1}");
 
         assertThat(fake.drivers.cancel(2, GRACE)).isTrue();
@@ -110,7 +107,8 @@ class HangingDriverTest {
 
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
         assertThat(fake.pids()).hasSize(2);
-        assertThat(fake.heard().stream().filter("down ip sticks {\"a\":1}"::equals)).hasSize(2);
+        assertThat(fake.heard().stream().filter("down ip sticks {\"a\":1}"::equals))
+                .hasSize(2);
         assertThat(fake.lost).anyMatch(line -> line.startsWith("ip 2: "));
     }
 
@@ -118,8 +116,7 @@ class HangingDriverTest {
     @Test
     void aDownThatIsHurriedOnItsWayIsAskedOfAnotherProcessWhenItIsNotAnsweredSoon() {
         fake.alive("ip", "sticks");
-        CompletableFuture<RunOutcome> down =
-                fake.start(fake.asked(DOWN, "ip", "sticks", Duration.ofHours(1)));
+        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "sticks", Duration.ofHours(1)));
         fake.awaitHeard("down ip sticks {\"a\":1}");
 
         fake.drivers.hurry(2, GRACE);
@@ -132,10 +129,8 @@ class HangingDriverTest {
     @Test
     void aDownThatIsHurriedAndAnsweredInTimeEndsNoDriver() {
         fake.alive("ip", "1");
-        CompletableFuture<RunOutcome> held =
-                fake.start(fake.asked(ALIVE, "ip", "held", Duration.ofHours(1)));
-        CompletableFuture<RunOutcome> down =
-                fake.start(fake.asked(DOWN, "ip", "1", Duration.ofHours(1)));
+        CompletableFuture<RunOutcome> held = fake.start(fake.asked(ALIVE, "ip", "held", Duration.ofHours(1)));
+        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "1", Duration.ofHours(1)));
         fake.awaitHeard("alive ip held {\"a\":1}");
 
         fake.drivers.hurry(3, TIMEOUT);
@@ -152,8 +147,7 @@ class HangingDriverTest {
         fake.alive("ip", "1");
         FakeDriver.ended(fake.start(fake.asked(ALIVE, "ip", "hangs", SHORT)));
 
-        CompletableFuture<RunOutcome> down =
-                fake.start(fake.asked(DOWN, "ip", "1", TIMEOUT, Duration.ofSeconds(10)));
+        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "1", TIMEOUT, Duration.ofSeconds(10)));
 
         assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
     }

@@ -23,7 +23,9 @@ class LeasedDriverTest {
     private static final Duration SHORT = Duration.ofMillis(500);
     private static final Duration LONG = Duration.ofHours(1);
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeDriver fake;
 
     @BeforeEach
@@ -48,8 +50,7 @@ class LeasedDriverTest {
 
     private static double uptimeMillis() throws IOException {
         return 1000
-                * Double.parseDouble(
-                        Files.readString(Path.of("/proc/uptime")).replaceFirst(" .*\\n", ""));
+                * Double.parseDouble(Files.readString(Path.of("/proc/uptime")).replaceFirst(" .*\\n", ""));
     }
 
     @Test
@@ -68,8 +69,9 @@ class LeasedDriverTest {
         fake.down("my ip", "1");
         double after = uptimeMillis() + UPTIME_STEP_MILLIS;
 
-        List<String> heard =
-                fake.heard().stream().filter(line -> !line.startsWith("renew ip ")).toList();
+        List<String> heard = fake.heard().stream()
+                .filter(line -> !line.startsWith("renew ip "))
+                .toList();
         assertThat(heard)
                 .extracting(line -> line.replaceFirst(" .*", ""))
                 .containsExactly("clock", "renew", "alive", "renew", "down");
@@ -82,8 +84,7 @@ class LeasedDriverTest {
 
     @Test
     void aDriverAcquiresNothingWithoutAKnownLease() {
-        String why =
-                "driver fake is not asked: the lease of the system is over, or not known to it";
+        String why = "driver fake is not asked: the lease of the system is over, or not known to it";
         assertThat(unleased(fake.alive("other", "1"))).isEqualTo(why);
         fake.lease("other", Duration.ZERO);
         assertThat(unleased(fake.alive("other", "1"))).isEqualTo(why);

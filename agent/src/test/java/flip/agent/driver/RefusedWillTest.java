@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 /** A driver that does not take the last will. */
 class RefusedWillTest {
     private static final String NAME = "sulky";
-    private static final String REFUSED =
-            "WARN driver sulky does not take the last will: no room for it";
+    private static final String REFUSED = "WARN driver sulky does not take the last will: no room for it";
     private static final String HAS =
             "INFO driver sulky has the last will: if this agent dies, others take over at once";
     private static final Logger LOG = (Logger) LoggerFactory.getLogger("flip.will");
@@ -29,16 +28,15 @@ class RefusedWillTest {
     private final List<Event> events = new ArrayList<>();
     private final DriverLastWill will =
             new DriverLastWill(NAME, DriverTimeouts.DEFAULT.reply(), asked::add, fault -> {});
-    private final AppenderBase<ILoggingEvent> appender =
-            new AppenderBase<>() {
-                @Override
-                protected void append(ILoggingEvent entry) {
-                    String line = entry.getLevel() + " " + entry.getFormattedMessage();
-                    if (line.contains(NAME)) {
-                        logged.add(line);
-                    }
-                }
-            };
+    private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent entry) {
+            String line = entry.getLevel() + " " + entry.getFormattedMessage();
+            if (line.contains(NAME)) {
+                logged.add(line);
+            }
+        }
+    };
 
     @BeforeEach
     void isReady() {
@@ -95,7 +93,6 @@ class RefusedWillTest {
 
         assertThat(logged).isEmpty();
         assertThat(asked).isEmpty();
-        assertThat(events)
-                .containsExactly(new Event.DriverReady(NAME), new Event.DriverEnded(NAME));
+        assertThat(events).containsExactly(new Event.DriverReady(NAME), new Event.DriverEnded(NAME));
     }
 }

@@ -20,8 +20,7 @@ import java.util.Queue;
 
 /** Cluster of one server, which is recorded. Its disk and scripts finish at once. */
 final class RecordedNode implements World {
-    static final String CONFIGURATION =
-            """
+    static final String CONFIGURATION = """
             {
               "quorum": 1, "gossip_interval": 1000, "ping_timeout": 1500, "mature": 0,
               "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]}},

@@ -46,7 +46,9 @@ class ReplayTest {
     /** For tests that change each byte. */
     private static final int FEW_STEPS = 6;
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private final StepRecorder stepRecorder = new StepRecorder();
     private final List<String> told = new ArrayList<>();
 
@@ -119,8 +121,7 @@ class ReplayTest {
 
         assertThat(replay(other)).isEqualTo(Verdict.DIFFERENT);
         assertThat(told).anyMatch(line -> line.matches("step \\d+ differs:"));
-        assertThat(told)
-                .anyMatch(line -> line.startsWith("  recorded: ") && line.contains("; persist "));
+        assertThat(told).anyMatch(line -> line.startsWith("  recorded: ") && line.contains("; persist "));
     }
 
     @Test
@@ -190,21 +191,14 @@ class ReplayTest {
         new RecordedNode(stepRecorder, 17).runs(SOME_STEPS);
         Path dump = dump("why");
 
-        assertRefused(
-                dump,
-                "flip-dump 6",
-                "flip-dump 1",
-                "begins with \"flip-dump 1\", and not with \"flip-dump 6\"");
+        assertRefused(dump, "flip-dump 6", "flip-dump 1", "begins with \"flip-dump 1\", and not with \"flip-dump 6\"");
         assertRefused(dump, "ticked", "stopped", "at line 3: unknown event stopped");
         assertRefused(dump, "end " + SOME_STEPS, "end 1", "60 steps, and then \"end 1\"");
         assertRefused(dump, "end " + SOME_STEPS + "\n", "", "is cut off after line");
         assertRefused(dump, "end " + SOME_STEPS, "end 60\nend 60", "60 steps, and then \"end 60\"");
         assertRefused(dump, " 0 0\n", " 1 00 0\n", "at line 2: ");
         assertRefused(
-                dump,
-                "22servers",
-                "22sorvers",
-                "begins with a configuration that this version of flip cannot read");
+                dump, "22servers", "22sorvers", "begins with a configuration that this version of flip cannot read");
         assertThatThrownBy(() -> replay(folder.resolve("nowhere")))
                 .isInstanceOf(DumpFormatException.class)
                 .hasMessageContaining("cannot be read");
@@ -213,51 +207,41 @@ class ReplayTest {
     @Test
     void eachKindOfEventIsReadAsItWasWritten() throws Exception {
         String text = "blanks, %41 + \"quotes\"\nand lines";
-        List<Event> events =
-                List.of(
-                        new Event.Ticked(),
-                        new Event.Persisted(7),
-                        new Event.Reported(
-                                ImmutableList.of(
-                                        new Event.Checked("ip", Fitness.UNFIT, text),
-                                        new Event.Checked("ip", Fitness.FIT, ""),
-                                        new Event.Checked("ip", Fitness.UNFIT, text))),
-                        new Event.RunEnded(8, new RunOutcome.Succeeded(Duration.ofMillis(3))),
-                        new Event.RunEnded(9, new RunOutcome.Failed(Duration.ZERO, text)),
-                        new Event.RunEnded(9, new RunOutcome.NotStarted(text)),
-                        new Event.RunEnded(9, new RunOutcome.Unleased(Duration.ZERO, text)),
-                        new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
-                        new Event.Lost("a system", "", Step.DRIVER, text),
-                        new Event.Removed("a system", text),
-                        new Event.LinksProbed(
-                                ImmutableList.of(
-                                        new LinkProbe(
-                                                text,
-                                                -1,
-                                                ImmutableSortedSet.of("ip"),
-                                                true,
-                                                ImmutableSortedSet.of(new ServerId("a"))))),
-                        new Event.Validated(3, ImmutableSortedSet.of("ip")),
-                        new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
-                        new Event.Found("a system", text),
-                        new Event.Failed("a system", "", Step.SCRIPTS, text),
-                        new Event.Propose(7, text),
-                        new Event.ContactsFound(text),
-                        new Event.Probed(text, -7, Optional.of(text)),
-                        new Event.Probed(text, 7, Optional.empty()),
-                        new Event.FenceEnded(
-                                new Fence(text, new ServerId("b"), new Incarnation(1, 2)), true),
-                        new Event.Checked(text, Fitness.UNFIT, "no carrier"),
-                        new Event.Checked(text, Fitness.FIT, ""),
-                        new Event.Contested("a system", "a datum", text),
-                        new Event.DriverReady(text),
-                        new Event.DriverEnded(text),
-                        new Event.WillTakenBack(text),
-                        new Event.ClockJumped(),
-                        new Event.ConfigRead(text),
-                        new Event.Recover(
-                                ImmutableSortedSet.of(new ServerId("b+%41"), new ServerId("d")), 7),
-                        new Event.Leave());
+        List<Event> events = List.of(
+                new Event.Ticked(),
+                new Event.Persisted(7),
+                new Event.Reported(ImmutableList.of(
+                        new Event.Checked("ip", Fitness.UNFIT, text),
+                        new Event.Checked("ip", Fitness.FIT, ""),
+                        new Event.Checked("ip", Fitness.UNFIT, text))),
+                new Event.RunEnded(8, new RunOutcome.Succeeded(Duration.ofMillis(3))),
+                new Event.RunEnded(9, new RunOutcome.Failed(Duration.ZERO, text)),
+                new Event.RunEnded(9, new RunOutcome.NotStarted(text)),
+                new Event.RunEnded(9, new RunOutcome.Unleased(Duration.ZERO, text)),
+                new Event.RunEnded(9, new RunOutcome.Cancelled(Duration.ofNanos(1))),
+                new Event.Lost("a system", "", Step.DRIVER, text),
+                new Event.Removed("a system", text),
+                new Event.LinksProbed(ImmutableList.of(new LinkProbe(
+                        text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a"))))),
+                new Event.Validated(3, ImmutableSortedSet.of("ip")),
+                new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
+                new Event.Found("a system", text),
+                new Event.Failed("a system", "", Step.SCRIPTS, text),
+                new Event.Propose(7, text),
+                new Event.ContactsFound(text),
+                new Event.Probed(text, -7, Optional.of(text)),
+                new Event.Probed(text, 7, Optional.empty()),
+                new Event.FenceEnded(new Fence(text, new ServerId("b"), new Incarnation(1, 2)), true),
+                new Event.Checked(text, Fitness.UNFIT, "no carrier"),
+                new Event.Checked(text, Fitness.FIT, ""),
+                new Event.Contested("a system", "a datum", text),
+                new Event.DriverReady(text),
+                new Event.DriverEnded(text),
+                new Event.WillTakenBack(text),
+                new Event.ClockJumped(),
+                new Event.ConfigRead(text),
+                new Event.Recover(ImmutableSortedSet.of(new ServerId("b+%41"), new ServerId("d")), 7),
+                new Event.Leave());
 
         for (Event event : events) {
             StringWriter line = new StringWriter();
@@ -269,10 +253,9 @@ class ReplayTest {
         events.forEach(event -> kinds.add(event.getClass().getSimpleName()));
         kinds.add("Received"); // Of a cluster, elsewhere.
         assertThat(kinds)
-                .isEqualTo(
-                        DumpLineCodec.records(Event.class)
-                                .map(Class::getSimpleName)
-                                .collect(Collectors.toCollection(TreeSet::new)));
+                .isEqualTo(DumpLineCodec.records(Event.class)
+                        .map(Class::getSimpleName)
+                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     @Test
@@ -280,8 +263,7 @@ class ReplayTest {
         stepRecorder.stepBegins(new Moment(1), new Event.Ticked());
         stepRecorder.stepEnded();
 
-        assertThatThrownBy(
-                        () -> stepRecorder.write(OutputStream.nullOutputStream(), "1", "a cause"))
+        assertThatThrownBy(() -> stepRecorder.write(OutputStream.nullOutputStream(), "1", "a cause"))
                 .isInstanceOf(IllegalStateException.class);
     }
 
@@ -320,8 +302,7 @@ class ReplayTest {
         return Files.write(folder.resolve("changed.dump.gz"), packed.toByteArray());
     }
 
-    private void assertRefused(Path file, String part, String other, String sentence)
-            throws IOException {
+    private void assertRefused(Path file, String part, String other, String sentence) throws IOException {
         Path wrong = changed(file, text -> text.replaceFirst(part, other));
         assertThatThrownBy(() -> replay(wrong))
                 .isInstanceOf(DumpFormatException.class)

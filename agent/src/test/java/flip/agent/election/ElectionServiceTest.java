@@ -67,23 +67,17 @@ class ElectionServiceTest {
         LineClient client = connect();
         client.send("{'op':'join','ref':1,'path':'/db','id':'web1','value':'é','ttl':60.5}");
 
-        assertThat(client.next("selected"))
-                .isEqualTo("{'event':'selected','ref':1,'token':'7000001'}");
+        assertThat(client.next("selected")).isEqualTo("{'event':'selected','ref':1,'token':'7000001'}");
         assertThat(client.ping()).isEqualTo(PERMIT);
         assertThat(client.send("{'op':'watch','ref':2,'path':'/db'}").next())
                 .isEqualTo(
                         "{'event':'changed','ref':2,'leader':{'id':'web1','value':'é','server':'a','token':'7000001'}}");
-        assertThat(client.send("{'op':'leave','ref':1}").next())
-                .isEqualTo("{'event':'left','ref':1}");
+        assertThat(client.send("{'op':'leave','ref':1}").next()).isEqualTo("{'event':'left','ref':1}");
         assertThat(client.next()).isEqualTo("{'event':'changed','ref':2,'leader':null}");
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
     {'op':'drain'}                               | op must be join, watch, leave or ping
     {'op':'ping'}                                | n must be a whole number from 0 to
     {'op':'ping','n':9007199254740992}           | 0 to 9007199254740991
@@ -137,10 +131,7 @@ class ElectionServiceTest {
 
     @Test
     void aLineMustBeInUtf8() {
-        assertThatThrownBy(
-                        () ->
-                                RequestParser.parse(
-                                        "{\"op\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1)))
+        assertThatThrownBy(() -> RequestParser.parse("{\"op\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1)))
                 .hasMessageContaining("UTF-8");
     }
 
@@ -175,8 +166,7 @@ class ElectionServiceTest {
         for (int ref = 2; ref <= 1000; ref++) {
             assertThat(client.next("selected")).contains("'ref':" + ref + ",");
         }
-        assertThat(client.send(join(1001)).next())
-                .contains("'ref':1001", "'limit'", "at most 1000");
+        assertThat(client.send(join(1001)).next()).contains("'ref':1001", "'limit'", "at most 1000");
     }
 
     @Test
@@ -184,13 +174,10 @@ class ElectionServiceTest {
         LineClient client = connect();
         client.send(join(1)).next("selected");
         CountDownLatch closed = new CountDownLatch(1);
-        service.bridge()
-                .attach(
-                        new FakeNode(
-                                task -> {
-                                    Uninterruptibles.awaitUninterruptibly(closed);
-                                    task.run();
-                                }));
+        service.bridge().attach(new FakeNode(task -> {
+            Uninterruptibles.awaitUninterruptibly(closed);
+            task.run();
+        }));
         try (EventJournal journal = new EventJournal(folder)) {
             Events.recordIn(journal);
 
@@ -199,11 +186,9 @@ class ElectionServiceTest {
             closed.countDown();
 
             await().atMost(TIMEOUT)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(journal.after(0))
-                                            .extracting(EventRecord::message)
-                                            .anyMatch(it -> it.endsWith("the program has left")));
+                    .untilAsserted(() -> assertThat(journal.after(0))
+                            .extracting(EventRecord::message)
+                            .anyMatch(it -> it.endsWith("the program has left")));
         }
     }
 
@@ -235,10 +220,7 @@ class ElectionServiceTest {
         client.send("{'op':'join','ref':1000,'path':'/db','ttl':2}");
 
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThatThrownBy(() -> client.send(PING))
-                                        .isInstanceOf(IOException.class));
+                .untilAsserted(() -> assertThatThrownBy(() -> client.send(PING)).isInstanceOf(IOException.class));
     }
 
     @Test
@@ -249,19 +231,15 @@ class ElectionServiceTest {
         service.bridge().stateChanged(NodeState.NONE);
 
         assertThat(client.next()).contains("'closed'", "left the cluster");
-        assertThat(connect().ping())
-                .startsWith("{'event':'wait','n':1,'reason':'no_quorum','message':");
+        assertThat(connect().ping()).startsWith("{'event':'wait','n':1,'reason':'no_quorum','message':");
     }
 
     @Test
     void anExceptionIsABrokenInvariant() throws Exception {
         RuntimeException fault = new IllegalStateException("a fault");
-        service.bridge()
-                .attach(
-                        new FakeNode(
-                                task -> {
-                                    throw fault;
-                                }));
+        service.bridge().attach(new FakeNode(task -> {
+            throw fault;
+        }));
 
         connect().send(PING);
 
@@ -273,10 +251,9 @@ class ElectionServiceTest {
         ElectionLoop loop = new ElectionLoop(broken::add);
         AtomicBoolean hasRun = new AtomicBoolean();
 
-        loop.execute(
-                () -> {
-                    throw new AssertionError("a fault");
-                });
+        loop.execute(() -> {
+            throw new AssertionError("a fault");
+        });
         assertThat(broken.take()).hasMessage("a fault");
         loop.close(() -> hasRun.set(true));
 
@@ -319,9 +296,7 @@ class ElectionServiceTest {
     void onlyTheUserAndTheGroupAreAdmitted() throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root gives files away");
         GroupPrincipal group =
-                folder.getFileSystem()
-                        .getUserPrincipalLookupService()
-                        .lookupPrincipalByGroupName("4242");
+                folder.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName("4242");
         Path shared = folder.resolve("new/shared");
         Path own = folder.resolve("own");
 
@@ -329,8 +304,7 @@ class ElectionServiceTest {
         ElectionSocket.open(own, folder, Optional.empty()).channel().close();
 
         assertThat(FileAccess.of(shared)).contains(new FileAccess(shared, 0, 4242, 0660));
-        assertThat(FileAccess.of(folder.resolve("new")))
-                .contains(new FileAccess(folder.resolve("new"), 0, 4242, 0750));
+        assertThat(FileAccess.of(folder.resolve("new"))).contains(new FileAccess(folder.resolve("new"), 0, 4242, 0750));
         assertThat(FileAccess.of(own).map(FileAccess::mode)).contains(0600);
     }
 
@@ -345,7 +319,6 @@ class ElectionServiceTest {
     }
 
     private static String join(int ref) {
-        return "{'op':'join','ref':%d,'path':'/%d','value':'%s','ttl':60}"
-                .formatted(ref, ref, "v".repeat(512));
+        return "{'op':'join','ref':%d,'path':'/%d','value':'%s','ttl':60}".formatted(ref, ref, "v".repeat(512));
     }
 }

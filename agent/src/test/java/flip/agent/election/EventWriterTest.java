@@ -40,13 +40,12 @@ class EventWriterTest {
                 writer.flush();
             }
             assertThat(UTF_8.decode(read.flip()).toString().stripLeading())
-                    .isEqualTo(
-                            lines(
-                                    changed(2, 100),
-                                    new ClientEvent.Left(2),
-                                    new ClientEvent.Permit(1),
-                                    changed(1, 100),
-                                    new ClientEvent.Selected(1, 100)));
+                    .isEqualTo(lines(
+                            changed(2, 100),
+                            new ClientEvent.Left(2),
+                            new ClientEvent.Permit(1),
+                            changed(1, 100),
+                            new ClientEvent.Selected(1, 100)));
             assertThat(writer.unreadBytes()).isZero();
         }
     }

@@ -36,9 +36,7 @@ class NodeBridgeTest {
         assertThat(events)
                 .hasSameSizeAs(queued)
                 .hasSize(NodeBridge.MAX_QUEUED_PACKETS + 1)
-                .containsOnly(
-                        new ElectionEvent.NodeChanged(NodeState.NONE),
-                        new ElectionEvent.Received(PACKET));
+                .containsOnly(new ElectionEvent.NodeChanged(NodeState.NONE), new ElectionEvent.Received(PACKET));
     }
 
     @Test

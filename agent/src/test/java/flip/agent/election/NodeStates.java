@@ -26,16 +26,15 @@ final class NodeStates {
         for (ServerId server : servers) {
             states.put(server, new ServerState(first, ServerState.State.UP, true));
         }
-        View view =
-                new View(
-                        1,
-                        1,
-                        7,
-                        new ConfigVersion(0, 0),
-                        Duration.ZERO,
-                        servers.length,
-                        new ServerStates(states),
-                        ImmutableSortedSet.of());
+        View view = new View(
+                1,
+                1,
+                7,
+                new ConfigVersion(0, 0),
+                Duration.ZERO,
+                servers.length,
+                new ServerStates(states),
+                ImmutableSortedSet.of());
         return new NodeState(view, first, true, true, false, servers.length, ImmutableSet.of());
     }
 }

@@ -25,49 +25,29 @@ public final class PacketsFuzz {
 
     /** Called by the fuzzer. */
     public static void fuzzerTestOneInput(byte[] input) {
-        Limits.hold(
-                input,
-                BYTES_EACH,
-                () -> {
-                    try {
-                        Packet packet = PacketCodec.decode(input);
-                        deliver(packet, NodeStates.A, NodeStates.B);
-                        deliver(packet, NodeStates.B, NodeStates.A);
-                    } catch (WireException e) {
-                        Limits.tell(e);
-                    }
-                });
+        Limits.hold(input, BYTES_EACH, () -> {
+            try {
+                Packet packet = PacketCodec.decode(input);
+                deliver(packet, NodeStates.A, NodeStates.B);
+                deliver(packet, NodeStates.B, NodeStates.A);
+            } catch (WireException e) {
+                Limits.tell(e);
+            }
+        });
     }
 
     private static void deliver(Packet packet, ServerId from, ServerId to) {
         FuzzElector elector = new FuzzElector(to, NODE);
         elector.step(
-                new ElectionEvent.Requested(
-                        1, new ClientRequest.Join(1, "/db", "", "", ElectionLimits.DEFAULT_TTL)));
+                new ElectionEvent.Requested(1, new ClientRequest.Join(1, "/db", "", "", ElectionLimits.DEFAULT_TTL)));
         long sequence = 0;
         for (Update update : packet.updates()) {
             sequence++;
-            elector.step(
-                    new ElectionEvent.Received(
-                            new Packet(
-                                    TERM,
-                                    from,
-                                    to,
-                                    Optional.empty(),
-                                    sequence,
-                                    sequence,
-                                    ImmutableList.of(update))));
+            elector.step(new ElectionEvent.Received(
+                    new Packet(TERM, from, to, Optional.empty(), sequence, sequence, ImmutableList.of(update))));
         }
-        elector.step(
-                new ElectionEvent.Received(
-                        new Packet(
-                                TERM,
-                                packet.from(),
-                                packet.to(),
-                                packet.relay(),
-                                packet.ack(),
-                                packet.sequence(),
-                                packet.updates())));
+        elector.step(new ElectionEvent.Received(new Packet(
+                TERM, packet.from(), packet.to(), packet.relay(), packet.ack(), packet.sequence(), packet.updates())));
         elector.step(new ElectionEvent.Disconnected(1));
         elector.advance(ElectionLimits.LOCK_DELAY);
     }

@@ -16,44 +16,31 @@ import org.junit.jupiter.api.Test;
 
 /** A client that was written for a release still works on the election socket. */
 class SocketCompatibilityTest {
-    private static final ImmutableMap<String, ClientRequest> REQUESTS =
-            ImmutableMap.of(
-                    "join",
-                            new ClientRequest.Join(
-                                    1, "/db", "web1", "10.0.0.1:5432", Duration.ofMillis(2500)),
-                    "join with defaults",
-                            new ClientRequest.Join(2, "/db", "", "", Duration.ofSeconds(10)),
-                    "watch", new ClientRequest.Watch(3, "/db"),
-                    "leave", new ClientRequest.Leave(1),
-                    "ping", new ClientRequest.Ping(4));
+    private static final ImmutableMap<String, ClientRequest> REQUESTS = ImmutableMap.of(
+            "join", new ClientRequest.Join(1, "/db", "web1", "10.0.0.1:5432", Duration.ofMillis(2500)),
+            "join with defaults", new ClientRequest.Join(2, "/db", "", "", Duration.ofSeconds(10)),
+            "watch", new ClientRequest.Watch(3, "/db"),
+            "leave", new ClientRequest.Leave(1),
+            "ping", new ClientRequest.Ping(4));
 
-    private static final ImmutableMap<String, ClientEvent> EVENTS =
-            ImmutableMap.of(
-                    "selected", new ClientEvent.Selected(1, 7_000_001),
-                    "changed",
-                            new ClientEvent.Changed(
-                                    1,
-                                    Optional.of(
-                                            new Leader(
-                                                    "web1",
-                                                    "10.0.0.1:5432",
-                                                    new ServerId("a"),
-                                                    7_000_001))),
-                    "vacant", new ClientEvent.Changed(1, Optional.empty()),
-                    "left", new ClientEvent.Left(1),
-                    "permit", new ClientEvent.Permit(4),
-                    "no quorum", new ClientEvent.Wait(4, ClientEvent.WaitReason.NO_QUORUM),
-                    "not up", new ClientEvent.Wait(4, ClientEvent.WaitReason.NOT_UP),
-                    "drained", new ClientEvent.Wait(4, ClientEvent.WaitReason.DRAINED),
-                    "invalid", new ClientEvent.Refused(1, ClientEvent.Refusal.BAD_PATH, 128),
-                    "limit", new ClientEvent.Refused(1, ClientEvent.Refusal.TOO_MANY_REFS, 1000));
+    private static final ImmutableMap<String, ClientEvent> EVENTS = ImmutableMap.of(
+            "selected", new ClientEvent.Selected(1, 7_000_001),
+            "changed",
+                    new ClientEvent.Changed(
+                            1, Optional.of(new Leader("web1", "10.0.0.1:5432", new ServerId("a"), 7_000_001))),
+            "vacant", new ClientEvent.Changed(1, Optional.empty()),
+            "left", new ClientEvent.Left(1),
+            "permit", new ClientEvent.Permit(4),
+            "no quorum", new ClientEvent.Wait(4, ClientEvent.WaitReason.NO_QUORUM),
+            "not up", new ClientEvent.Wait(4, ClientEvent.WaitReason.NOT_UP),
+            "drained", new ClientEvent.Wait(4, ClientEvent.WaitReason.DRAINED),
+            "invalid", new ClientEvent.Refused(1, ClientEvent.Refusal.BAD_PATH, 128),
+            "limit", new ClientEvent.Refused(1, ClientEvent.Refusal.TOO_MANY_REFS, 1000));
 
     @Test
     void eachRequestHasItsMeaning() throws Exception {
-        for (Release.Sample<ClientRequest> sample :
-                Release.samples("election-requests.txt", REQUESTS)) {
-            assertThat(RequestParser.parse(sample.text().getBytes(UTF_8)))
-                    .isEqualTo(sample.meaning());
+        for (Release.Sample<ClientRequest> sample : Release.samples("election-requests.txt", REQUESTS)) {
+            assertThat(RequestParser.parse(sample.text().getBytes(UTF_8))).isEqualTo(sample.meaning());
         }
 
         assertThat(REQUESTS.values())
@@ -64,8 +51,7 @@ class SocketCompatibilityTest {
     @Test
     void eachEventHasItsMembers() {
         for (Release.Sample<ClientEvent> sample : Release.samples("election-events.txt", EVENTS)) {
-            JsonFacts.assertIncludes(
-                    new String(EventEncoder.encode(sample.meaning()), UTF_8), sample.text());
+            JsonFacts.assertIncludes(new String(EventEncoder.encode(sample.meaning()), UTF_8), sample.text());
         }
 
         assertThat(EVENTS.values())

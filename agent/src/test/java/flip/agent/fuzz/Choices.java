@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Input of a fuzzer, read as choices. So a change of the input changes a choice. After the last
- * byte, each choice is the first option.
+ * Input of a fuzzer, read as choices. So a change of the input changes a choice. After the last byte, each choice is
+ * the first option.
  */
 final class Choices {
     /** Numbers at which errors are likely. */
@@ -54,9 +54,7 @@ final class Choices {
         return all.get(below(all.size()));
     }
 
-    /**
-     * Returns the honest number or one close to it most of the time, else an extreme one, or any.
-     */
+    /** Returns the honest number or one close to it most of the time, else an extreme one, or any. */
     long near(long honest) {
         return switch (below(8)) {
             case 4 -> honest + 1;

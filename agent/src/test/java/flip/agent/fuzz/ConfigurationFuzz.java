@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Fuzz test: any text is refused with a reason and a position, or is a configuration. A
- * configuration means the same on each server, and has a plan.
+ * Fuzz test: any text is refused with a reason and a position, or is a configuration. A configuration means the same on
+ * each server, and has a plan.
  */
 public final class ConfigurationFuzz {
     private static final Path FILE = Path.of("/nowhere/flip.json");
@@ -45,11 +45,8 @@ public final class ConfigurationFuzz {
         if (lenient instanceof ReadResult.Accepted accepted) {
             used(accepted.settings());
         } else {
-            expect(
-                    lenient.problems().stream().anyMatch(Problem::isError),
-                    "refused without an error");
-            ReadResult strict =
-                    ConfigurationFile.read(text, FILE, new LocalIdSource.Anyone(), true);
+            expect(lenient.problems().stream().anyMatch(Problem::isError), "refused without an error");
+            ReadResult strict = ConfigurationFile.read(text, FILE, new LocalIdSource.Anyone(), true);
             expect(strict instanceof ReadResult.Refused, "refused, unless read strictly");
         }
     }
@@ -59,7 +56,8 @@ public final class ConfigurationFuzz {
         expect(
                 problem.position().line() >= 0
                         && problem.position().line() <= lines
-                        && (problem.position().line() == 0) == (problem.position().column() == 0)
+                        && (problem.position().line() == 0)
+                                == (problem.position().column() == 0)
                         && problem.position().column() <= text.length() + 1
                         && !problem.what().isEmpty()
                         && !problem.what().contains("Exception"),
@@ -69,12 +67,11 @@ public final class ConfigurationFuzz {
 
     private static void used(Settings settings) {
         ClusterSpec clusterSpec = settings.clusterSpec();
-        expect(
-                clusterSpec.configuration().roster().find(settings.self()).isPresent(),
-                "its own server is none");
+        expect(clusterSpec.configuration().roster().find(settings.self()).isPresent(), "its own server is none");
         placed(clusterSpec);
         for (ServerId id : clusterSpec.configuration().roster().ids()) {
-            ClusterSpec agreed = new AgreedSpecReader(id).read(clusterSpec.configuration().text());
+            ClusterSpec agreed =
+                    new AgreedSpecReader(id).read(clusterSpec.configuration().text());
             expect(
                     agreed.configuration().equals(clusterSpec.configuration()),
                     id + " reads another configuration than was agreed to");
@@ -86,8 +83,7 @@ public final class ConfigurationFuzz {
 
     private static void placed(ClusterSpec clusterSpec) {
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            Map<String, ImmutableList<ServerId>> placed =
-                    Placement.of(spec, PlanPreview.allUp(clusterSpec));
+            Map<String, ImmutableList<ServerId>> placed = Placement.of(spec, PlanPreview.allUp(clusterSpec));
             for (DataGroup group : spec.groups()) {
                 List<ServerId> owners = Objects.requireNonNull(placed.get(group.name()));
                 boolean replicated = spec.kind() == SystemSpec.Kind.REPLICATE;
@@ -106,9 +102,7 @@ public final class ConfigurationFuzz {
             ClusterSpec clusterSpec = new AgreedSpecReader(new ServerId("a")).read(text);
             placed(clusterSpec);
         } catch (IllegalArgumentException e) {
-            expect(
-                    e.getClass() == IllegalArgumentException.class && e.getMessage() != null,
-                    e.toString());
+            expect(e.getClass() == IllegalArgumentException.class && e.getMessage() != null, e.toString());
         }
     }
 

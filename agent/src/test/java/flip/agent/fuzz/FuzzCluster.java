@@ -47,19 +47,13 @@ final class FuzzCluster {
     FuzzCluster(List<String> names) {
         for (String name : names) {
             ServerId id = new ServerId(name);
-            fuzzNodes.put(
-                    id,
-                    new FuzzNode(this, id, FILES.computeIfAbsent(id, FuzzCluster::clusterSpec)));
+            fuzzNodes.put(id, new FuzzNode(this, id, FILES.computeIfAbsent(id, FuzzCluster::clusterSpec)));
         }
     }
 
     private static ClusterSpec clusterSpec(ServerId self) {
-        ReadResult readResult =
-                ConfigurationFile.read(
-                        FuzzTexts.FIRST,
-                        Path.of("/etc/flip/flip.json"),
-                        new LocalIdSource.Named(self.value()),
-                        false);
+        ReadResult readResult = ConfigurationFile.read(
+                FuzzTexts.FIRST, Path.of("/etc/flip/flip.json"), new LocalIdSource.Named(self.value()), false);
         if (readResult instanceof ReadResult.Accepted accepted) {
             return accepted.settings().clusterSpec();
         }

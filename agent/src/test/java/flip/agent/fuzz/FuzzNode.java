@@ -27,16 +27,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One simulated server: its node, and everything that outlives the node. All messages and states go
- * through bytes, as in the agent.
+ * One simulated server: its node, and everything that outlives the node. All messages and states go through bytes, as
+ * in the agent.
  */
 final class FuzzNode implements World {
     private static final Duration DISK = Duration.ofMillis(2);
     private static final Duration SCRIPT = Duration.ofMillis(5);
 
-    /**
-     * A state that is wrong may be written. One that cannot be read back would stop the next start.
-     */
+    /** A state that is wrong may be written. One that cannot be read back would stop the next start. */
     private Optional<PersistentState> disk = Optional.empty();
 
     private final FuzzCluster fuzzCluster;
@@ -84,16 +82,14 @@ final class FuzzNode implements World {
     void starts() {
         life++;
         ended.clear();
-        node =
-                Optional.of(
-                        new Node(
-                                id,
-                                file,
-                                FuzzCluster.reader(id),
-                                disk,
-                                new SplittableRandom(id.value().hashCode() + 31L * life),
-                                fuzzCluster.now(),
-                                Rules.ALL));
+        node = Optional.of(new Node(
+                id,
+                file,
+                FuzzCluster.reader(id),
+                disk,
+                new SplittableRandom(id.value().hashCode() + 31L * life),
+                fuzzCluster.now(),
+                Rules.ALL));
         step(new Event.Ticked());
     }
 
@@ -115,36 +111,31 @@ final class FuzzNode implements World {
     }
 
     void step(Event event) {
-        node.ifPresent(
-                present -> {
-                    present.step(fuzzCluster.now(), event, this);
-                    wake(present);
-                });
+        node.ifPresent(present -> {
+            present.step(fuzzCluster.now(), event, this);
+            wake(present);
+        });
     }
 
     private void wake(Node present) {
         Moment wakeAt = present.wakeAt();
         if (!wakeAt.equals(Moment.FOREVER)) {
-            mine(
-                    Moment.later(wakeAt, fuzzCluster.now()).since(fuzzCluster.now()),
-                    () -> {
-                        if (!present.wakeAt().isAfter(fuzzCluster.now())) {
-                            step(new Event.Ticked());
-                        }
-                    });
+            mine(Moment.later(wakeAt, fuzzCluster.now()).since(fuzzCluster.now()), () -> {
+                if (!present.wakeAt().isAfter(fuzzCluster.now())) {
+                    step(new Event.Ticked());
+                }
+            });
         }
     }
 
     /** Runs a task later, if this run of the server still lasts. */
     private void mine(Duration delay, Runnable what) {
         int present = life;
-        fuzzCluster.after(
-                delay,
-                () -> {
-                    if (life == present) {
-                        what.run();
-                    }
-                });
+        fuzzCluster.after(delay, () -> {
+            if (life == present) {
+                what.run();
+            }
+        });
     }
 
     @Override
@@ -168,12 +159,10 @@ final class FuzzNode implements World {
     @Override
     public void persist(PersistentState persistentState, long number) {
         byte[] bytes = Wire.encodeState(persistentState);
-        mine(
-                DISK,
-                () -> {
-                    disk = Optional.of(read(bytes));
-                    step(new Event.Persisted(number));
-                });
+        mine(DISK, () -> {
+            disk = Optional.of(read(bytes));
+            step(new Event.Persisted(number));
+        });
     }
 
     private static PersistentState read(byte[] bytes) {
@@ -187,9 +176,7 @@ final class FuzzNode implements World {
     @Override
     public void run(Run run) {
         RunOutcome runOutcome =
-                scriptsFail
-                        ? new RunOutcome.Failed(SCRIPT, "exit code 1")
-                        : new RunOutcome.Succeeded(SCRIPT);
+                scriptsFail ? new RunOutcome.Failed(SCRIPT, "exit code 1") : new RunOutcome.Succeeded(SCRIPT);
         mine(SCRIPT, () -> scriptEnded(run.id(), runOutcome));
     }
 

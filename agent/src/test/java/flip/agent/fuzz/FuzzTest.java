@@ -76,9 +76,7 @@ class FuzzTest {
         Set<Class<?>> kinds = new LinkedHashSet<>();
         for (Path file : Target.PACKETS.corpus()) {
             if (!file.endsWith("grant-without-token")) {
-                PacketCodec.decode(Files.readAllBytes(file))
-                        .updates()
-                        .forEach(it -> kinds.add(it.getClass()));
+                PacketCodec.decode(Files.readAllBytes(file)).updates().forEach(it -> kinds.add(it.getClass()));
             }
         }
 
@@ -126,11 +124,7 @@ class FuzzTest {
         byte[] input = random.nextBoolean() ? both : one.clone();
         for (int left = input.length == 0 ? 0 : random.nextInt(6); left > 0; left--) {
             int place = random.nextInt(input.length);
-            input[place] =
-                    (byte)
-                            (random.nextBoolean()
-                                    ? random.nextInt()
-                                    : input[place] ^ 1 << random.nextInt(8));
+            input[place] = (byte) (random.nextBoolean() ? random.nextInt() : input[place] ^ 1 << random.nextInt(8));
         }
         return Arrays.copyOf(input, Math.min(input.length, longest));
     }

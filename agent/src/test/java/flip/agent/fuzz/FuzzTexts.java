@@ -18,29 +18,25 @@ final class FuzzTexts {
 
     static final String FIRST = of(1, 2, "192.0.2.1", servers("a", "b", "c") + notVoting("d"));
 
-    private static final String CHANGED =
-            of(2, 2, "192.0.2.9", servers("a", "b", "c") + notVoting("d"));
+    private static final String CHANGED = of(2, 2, "192.0.2.9", servers("a", "b", "c") + notVoting("d"));
     private static final String WITHOUT_C = of(3, 2, "192.0.2.1", servers("a", "b", "d"));
-    private static final String WITHOUT_A =
-            of(4, 2, "192.0.2.1", servers("b", "c") + notVoting("d"));
-    private static final String MORE =
-            of(5, 3, "192.0.2.1", servers("a", "b", "c", "e", "f") + notVoting("d"));
+    private static final String WITHOUT_A = of(4, 2, "192.0.2.1", servers("b", "c") + notVoting("d"));
+    private static final String MORE = of(5, 3, "192.0.2.1", servers("a", "b", "c", "e", "f") + notVoting("d"));
     private static final String LAST =
             of(ClusterConfig.MAX_VERSION, 1, "192.0.2.1", servers("a", "b") + notVoting("d"));
 
-    static final List<String> ALL =
-            List.of(
-                    FIRST,
-                    CHANGED,
-                    WITHOUT_C,
-                    WITHOUT_A,
-                    MORE,
-                    LAST,
-                    "",
-                    "{}",
-                    "[[[",
-                    "{\"version\": 7}",
-                    FIRST.substring(0, FIRST.length() / 2));
+    static final List<String> ALL = List.of(
+            FIRST,
+            CHANGED,
+            WITHOUT_C,
+            WITHOUT_A,
+            MORE,
+            LAST,
+            "",
+            "{}",
+            "[[[",
+            "{\"version\": 7}",
+            FIRST.substring(0, FIRST.length() / 2));
 
     /** All texts, as a server that can read them would propose them. */
     static final List<Offer> OFFERS = ALL.stream().map(FuzzTexts::offer).toList();
@@ -49,7 +45,8 @@ final class FuzzTexts {
 
     private static Offer offer(String text) {
         try {
-            ClusterConfig read = new AgreedSpecReader(new ServerId("a")).read(text).configuration();
+            ClusterConfig read =
+                    new AgreedSpecReader(new ServerId("a")).read(text).configuration();
             return new Offer(read.version(), read.digest(), read.text());
         } catch (IllegalArgumentException e) {
             // A hostile server may name any version and digest.
@@ -90,7 +87,6 @@ final class FuzzTexts {
                   "data": ["%s", "192.0.2.2", {"id": "192.0.2.3", "prefer": "b"}]},
            "job": {"type": "singleton", "alive": "u", "down": "d", "data": ["one", "two"]},
            "all": {"type": "replicated", "alive": "u", "down": "d", "data": ["x"]}}}}
-        """
-                .formatted(version, quorum, servers, datum);
+        """.formatted(version, quorum, servers, datum);
     }
 }

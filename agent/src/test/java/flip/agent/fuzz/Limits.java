@@ -17,8 +17,8 @@ public final class Limits {
     private Limits() {}
 
     /**
-     * Runs a task. Fails if it takes more than some seconds of processor time, or more memory than
-     * this for each byte of the input.
+     * Runs a task. Fails if it takes more than some seconds of processor time, or more memory than this for each byte
+     * of the input.
      */
     public static void hold(byte[] input, int bytesEach, Runnable what) {
         long limitBytes = FREE_BYTES + (long) bytesEach * input.length;
@@ -28,9 +28,8 @@ public final class Limits {
             cost = costOf(what);
         }
         if (!cost.isWithin(limitBytes)) {
-            throw new AssertionError(
-                    "%d bytes took %s, which may be %d bytes in %s"
-                            .formatted(input.length, cost, limitBytes, MAX_LENGTH));
+            throw new AssertionError("%d bytes took %s, which may be %d bytes in %s"
+                    .formatted(input.length, cost, limitBytes, MAX_LENGTH));
         }
     }
 

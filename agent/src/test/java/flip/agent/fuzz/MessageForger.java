@@ -35,8 +35,9 @@ import java.util.function.Supplier;
 
 /** Makes messages that are well formed and fresh, but false. */
 final class MessageForger {
-    private static final List<ServerId> NAMES =
-            List.of("a", "b", "c", "d", "e", "stranger").stream().map(ServerId::new).toList();
+    private static final List<ServerId> NAMES = List.of("a", "b", "c", "d", "e", "stranger").stream()
+            .map(ServerId::new)
+            .toList();
     private static final List<String> LOTS = List.of("192.0.2.1", "192.0.2.2", "job", "x", "");
 
     private final Choices choices;
@@ -49,10 +50,7 @@ final class MessageForger {
 
     /** Makes a message to this node in the name of another server. */
     Message message(FuzzNode victim, ServerId sender) {
-        Optional<Header> truth =
-                fuzzCluster.fuzzNode(sender.value()) == null
-                        ? Optional.empty()
-                        : said(sender, victim);
+        Optional<Header> truth = fuzzCluster.fuzzNode(sender.value()) == null ? Optional.empty() : said(sender, victim);
         Header header = header(victim, sender, truth);
         return new Message(header, body(victim, sender, header, 0));
     }
@@ -78,17 +76,13 @@ final class MessageForger {
                 choices.near(view.epoch()),
                 choices.near(truth.map(Header::settled).orElse(0L)),
                 new ConfigVersion(
-                        choices.near(
-                                offer.map(FuzzTexts.Offer::version)
-                                        .orElse(view.configVersion().version())),
-                        choices.near(
-                                offer.map(FuzzTexts.Offer::digest)
-                                        .orElse(view.configVersion().digest()))),
+                        choices.near(offer.map(FuzzTexts.Offer::version)
+                                .orElse(view.configVersion().version())),
+                        choices.near(offer.map(FuzzTexts.Offer::digest)
+                                .orElse(view.configVersion().digest()))),
                 wants,
                 choices.once(2),
-                choices.once(2)
-                        ? ImmutableSet.of()
-                        : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
+                choices.once(2) ? ImmutableSet.of() : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE);
@@ -103,15 +97,14 @@ final class MessageForger {
         return switch (choices.below(depth == 0 ? 17 : 2)) {
             case 0 -> new Message.Ping();
             case 1 ->
-                    new Message.Ack(
-                            choices.near(
-                                    victim.lastSaid(sender).map(Header::sequenceNumber).orElse(0L)),
-                            grant(known));
+                new Message.Ack(
+                        choices.near(victim.lastSaid(sender)
+                                .map(Header::sequenceNumber)
+                                .orElse(0L)),
+                        grant(known));
             case 2 -> relay(victim, sender, header);
             case 3 -> new Message.Prepare(round(known), list(4, () -> change(known)));
-            case 4 ->
-                    new Message.Promised(
-                            round(known), ballot(), like(known), like(known), list(4, this::vote));
+            case 4 -> new Message.Promised(round(known), ballot(), like(known), like(known), list(4, this::vote));
             case 5 -> new Message.Accept(round(known), like(known));
             case 6 -> new Message.Accepted(round(known));
             case 7 -> new Message.Refused(round(known), ballot());
@@ -121,18 +114,12 @@ final class MessageForger {
             case 11 -> {
                 FuzzTexts.Offer offer = choices.of(FuzzTexts.OFFERS);
                 yield new Message.ConfigurationOffered(
-                        new ConfigVersion(
-                                choices.near(offer.version()), choices.near(offer.digest())),
-                        offer.text());
+                        new ConfigVersion(choices.near(offer.version()), choices.near(offer.digest())), offer.text());
             }
             case 12 ->
-                    new Message.ExclusionRequest(
-                            choices.near(header.incarnation()),
-                            list(4, this::exclusion),
-                            conditions());
-            case 13 ->
-                    new Message.RecoveryAsked(
-                            recovery(known), near(known.configVersion()), choices.once(2));
+                new Message.ExclusionRequest(
+                        choices.near(header.incarnation()), list(4, this::exclusion), conditions());
+            case 13 -> new Message.RecoveryAsked(recovery(known), near(known.configVersion()), choices.once(2));
             case 14 -> new Message.RecoveryAnswered(choices.any(), choices.once(2), "no");
             case 15 -> new Message.LastWill();
             default -> said();
@@ -152,7 +139,9 @@ final class MessageForger {
 
     private ImmutableList<Long> formers(View known) {
         return ImmutableList.<Long>builder()
-                .addAll(known.recoveryHistory().formerClusterIds().stream().limit(8).toList())
+                .addAll(known.recoveryHistory().formerClusterIds().stream()
+                        .limit(8)
+                        .toList())
                 .add(choices.near(known.clusterId()))
                 .build();
     }
@@ -160,8 +149,7 @@ final class MessageForger {
     private Message.Body relay(FuzzNode victim, ServerId sender, Header header) {
         ServerId target = choices.once(2) ? choices.of(NAMES) : victim.id();
         ServerId of = choices.once(2) ? choices.of(NAMES) : sender;
-        Optional<Header> truth =
-                fuzzCluster.fuzzNode(of.value()) == null ? Optional.empty() : said(of, victim);
+        Optional<Header> truth = fuzzCluster.fuzzNode(of.value()) == null ? Optional.empty() : said(of, victim);
         Header inner = of.equals(sender) ? header : header(victim, of, truth);
         return new Message.Relay(target, new Message(inner, body(victim, of, inner, 1)));
     }
@@ -178,8 +166,7 @@ final class MessageForger {
                 return prepare.round();
             }
         }
-        return new Round(
-                choices.near(known.clusterId()), choices.near(known.generation()), ballot());
+        return new Round(choices.near(known.clusterId()), choices.near(known.generation()), ballot());
     }
 
     private Ballot ballot() {
@@ -208,10 +195,7 @@ final class MessageForger {
     private Change change(View known) {
         ServerId server = choices.of(NAMES);
         ServerState serverState =
-                known.stateOf(server)
-                        .orElse(
-                                new ServerState(
-                                        new Incarnation(0, 0), ServerState.State.OUT, false));
+                known.stateOf(server).orElse(new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false));
         Incarnation incarnation = near(serverState.incarnation());
         ConfigVersion configVersion = near(known.configVersion());
         return switch (choices.below(8)) {
@@ -222,28 +206,23 @@ final class MessageForger {
             case 4 -> new Change.Configure(configVersion);
             case 5 -> new Change.Exclude(exclusion());
             case 6 ->
-                    choices.once(2)
-                            ? new Change.Include(exclusion())
-                            : new Change.SetConditions(choices.of(NAMES), conditions());
+                choices.once(2)
+                        ? new Change.Include(exclusion())
+                        : new Change.SetConditions(choices.of(NAMES), conditions());
             default -> new Change.Form(configVersion);
         };
     }
 
     private Incarnation near(Incarnation incarnation) {
-        return new Incarnation(
-                choices.near(incarnation.identity()), choices.near(incarnation.number()));
+        return new Incarnation(choices.near(incarnation.identity()), choices.near(incarnation.number()));
     }
 
     private ConfigVersion near(ConfigVersion configVersion) {
-        return new ConfigVersion(
-                choices.near(configVersion.version()), choices.near(configVersion.digest()));
+        return new ConfigVersion(choices.near(configVersion.version()), choices.near(configVersion.digest()));
     }
 
     private Exclusion exclusion() {
-        return new Exclusion(
-                choices.of(NAMES),
-                choices.of(List.of("ip", "job", "all", "none")),
-                choices.of(LOTS));
+        return new Exclusion(choices.of(NAMES), choices.of(List.of("ip", "job", "all", "none")), choices.of(LOTS));
     }
 
     /** Changes a view. */
@@ -275,9 +254,7 @@ final class MessageForger {
                 ImmutableSortedMap.of(choices.of(NAMES), conditions()),
                 choices.once(4)
                         ? new RecoveryHistory(
-                                formers(known),
-                                7,
-                                ImmutableSortedSet.copyOf(list(2, () -> choices.of(NAMES))))
+                                formers(known), 7, ImmutableSortedSet.copyOf(list(2, () -> choices.of(NAMES))))
                         : known.recoveryHistory());
     }
 
@@ -293,18 +270,10 @@ final class MessageForger {
         String system = exclusion().system();
         return new ServerConditions(
                 ImmutableSortedMap.of(
-                        system,
-                        new HealthCondition(
-                                choices.of(List.of(Fitness.values())), "no", choices.once(2))),
+                        system, new HealthCondition(choices.of(List.of(Fitness.values())), "no", choices.once(2))),
                 ImmutableSortedSet.copyOf(list(2, () -> system)),
-                ImmutableSortedSet.copyOf(
-                        list(
-                                2,
-                                () ->
-                                        new Fence(
-                                                system,
-                                                choices.of(NAMES),
-                                                new Incarnation(
-                                                        choices.any(), choices.below(9))))));
+                ImmutableSortedSet.copyOf(list(
+                        2,
+                        () -> new Fence(system, choices.of(NAMES), new Incarnation(choices.any(), choices.below(9))))));
     }
 }

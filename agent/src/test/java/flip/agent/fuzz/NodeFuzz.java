@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Fuzz test: a server with the key of the cluster sends anything, true or false. No node stops
- * because of that, sends an unreadable message, writes a state with which it cannot start, or never
- * comes to rest.
+ * Fuzz test: a server with the key of the cluster sends anything, true or false. No node stops because of that, sends
+ * an unreadable message, writes a state with which it cannot start, or never comes to rest.
  */
 public final class NodeFuzz {
     private static final List<Integer> FIRST_MILLIS = List.of(0, 20, 290, 330, 500, 800);
@@ -49,14 +48,12 @@ public final class NodeFuzz {
             case 4 -> fuzzNode.isCutOff(!fuzzNode.isCutOff());
             case 5 -> fuzzNode.scriptsFail(choices.once(2));
             case 6 ->
-                    fuzzNode.step(
-                            switch (choices.below(3)) {
-                                case 0 -> new Event.ClockJumped();
-                                case 1 ->
-                                        new Event.Propose(
-                                                choices.below(3), choices.of(FuzzTexts.ALL));
-                                default -> new Event.Leave();
-                            });
+                fuzzNode.step(
+                        switch (choices.below(3)) {
+                            case 0 -> new Event.ClockJumped();
+                            case 1 -> new Event.Propose(choices.below(3), choices.of(FuzzTexts.ALL));
+                            default -> new Event.Leave();
+                        });
             default -> {
                 ServerId sender = new ServerId(choices.of(List.of("a", "b", "c", "d", "e")));
                 lie(fuzzNode, forger.message(fuzzNode, sender));
@@ -64,10 +61,7 @@ public final class NodeFuzz {
         }
     }
 
-    /**
-     * Passes a message through bytes, as the network would. A message that cannot be decoded does
-     * not arrive.
-     */
+    /** Passes a message through bytes, as the network would. A message that cannot be decoded does not arrive. */
     private static void lie(FuzzNode fuzzNode, Message message) {
         Message read;
         try {

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Fuzz test: a stranger answers for the target of a health check. An http check passes only with a
- * good status, and repeats nothing else of the answer. An https check never passes.
+ * Fuzz test: a stranger answers for the target of a health check. An http check passes only with a good status, and
+ * repeats nothing else of the answer. An https check never passes.
  */
 public final class CheckFuzz {
     private static final int BYTES_EACH = 2_000;
@@ -52,9 +52,7 @@ public final class CheckFuzz {
     private static Optional<String> failure(String scheme, byte[] answer) throws IOException {
         CompletableFuture<Boolean> answered = Threads.supplyAsync(() -> isAnswered(answer));
         try {
-            return HttpGet.failure(
-                    URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()),
-                    HttpOptions.DEFAULT);
+            return HttpGet.failure(URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()), HttpOptions.DEFAULT);
         } finally {
             answered.join();
         }

@@ -26,11 +26,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HealthCheckTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private static HealthCheck check(Kind kind, String target, Duration timeout) {
-        return new HealthCheck(
-                kind, ImmutableList.of(target), false, timeout, timeout, 2, 3, Fitness.UNFIT);
+        return new HealthCheck(kind, ImmutableList.of(target), false, timeout, timeout, 2, 3, Fitness.UNFIT);
     }
 
     private static Optional<String> failure(Kind kind, String target) {
@@ -46,9 +46,8 @@ class HealthCheckTest {
     })
     void theStatusOfAnAnswerCounts(String answer, String reason) throws IOException {
         try (ServerSocket server = new ServerSocket(0)) {
-            CompletableFuture<Optional<String>> failure =
-                    CompletableFuture.supplyAsync(
-                            () -> failure(Kind.HTTP, "http://127.0.0.1:" + server.getLocalPort()));
+            CompletableFuture<Optional<String>> failure = CompletableFuture.supplyAsync(
+                    () -> failure(Kind.HTTP, "http://127.0.0.1:" + server.getLocalPort()));
             try (Socket asked = server.accept()) {
                 asked.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
 
@@ -82,12 +81,9 @@ class HealthCheckTest {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         Queue<Optional<String>> results = new ConcurrentLinkedQueue<>();
 
-        Future<?> running =
-                new RunningCheck(
-                                check(Kind.FILE, "/x", Duration.ofMillis(20)),
-                                Optional::empty,
-                                answer::join)
-                        .begin(results::add);
+        Future<?> running = new RunningCheck(
+                        check(Kind.FILE, "/x", Duration.ofMillis(20)), Optional::empty, answer::join)
+                .begin(results::add);
         await().until(() -> results.contains(Optional.of("8 earlier tries still hang")));
         answer.complete(Optional.empty());
 

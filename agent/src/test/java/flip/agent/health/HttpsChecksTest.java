@@ -31,14 +31,11 @@ class HttpsChecksTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String PASSWORD = "password";
 
-    @TempDir private static Path folder;
+    @TempDir
+    private static Path folder;
 
-    private final HttpsChecks checks =
-            new HttpsChecks(
-                    "-Xmx1m -Djavax.net.ssl.trustStore="
-                            + store()
-                            + "\n-Djavax.net.ssl.trustStorePassword="
-                            + PASSWORD);
+    private final HttpsChecks checks = new HttpsChecks(
+            "-Xmx1m -Djavax.net.ssl.trustStore=" + store() + "\n-Djavax.net.ssl.trustStorePassword=" + PASSWORD);
 
     private Path serverKeys = store();
     private HttpOptions options = HttpOptions.DEFAULT;
@@ -49,21 +46,20 @@ class HttpsChecksTest {
 
     @BeforeAll
     static void makeACertificateForOneAddress() throws IOException, InterruptedException {
-        Process keytool =
-                new ProcessBuilder(
-                                System.getProperty("java.home") + "/bin/keytool",
-                                "-genkeypair",
-                                "-keyalg",
-                                "EC",
-                                "-dname",
-                                "CN=test",
-                                "-ext",
-                                "san=ip:127.0.0.1",
-                                "-keystore",
-                                store().toString(),
-                                "-storepass",
-                                PASSWORD)
-                        .start();
+        Process keytool = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/keytool",
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=test",
+                        "-ext",
+                        "san=ip:127.0.0.1",
+                        "-keystore",
+                        store().toString(),
+                        "-storepass",
+                        PASSWORD)
+                .start();
         assertThat(keytool.waitFor()).isZero();
     }
 
@@ -99,8 +95,7 @@ class HttpsChecksTest {
                 assertThat(asked.getInputStream().read()).isNotNegative();
                 workers().forEach(ProcessHandle::destroyForcibly);
 
-                assertThat(waiting.join().orElseThrow())
-                        .startsWith("the process for https has ended");
+                assertThat(waiting.join().orElseThrow()).startsWith("the process for https has ended");
             }
         }
 
@@ -110,10 +105,7 @@ class HttpsChecksTest {
     @Test
     void aStoreThatCannotBeReadIsTheReason() {
         HttpsChecks locked =
-                new HttpsChecks(
-                        "-Djavax.net.ssl.trustStore="
-                                + store()
-                                + " -Djavax.net.ssl.trustStorePassword=wrong");
+                new HttpsChecks("-Djavax.net.ssl.trustStore=" + store() + " -Djavax.net.ssl.trustStorePassword=wrong");
 
         Optional<String> failure = locked.prepare();
         locked.stop();
@@ -127,8 +119,7 @@ class HttpsChecksTest {
         options = new HttpOptions(ImmutableList.of(), file.toString(), false);
         String first = serveUnderNewCa("first");
 
-        assertThat(failure("127.0.0.1", "200"))
-                .contains("ca_file " + file + " is missing, or cannot be read");
+        assertThat(failure("127.0.0.1", "200")).contains("ca_file " + file + " is missing, or cannot be read");
         for (String text : List.of("", "a secret")) {
             Files.writeString(file, text);
             assertThat(failure("127.0.0.1", "200"))
@@ -157,18 +148,16 @@ class HttpsChecksTest {
 
     /** Gives the server a certificate from a new CA. Returns that of the CA, in PEM format. */
     private String serveUnderNewCa(String name) throws IOException, InterruptedException {
-        String script =
-                """
+        String script = """
                 new='openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256'
                 $new -subj "/CN=$0" -keyout ca.key -out ca.pem
                 $new -subj /CN=web -keyout web.key -out web.pem -CA ca.pem -CAkey ca.key \
                   -addext subjectAltName=IP:127.0.0.1
                 openssl pkcs12 -export -in web.pem -inkey web.key -out web.p12 -passout "pass:$1"
                 """;
-        Process openssl =
-                new ProcessBuilder("sh", "-ec", script, name, PASSWORD)
-                        .directory(folder.toFile())
-                        .start();
+        Process openssl = new ProcessBuilder("sh", "-ec", script, name, PASSWORD)
+                .directory(folder.toFile())
+                .start();
         String errors = new String(openssl.getErrorStream().readAllBytes(), US_ASCII);
         assertThat(openssl.waitFor()).as(errors).isZero();
         serverKeys = folder.resolve("web.p12");
@@ -182,17 +171,13 @@ class HttpsChecksTest {
                 .toList();
     }
 
-    private CompletableFuture<Optional<String>> ask(
-            String host, ServerSocket server, Duration timeout) {
+    private CompletableFuture<Optional<String>> ask(String host, ServerSocket server, Duration timeout) {
         assertThat(checks.prepare()).isEmpty();
         return Threads.supplyAsync(
-                () ->
-                        checks.failure(
-                                "https://" + host + ":" + server.getLocalPort(), options, timeout));
+                () -> checks.failure("https://" + host + ":" + server.getLocalPort(), options, timeout));
     }
 
-    private Optional<String> failure(String host, String status)
-            throws IOException, GeneralSecurityException {
+    private Optional<String> failure(String host, String status) throws IOException, GeneralSecurityException {
         char[] password = PASSWORD.toCharArray();
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(KeyStore.getInstance(serverKeys.toFile(), password), password);

@@ -4,8 +4,8 @@ import flip.agent.kernel.Kernel;
 import java.util.List;
 
 /**
- * The helper with a faulty kernel, for the tests of the lab. The variable FAULT names a class whose
- * constructor takes the real kernel.
+ * The helper with a faulty kernel, for the tests of the lab. The variable FAULT names a class whose constructor takes
+ * the real kernel.
  */
 public final class FaultyHelper {
     private FaultyHelper() {}
@@ -17,8 +17,7 @@ public final class FaultyHelper {
     private static Kernel wrap(Kernel real) {
         try {
             var constructor =
-                    Class.forName("flip.agent." + System.getenv("FAULT"))
-                            .getDeclaredConstructor(Kernel.class);
+                    Class.forName("flip.agent." + System.getenv("FAULT")).getDeclaredConstructor(Kernel.class);
             constructor.setAccessible(true);
             return (Kernel) constructor.newInstance(real);
         } catch (ReflectiveOperationException e) {

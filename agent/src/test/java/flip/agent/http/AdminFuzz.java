@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fuzz test: for any input the management socket answers in HTTP, or closes the connection. Either
- * happens at once, or after the time limit for silence.
+ * Fuzz test: for any input the management socket answers in HTTP, or closes the connection. Either happens at once, or
+ * after the time limit for silence.
  */
 public final class AdminFuzz {
     private static final int BYTES_EACH = 2_000;
@@ -76,8 +76,8 @@ public final class AdminFuzz {
         }
 
         /**
-         * Tells whether the answer is flip's own. Netty itself refuses a body that is too long,
-         * even after a last request.
+         * Tells whether the answer is flip's own. Netty itself refuses a body that is too long, even after a last
+         * request.
          */
         private static boolean isOurs(Object bytes) {
             return bytes instanceof ByteBuf text

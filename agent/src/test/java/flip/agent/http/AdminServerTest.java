@@ -34,7 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The management socket, as any program may use it. */
 class AdminServerTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private final List<AdminServer> servers = new ArrayList<>();
 
@@ -146,8 +147,7 @@ class AdminServerTest {
         assertThat(trouble(missing).get("status").getAsInt()).isEqualTo(404);
         assertThat(posted).startsWith("HTTP/1.1 405");
         assertThat(wrong).startsWith("HTTP/1.1 400");
-        assertThat(trouble(wrong).get("detail").getAsString())
-                .isEqualTo("there is no server nobody");
+        assertThat(trouble(wrong).get("detail").getAsString()).isEqualTo("there is no server nobody");
         assertThat(escape).startsWith("HTTP/1.1 400");
     }
 
@@ -163,8 +163,7 @@ class AdminServerTest {
 
         assertThat(taken).startsWith("HTTP/1.1 202").contains("asks [b, c]");
         assertThat(refused).startsWith("HTTP/1.1 409");
-        assertThat(trouble(refused).get("detail").getAsString())
-                .isEqualTo("here was heard 5 ms ago");
+        assertThat(trouble(refused).get("detail").getAsString()).isEqualTo("here was heard 5 ms ago");
         for (String wrong : List.of(nobody, nothing, garbage)) {
             assertThat(wrong).startsWith("HTTP/1.1 400");
             assertThat(trouble(wrong).get("detail").getAsString())
@@ -174,12 +173,7 @@ class AdminServerTest {
     }
 
     private static String post(Path socket, String body) throws Exception {
-        return send(
-                socket,
-                "POST /v1/recover HTTP/1.0\r\nContent-Length: "
-                        + body.length()
-                        + "\r\n\r\n"
-                        + body);
+        return send(socket, "POST /v1/recover HTTP/1.0\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
     }
 
     @Test
@@ -188,12 +182,11 @@ class AdminServerTest {
 
         String garbage = send(socket, "\u0001\u0002\u0003 what is this\r\n\r\n");
         String longLine = get(socket, "/" + "x".repeat(Connections.MAX_LINE_BYTES));
-        String longBody =
-                send(
-                        socket,
-                        "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: "
-                                + (BodyAggregator.MAX_LARGE_BODY_BYTES + 1)
-                                + "\r\n\r\n");
+        String longBody = send(
+                socket,
+                "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: "
+                        + (BodyAggregator.MAX_LARGE_BODY_BYTES + 1)
+                        + "\r\n\r\n");
 
         assertThat(garbage).startsWith("HTTP/1.1 400");
         assertThat(longLine).startsWith("HTTP/1.1 400");
@@ -210,8 +203,7 @@ class AdminServerTest {
                 open.add(connected(socket));
             }
             // Only when all are counted is the next one over the limit.
-            assertThat(exchange(open.get(Connections.MAX_ON_SOCKET - 1)))
-                    .startsWith("HTTP/1.1 200");
+            assertThat(exchange(open.get(Connections.MAX_ON_SOCKET - 1))).startsWith("HTTP/1.1 200");
             try (SocketChannel oneMore = connected(socket)) {
                 assertThat(exchange(oneMore)).startsWith("HTTP/1.1 200");
                 assertThat(open.get(0).read(ByteBuffer.allocate(1))).isEqualTo(-1);
@@ -234,9 +226,7 @@ class AdminServerTest {
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(socket)))
                 .isEqualTo("rw-------");
-        assertThat(
-                        PosixFilePermissions.toString(
-                                Files.getPosixFilePermissions(folder.resolve("run/flip"))))
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("run/flip"))))
                 .isEqualTo("rwxr-x---");
     }
 
@@ -277,9 +267,7 @@ class AdminServerTest {
         Path blocked = Files.writeString(folder.resolve("file"), "").resolve("flip.sock");
         Path second = folder.resolve("flip.sock");
 
-        AdminServer server =
-                AdminServer.bind(
-                        List.of(blocked, second), new Fixed(Health.HEALTHY), () -> Tokens.NONE);
+        AdminServer server = AdminServer.bind(List.of(blocked, second), new Fixed(Health.HEALTHY), () -> Tokens.NONE);
         servers.add(server);
 
         assertThat(server.socket()).isEqualTo(second);
@@ -316,16 +304,12 @@ class AdminServerTest {
         try (SocketChannel channel = connected(socket)) {
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.ISO_8859_1)));
             channel.shutdownOutput();
-            return new String(
-                    Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8);
+            return new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
     private static String exchange(SocketChannel channel) throws IOException {
-        channel.write(
-                ByteBuffer.wrap(
-                        "GET /health HTTP/1.1\r\nHost: x\r\n\r\n"
-                                .getBytes(StandardCharsets.ISO_8859_1)));
+        channel.write(ByteBuffer.wrap("GET /health HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.ISO_8859_1)));
         ByteBuffer first = ByteBuffer.allocate(12);
         while (first.hasRemaining() && channel.read(first) >= 0) {
             // Waits for the first line.
@@ -382,8 +366,7 @@ class AdminServerTest {
                 room = connects(one, socket);
             }
 
-            assertThatThrownBy(() -> bind(socket, Health.HEALTHY))
-                    .hasMessageContaining("another agent uses it");
+            assertThatThrownBy(() -> bind(socket, Health.HEALTHY)).hasMessageContaining("another agent uses it");
         } finally {
             for (SocketChannel one : waiting) {
                 one.close();
@@ -394,10 +377,7 @@ class AdminServerTest {
     @Test
     void aClientThatReadsNoAnswersIsCutOff() throws Exception {
         Path socket = bind(folder.resolve("flip.sock"), Health.HEALTHY).socket();
-        byte[] requests =
-                "GET /v1/debug/dump HTTP/1.1\r\n\r\n"
-                        .repeat(50_000)
-                        .getBytes(StandardCharsets.US_ASCII);
+        byte[] requests = "GET /v1/debug/dump HTTP/1.1\r\n\r\n".repeat(50_000).getBytes(StandardCharsets.US_ASCII);
 
         try (SocketChannel client = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             assertThatThrownBy(() -> Channels.newOutputStream(client).write(requests))

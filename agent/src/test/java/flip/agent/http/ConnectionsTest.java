@@ -30,14 +30,13 @@ class ConnectionsTest {
 
         void publish(int count) {
             for (int i = 0; i < count; i++) {
-                EventRecord event =
-                        new EventRecord(
-                                events.size() + 1L,
-                                "2026-01-01T00:00:00Z",
-                                EventCode.SERVER_UP,
-                                Severity.NOTICE,
-                                "a\n\nid: 0",
-                                Map.of());
+                EventRecord event = new EventRecord(
+                        events.size() + 1L,
+                        "2026-01-01T00:00:00Z",
+                        EventCode.SERVER_UP,
+                        Severity.NOTICE,
+                        "a\n\nid: 0",
+                        Map.of());
                 events.add(event);
                 listeners.forEach(it -> it.accept(event));
             }
@@ -58,13 +57,8 @@ class ConnectionsTest {
     @Test
     void aRevokedTokenGetsNoMoreEvents() {
         List<Tokens> valid = new ArrayList<>(List.of(new Tokens("", "secret")));
-        FakeConnection client =
-                new FakeConnection(
-                        Connections.ofTcp(journal, () -> valid.get(0), true), "192.0.2.1");
-        client.send(
-                "GET /v1/events HTTP/1.1\r\nAuthorization: Bearer secret\r\n"
-                        + ACCEPT
-                        + "\r\n\r\n");
+        FakeConnection client = new FakeConnection(Connections.ofTcp(journal, () -> valid.get(0), true), "192.0.2.1");
+        client.send("GET /v1/events HTTP/1.1\r\nAuthorization: Bearer secret\r\n" + ACCEPT + "\r\n\r\n");
         journal.publish(1);
         client.pass(EventStream.BATCH_DELAY);
         assertThat(client.isOpen()).isTrue();
@@ -97,10 +91,9 @@ class ConnectionsTest {
     void aFloodDisplacesOnlyTheConnectionsOfItsOwnHost() {
         FakeConnection monitor = connect();
 
-        List<FakeConnection> flood =
-                Stream.generate(() -> new FakeConnection(connections, "192.0.2.1"))
-                        .limit(2L * Connections.MAX_ON_TCP)
-                        .toList();
+        List<FakeConnection> flood = Stream.generate(() -> new FakeConnection(connections, "192.0.2.1"))
+                .limit(2L * Connections.MAX_ON_TCP)
+                .toList();
 
         assertThat(flood).filteredOn(FakeConnection::isOpen).hasSize(Connections.MAX_ON_TCP - 1);
         assertThat(monitor.send(PING)).startsWith("HTTP/1.1 200");
@@ -109,11 +102,10 @@ class ConnectionsTest {
 
     @Test
     void aLongBodyIsRefusedHoweverItIsAnnounced() {
-        for (String rest :
-                List.of(
-                        "Content-Length: 20000\r\n\r\n",
-                        "Content-Length: 20000\r\nExpect: 100-continue\r\n\r\n",
-                        "Transfer-Encoding: chunked\r\n\r\n5000\r\n" + "x".repeat(0x5000))) {
+        for (String rest : List.of(
+                "Content-Length: 20000\r\n\r\n",
+                "Content-Length: 20000\r\nExpect: 100-continue\r\n\r\n",
+                "Transfer-Encoding: chunked\r\n\r\n5000\r\n" + "x".repeat(0x5000))) {
             FakeConnection client = connect();
 
             Exchange answer = Exchange.parse(client.send("POST /v1/orders HTTP/1.1\r\n" + rest));
@@ -127,8 +119,7 @@ class ConnectionsTest {
     void tooManyHeadersAreRefusedBeforeTheirEnd() {
         String headers = "a:\r\n".repeat(2 * BoundedHeaders.MAX_HEADERS);
         for (String start : List.of("", "Transfer-Encoding: chunked\r\n\r\n0\r\n")) {
-            assertThat(connect().send("POST / HTTP/1.1\r\n" + start + headers))
-                    .startsWith("HTTP/1.1 400");
+            assertThat(connect().send("POST / HTTP/1.1\r\n" + start + headers)).startsWith("HTTP/1.1 400");
         }
     }
 
@@ -141,9 +132,7 @@ class ConnectionsTest {
 
         String answers = client.send(PING.repeat(10));
 
-        assertThat(answers.lines())
-                .filteredOn(it -> it.startsWith("HTTP/"))
-                .hasSize(AdminRequestHandler.MAX_PIPELINED);
+        assertThat(answers.lines()).filteredOn(it -> it.startsWith("HTTP/")).hasSize(AdminRequestHandler.MAX_PIPELINED);
         assertThat(client.isOpen()).isFalse();
     }
 
@@ -157,10 +146,8 @@ class ConnectionsTest {
 
     @Test
     void noNameLeavesTheFolderOfThePage() {
-        for (String name :
-                List.of("../../../flip-configuration.schema.json", "%2e%2e/http/openapi.json")) {
-            assertThat(connect().send(Exchange.request("GET /ui/" + name, "")))
-                    .startsWith("HTTP/1.1 404");
+        for (String name : List.of("../../../flip-configuration.schema.json", "%2e%2e/http/openapi.json")) {
+            assertThat(connect().send(Exchange.request("GET /ui/" + name, ""))).startsWith("HTTP/1.1 404");
         }
     }
 
@@ -180,12 +167,9 @@ class ConnectionsTest {
         journal.publish(5);
         FakeConnection client = connect();
 
-        String first =
-                client.send(
-                        Exchange.request("GET /v1/events?after=0", "", ACCEPT, "Last-Event-ID: 2"));
+        String first = client.send(Exchange.request("GET /v1/events?after=0", "", ACCEPT, "Last-Event-ID: 2"));
 
-        assertThat(ids(first + client.pass(EventStream.BATCH_DELAY)))
-                .containsExactly("3", "4", "5");
+        assertThat(ids(first + client.pass(EventStream.BATCH_DELAY))).containsExactly("3", "4", "5");
     }
 
     @Test

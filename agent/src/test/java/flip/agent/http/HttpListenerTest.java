@@ -39,7 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HttpListenerTest {
     private static final String EC = "ecparam -name prime256v1 -genkey";
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private final List<HttpListener> listeners = new ArrayList<>();
 
     private record Healthy() implements FakeAgent {
@@ -57,12 +59,9 @@ class HttpListenerTest {
     @Test
     void aTakenPortIsAProblemUntilItIsFree() throws IOException {
         HttpListener listener;
-        try (ServerSocket other =
-                new ServerSocket(FreePort.onLoopback(), 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket other = new ServerSocket(FreePort.onLoopback(), 1, InetAddress.getLoopbackAddress())) {
             listener = listen(other.getLocalPort(), Optional.empty(), Optional.empty());
-            assertThat(listener.problems())
-                    .extracting(Problem::code)
-                    .containsExactly(ProblemCode.HTTP_UNAVAILABLE);
+            assertThat(listener.problems()).extracting(Problem::code).containsExactly(ProblemCode.HTTP_UNAVAILABLE);
         }
 
         listener.refresh(Instant.now());
@@ -107,13 +106,7 @@ class HttpListenerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                EC,
-                "genrsa -traditional",
-                "genpkey -algorithm RSA",
-                "genpkey -algorithm ed25519"
-            })
+    @ValueSource(strings = {EC, "genrsa -traditional", "genpkey -algorithm RSA", "genpkey -algorithm ed25519"})
     void tlsTakesTheUsualKeys(String generate) throws Exception {
         openssl(generate + " -out key.pem");
         Path ca = certify();
@@ -144,8 +137,7 @@ class HttpListenerTest {
         assertThat(listener.problems()).isEmpty();
         assertThat(flip(status + renewed)).startsWith("0 ");
         assertThat(flip(status + old)).startsWith("3 ").contains("is not trusted");
-        assertThat(flip(status.replace("127.0.0.1", "localhost") + renewed))
-                .contains("is not trusted");
+        assertThat(flip(status.replace("127.0.0.1", "localhost") + renewed)).contains("is not trusted");
     }
 
     @Test
@@ -155,26 +147,20 @@ class HttpListenerTest {
         HttpListener listener = listenWithTls();
 
         listener.refresh(Instant.now().plus(Duration.ofDays(85)));
-        assertThat(listener.problems())
-                .extracting(Problem::code)
-                .containsExactly(ProblemCode.CERTIFICATE_EXPIRING);
+        assertThat(listener.problems()).extracting(Problem::code).containsExactly(ProblemCode.CERTIFICATE_EXPIRING);
         listener.refresh(Instant.now().plus(Duration.ofDays(91)));
-        assertThat(listener.problems())
-                .extracting(Problem::code)
-                .containsExactly(ProblemCode.CERTIFICATE_EXPIRED);
+        assertThat(listener.problems()).extracting(Problem::code).containsExactly(ProblemCode.CERTIFICATE_EXPIRED);
     }
 
     @Test
     void onlyTheSocketTellsTheTokens() throws IOException {
         HttpListener listener = listen(0, Optional.empty(), Optional.empty());
-        try (AdminServer server =
-                AdminServer.bind(List.of(folder.resolve("s")), new Healthy(), listener::tokens)) {
+        try (AdminServer server = AdminServer.bind(List.of(folder.resolve("s")), new Healthy(), listener::tokens)) {
             assertThat(flip("-s " + server.socket() + " token"))
                     .isEqualTo("0 " + listener.tokens().admin());
             assertThat(flip("--socket=" + server.socket() + " token --read"))
                     .isEqualTo("0 " + listener.tokens().read());
-            assertThat(flip("token -u " + url("http", listener)))
-                    .contains("only the management socket");
+            assertThat(flip("token -u " + url("http", listener))).contains("only the management socket");
         }
     }
 
@@ -196,19 +182,13 @@ class HttpListenerTest {
         return listen(
                 0,
                 Optional.empty(),
-                Optional.of(
-                        new HttpSettings.Tls(
-                                folder.resolve("cert.pem"), folder.resolve("key.pem"))));
+                Optional.of(new HttpSettings.Tls(folder.resolve("cert.pem"), folder.resolve("key.pem"))));
     }
 
-    private HttpListener listen(
-            int port, Optional<Path> tokenFile, Optional<HttpSettings.Tls> tls) {
+    private HttpListener listen(int port, Optional<Path> tokenFile, Optional<HttpSettings.Tls> tls) {
         IpAddress ip = IpAddress.parse("127.0.0.1").orElseThrow();
         HttpListener listener =
-                new HttpListener(
-                        new HttpSettings(ip, port, tokenFile, Optional.empty(), tls),
-                        folder,
-                        new Healthy());
+                new HttpListener(new HttpSettings(ip, port, tokenFile, Optional.empty(), tls), folder, new Healthy());
         listeners.add(listener);
         listener.refresh(Instant.now());
         return listener;
@@ -219,17 +199,15 @@ class HttpListenerTest {
     }
 
     private Path certify() throws Exception {
-        openssl(
-                "req -x509 -key key.pem -out cert.pem -days 90 -subj /CN=flip -addext subjectAltName=IP:127.0.0.1");
+        openssl("req -x509 -key key.pem -out cert.pem -days 90 -subj /CN=flip -addext subjectAltName=IP:127.0.0.1");
         return folder.resolve("cert.pem");
     }
 
     private void openssl(String arguments) throws Exception {
-        Process process =
-                new ProcessBuilder(("openssl " + arguments).split(" ", -1))
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .start();
+        Process process = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
     }

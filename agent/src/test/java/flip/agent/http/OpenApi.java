@@ -17,28 +17,18 @@ import java.util.stream.Collectors;
 
 /** The OpenAPI file, as a judge of answers. */
 public final class OpenApi {
-    static final JsonObject FILE =
-            JsonParser.parseString(
-                            StandardCharsets.UTF_8
-                                    .decode(StaticFiles.get("http/openapi.json").body())
-                                    .toString())
-                    .getAsJsonObject();
+    static final JsonObject FILE = JsonParser.parseString(StandardCharsets.UTF_8
+                    .decode(StaticFiles.get("http/openapi.json").body())
+                    .toString())
+            .getAsJsonObject();
 
     private OpenApi() {}
 
     public static List<Operation> operations() {
         JsonObject paths = FILE.getAsJsonObject("paths");
         return paths.keySet().stream()
-                .flatMap(
-                        path ->
-                                at(paths, path).keySet().stream()
-                                        .map(
-                                                method ->
-                                                        new Operation(
-                                                                Ascii.toUpperCase(method)
-                                                                        + " "
-                                                                        + path,
-                                                                at(paths, path, method))))
+                .flatMap(path -> at(paths, path).keySet().stream()
+                        .map(method -> new Operation(Ascii.toUpperCase(method) + " " + path, at(paths, path, method))))
                 .toList();
     }
 
@@ -49,8 +39,7 @@ public final class OpenApi {
         }
 
         List<JsonObject> parameters(String place) {
-            JsonArray all =
-                    json.has("parameters") ? json.getAsJsonArray("parameters") : new JsonArray();
+            JsonArray all = json.has("parameters") ? json.getAsJsonArray("parameters") : new JsonArray();
             return all.asList().stream()
                     .map(JsonElement::getAsJsonObject)
                     .filter(it -> it.get("in").getAsString().equals(place))
@@ -61,40 +50,41 @@ public final class OpenApi {
         public String exampleLine() {
             String line = name;
             for (JsonObject it : parameters("path")) {
-                line =
-                        line.replace(
-                                "{" + it.get("name").getAsString() + "}",
-                                it.get("example").getAsString());
+                line = line.replace(
+                        "{" + it.get("name").getAsString() + "}",
+                        it.get("example").getAsString());
             }
             return parameters("query").stream()
                     .filter(it -> it.has("example"))
-                    .map(it -> it.get("name").getAsString() + "=" + it.get("example").getAsString())
+                    .map(it -> it.get("name").getAsString() + "="
+                            + it.get("example").getAsString())
                     .collect(Collectors.joining("&", line + "?", ""));
         }
 
         public String exampleBody() {
             return json.has("requestBody")
-                    ? at(json, "requestBody", "content", "application/json", "example").toString()
+                    ? at(json, "requestBody", "content", "application/json", "example")
+                            .toString()
                     : "";
         }
 
         /** Fails unless the file describes this answer, with each of its members. */
         public void assertDescribes(Exchange answer) {
             String status = String.valueOf(answer.status());
-            JsonObject content =
-                    at(json, "responses").has(status)
-                            ? at(json, "responses", status, "content")
-                            : at(FILE, "components", "responses", "Error", "content");
+            JsonObject content = at(json, "responses").has(status)
+                    ? at(json, "responses", status, "content")
+                    : at(FILE, "components", "responses", "Error", "content");
             assertThat(content.keySet()).as("%s: %s", name, answer).contains(answer.mediaType());
             if (at(content, answer.mediaType()).has("schema")) {
                 JsonObject schema = at(content, answer.mediaType(), "schema").deepCopy();
                 schema.add("components", FILE.get("components").deepCopy());
                 forbidOtherMembers(schema);
-                Validator.Result result =
-                        new ValidatorFactory()
-                                .withJsonNodeFactory(new GsonNode.Factory())
-                                .validate(schema.toString(), answer.body());
-                assertThat(result.isValid()).as("%s: %s", name, result.getErrors()).isTrue();
+                Validator.Result result = new ValidatorFactory()
+                        .withJsonNodeFactory(new GsonNode.Factory())
+                        .validate(schema.toString(), answer.body());
+                assertThat(result.isValid())
+                        .as("%s: %s", name, result.getErrors())
+                        .isTrue();
             }
         }
 

@@ -21,19 +21,17 @@ class ResponseBacklogTest {
     private static final int DUMP_BYTES = 1024 * 1024;
     private static final int CLIENTS = 12;
     private static final byte[] REQUEST =
-            "GET /v1/debug/dump HTTP/1.1\r\nConnection: close\r\n\r\n"
-                    .getBytes(StandardCharsets.US_ASCII);
+            "GET /v1/debug/dump HTTP/1.1\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final AtomicInteger dumps = new AtomicInteger();
 
-    private final FakeAgent agent =
-            new FakeAgent() {
-                @Override
-                public byte[] dump() {
-                    dumps.incrementAndGet();
-                    return new byte[DUMP_BYTES];
-                }
-            };
+    private final FakeAgent agent = new FakeAgent() {
+        @Override
+        public byte[] dump() {
+            dumps.incrementAndGet();
+            return new byte[DUMP_BYTES];
+        }
+    };
 
     @Test
     void theLimitIsForAllConnectionsTogether(@TempDir Path folder) throws IOException {
@@ -41,9 +39,7 @@ class ResponseBacklogTest {
         try (AdminServer server = AdminServer.bind(folder.resolve("flip.sock"), agent);
                 Closer closer = Closer.create()) {
             while (clients.size() < CLIENTS) {
-                SocketChannel client =
-                        closer.register(
-                                SocketChannel.open(UnixDomainSocketAddress.of(server.socket())));
+                SocketChannel client = closer.register(SocketChannel.open(UnixDomainSocketAddress.of(server.socket())));
                 clients.add(client);
                 Channels.newOutputStream(client).write(REQUEST);
                 await().until(() -> dumps.get() == clients.size());

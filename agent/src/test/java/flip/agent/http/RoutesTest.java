@@ -36,54 +36,34 @@ class RoutesTest {
     private final List<String> calls = new ArrayList<>();
 
     /** Notes each call, and knows only its status. */
-    private final AdminService service =
-            Reflection.newProxy(
-                    AdminService.class,
-                    (proxy, method, arguments) -> {
-                        calls.add(method.getName());
-                        if (method.getName().equals("status")) {
-                            return Reports.of(StatusReport.Health.DEGRADED);
-                        }
-                        throw new CommandException(CommandException.REFUSED, "not now");
-                    });
+    private final AdminService service = Reflection.newProxy(AdminService.class, (proxy, method, arguments) -> {
+        calls.add(method.getName());
+        if (method.getName().equals("status")) {
+            return Reports.of(StatusReport.Health.DEGRADED);
+        }
+        throw new CommandException(CommandException.REFUSED, "not now");
+    });
 
     @Test
     void theFileHasExactlyTheRoutes() {
-        List<String> served =
-                new Routes(service, () -> TOKENS)
-                        .all().stream()
-                                .map(
-                                        it ->
-                                                it.method()
-                                                        + " "
-                                                        + it.path()
-                                                        + " "
-                                                        + it.permission()
-                                                        + it.query())
-                                .toList();
+        List<String> served = new Routes(service, () -> TOKENS)
+                .all().stream()
+                        .map(it -> it.method() + " " + it.path() + " " + it.permission() + it.query())
+                        .toList();
 
-        assertThat(OpenApi.operations())
-                .map(RoutesTest::signature)
-                .containsExactlyInAnyOrderElementsOf(served);
+        assertThat(OpenApi.operations()).map(RoutesTest::signature).containsExactlyInAnyOrderElementsOf(served);
     }
 
     private static String signature(Operation operation) {
-        List<String> query =
-                operation.parameters("query").stream()
-                        .map(it -> it.get("name").getAsString())
-                        .toList();
+        List<String> query = operation.parameters("query").stream()
+                .map(it -> it.get("name").getAsString())
+                .toList();
         return operation.name() + " " + Ascii.toUpperCase(operation.permission()) + query;
     }
 
     /** Real answers leave many lists empty, and show few values of an enum. */
     @ParameterizedTest
-    @ValueSource(
-            classes = {
-                StatusReport.class,
-                EventRecord.class,
-                Failover.class,
-                CommandResponse.class
-            })
+    @ValueSource(classes = {StatusReport.class, EventRecord.class, Failover.class, CommandResponse.class})
     void theFileHasEachMemberAndValue(Type type) {
         if (type instanceof ParameterizedType generic) {
             Stream.of(generic.getActualTypeArguments()).forEach(this::theFileHasEachMemberAndValue);
@@ -91,13 +71,13 @@ class RoutesTest {
             List<RecordComponent> members = List.of(named.getRecordComponents());
             assertThat(members)
                     .map(it -> CaseFormat.LOWER_CAMEL.to(CaseFormat.LOWER_UNDERSCORE, it.getName()))
-                    .hasSameElementsAs(schema(named).getAsJsonObject("properties").keySet());
+                    .hasSameElementsAs(
+                            schema(named).getAsJsonObject("properties").keySet());
             members.forEach(it -> theFileHasEachMemberAndValue(it.getGenericType()));
         } else if (type instanceof Class<?> named
                 && named.isEnum()
                 && !named.getName().endsWith("Code")) {
-            assertThat(schema(named).get("enum").toString())
-                    .isEqualTo(ApiJson.writeLine(named.getEnumConstants()));
+            assertThat(schema(named).get("enum").toString()).isEqualTo(ApiJson.writeLine(named.getEnumConstants()));
         }
     }
 
@@ -106,9 +86,7 @@ class RoutesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
                     # from,    TLS,   token, header,                   a read,         a command
                     127.0.0.1, false, '',    Host: localhost:8000,     allowed,        token_required
                     ::1,       false, '',    Host: [::1]:2280,         allowed,        token_required
@@ -126,8 +104,7 @@ class RoutesTest {
                     192.0.2.1, true,  read,  Host: web1,               allowed,        read_only
                     192.0.2.1, true,  admin, Host: web1,               allowed,        allowed
                     """)
-    void eachRouteAdmitsOnlyItsClients(
-            String ip, boolean tls, String token, String header, String read, String write) {
+    void eachRouteAdmitsOnlyItsClients(String ip, boolean tls, String token, String header, String read, String write) {
         Map<String, String> expected =
                 Map.of("public", "allowed", "read", read, "write", write, "socket", "socket_only");
         String authorization = token.isEmpty() ? "Accept: */*" : "Authorization: Bearer " + token;
@@ -164,8 +141,7 @@ class RoutesTest {
     void theAdminTokenChangesNoConfigurationOrKey(String command) {
         String body = ("{'command': " + command + "}").replace('\'', '"');
 
-        Exchange answer =
-                send("127.0.0.1", false, Exchange.request("POST /v1/orders", body, ADMIN));
+        Exchange answer = send("127.0.0.1", false, Exchange.request("POST /v1/orders", body, ADMIN));
 
         assertThat(answer.member("code")).isEqualTo("socket_only");
         assertThat(calls).isEmpty();
@@ -175,20 +151,14 @@ class RoutesTest {
     void strangersLearnOnlyTheVerdict() {
         assertThat(send("192.0.2.1", false, Exchange.request("GET /health", "")).body())
                 .isEqualToIgnoringWhitespace("{\"health\": \"degraded\"}");
-        assertThat(
-                        send("192.0.2.1", false, Exchange.request("GET /health/ip/192.168.0.1", ""))
-                                .body())
+        assertThat(send("192.0.2.1", false, Exchange.request("GET /health/ip/192.168.0.1", ""))
+                        .body())
                 .isEqualToIgnoringWhitespace("{\"here\": \"failed\"}");
     }
 
     private String outcome(Operation operation, String ip, boolean tls, String... headers) {
         calls.clear();
-        Exchange answer =
-                send(
-                        ip,
-                        tls,
-                        Exchange.request(
-                                operation.exampleLine(), operation.exampleBody(), headers));
+        Exchange answer = send(ip, tls, Exchange.request(operation.exampleLine(), operation.exampleBody(), headers));
         operation.assertDescribes(answer);
         if (answer.status() != 401 && answer.status() != 403) {
             return "allowed";
@@ -198,8 +168,6 @@ class RoutesTest {
     }
 
     private Exchange send(String ip, boolean tls, String request) {
-        return Exchange.parse(
-                new FakeConnection(Connections.ofTcp(service, () -> TOKENS, tls), ip)
-                        .send(request));
+        return Exchange.parse(new FakeConnection(Connections.ofTcp(service, () -> TOKENS, tls), ip).send(request));
     }
 }

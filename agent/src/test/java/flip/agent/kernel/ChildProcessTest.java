@@ -27,9 +27,7 @@ class ChildProcessTest {
     void aChildInheritsOnlyTheChosenDescriptors() throws IOException {
         assertThat(awaitStatus(shell("ls -m /proc/$$/fd; exit 3"))).isEqualTo(3 << 8);
 
-        assertThat(kernel.read(pipe.readEnd()).orElseThrow())
-                .asString(UTF_8)
-                .isEqualTo("0, 1, 2\n");
+        assertThat(kernel.read(pipe.readEnd()).orElseThrow()).asString(UTF_8).isEqualTo("0, 1, 2\n");
     }
 
     @Test

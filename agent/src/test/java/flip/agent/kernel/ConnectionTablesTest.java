@@ -10,10 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * The wire formats of {@link SockDiag} and {@link Conntrack}, with the numbers of the kernel's
- * headers.
- */
+/** The wire formats of {@link SockDiag} and {@link Conntrack}, with the numbers of the kernel's headers. */
 class ConnectionTablesTest {
     private static final InetSocketAddress SERVER = new InetSocketAddress("10.0.0.50", 80);
     private static final InetSocketAddress CLIENT = new InetSocketAddress("10.0.0.9", 40_000);
@@ -42,8 +39,7 @@ class ConnectionTablesTest {
     void onlyTheTranslatedFlowIsDeletedAlthoughAnOldKernelListsAll() throws IOException {
         answerWithFlows(ErrnoException.ENOENT);
 
-        assertThat(deleteTranslated())
-                .containsExactly(new Conntrack.Flow(17, CLIENT, SERVER, IPS_DST_NAT));
+        assertThat(deleteTranslated()).containsExactly(new Conntrack.Flow(17, CLIENT, SERVER, IPS_DST_NAT));
 
         assertThat(kernel.sent.get(1)).hasSize(1);
         Attributes deletion = kernel.sent.get(1).get(0).attributes(4);
@@ -55,8 +51,7 @@ class ConnectionTablesTest {
     void aFlowThatTheKernelKeepsIsAFailure() {
         answerWithFlows(ErrnoException.EPERM);
 
-        assertThatThrownBy(this::deleteTranslated)
-                .hasMessage("the kernel keeps a connection: Operation not permitted");
+        assertThatThrownBy(this::deleteTranslated).hasMessage("the kernel keeps a connection: Operation not permitted");
     }
 
     @Test
@@ -103,10 +98,7 @@ class ConnectionTablesTest {
     private void answerWithFlows(int deletionError) {
         List<NetlinkMessage> table = List.of(flow(0), flow(IPS_DST_NAT), ScriptedNetlink.DONE);
         kernel.answers =
-                request ->
-                        request.type() == IPCTNL_MSG_CT_GET
-                                ? table
-                                : List.of(ScriptedNetlink.ack(deletionError));
+                request -> request.type() == IPCTNL_MSG_CT_GET ? table : List.of(ScriptedNetlink.ack(deletionError));
     }
 
     private static NetlinkMessage flow(int status) {

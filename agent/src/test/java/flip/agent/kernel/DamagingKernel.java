@@ -25,8 +25,7 @@ final class DamagingKernel extends ForwardingKernel {
         }
         byte[] damaged = datagram.clone();
         for (int count = random.nextInt(4); count >= 0; count--) {
-            damaged[random.nextInt(damaged.length)] =
-                    (byte) random.nextInt(random.nextBoolean() ? 24 : 256);
+            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(random.nextBoolean() ? 24 : 256);
         }
         return damaged;
     }
@@ -34,28 +33,15 @@ final class DamagingKernel extends ForwardingKernel {
     @Override
     public Optional<byte[]> recvfrom(int fd, byte[] sender) throws ErrnoException {
         return super.recvfrom(fd, sender)
-                .map(
-                        it ->
-                                Files.exists(trigger) && random.nextInt(20) == 0
-                                        ? damage(it, random)
-                                        : it);
+                .map(it -> Files.exists(trigger) && random.nextInt(20) == 0 ? damage(it, random) : it);
     }
 
     /** Spares the test the wait for an answer that was destroyed. */
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
             throws ErrnoException {
-        boolean awaitsAnswer =
-                StackWalker.getInstance()
-                        .walk(
-                                frames ->
-                                        frames.anyMatch(
-                                                it ->
-                                                        it.getClassName()
-                                                                .equals(
-                                                                        NetlinkSocket.class
-                                                                                .getName())));
+        boolean awaitsAnswer = StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(it -> it.getClassName().equals(NetlinkSocket.class.getName())));
         return super.poll(readable, writable, awaitsAnswer ? now() : deadline);
     }
 }

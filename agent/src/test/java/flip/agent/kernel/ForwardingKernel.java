@@ -104,15 +104,13 @@ public class ForwardingKernel implements Kernel {
     }
 
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline)
             throws ErrnoException {
         return delegate.poll(readable, writable, deadline);
     }
 
     @Override
-    public int spawn(
-            List<String> command, Map<String, String> environment, List<Integer> descriptors)
+    public int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
             throws ErrnoException {
         return delegate.spawn(command, environment, descriptors);
     }

@@ -26,13 +26,8 @@ class NetlinkNftablesTest {
 
     @Test
     void thousandsOfElementsAreOneTransactionAndEachHasItsTimeout() throws IOException {
-        nftables.commit(
-                List.of(
-                        new AddElements(
-                                TABLE,
-                                "s",
-                                Collections.nCopies(2500, new byte[20]),
-                                Duration.ofNanos(258_900_000))));
+        nftables.commit(List.of(
+                new AddElements(TABLE, "s", Collections.nCopies(2500, new byte[20]), Duration.ofNanos(258_900_000))));
 
         assertThat(kernel.sent).hasSize(1);
         assertThat(kernel.sent.get(0))

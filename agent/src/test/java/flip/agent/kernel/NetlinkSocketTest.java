@@ -26,9 +26,8 @@ class NetlinkSocketTest {
     void manyRequestsGoInBatchesAndEachGetsItsOwnError() throws IOException {
         kernel.answers = request -> List.of(message(20), ack(request.type()));
 
-        int[] errors =
-                socket.request(
-                        IntStream.range(0, 450).mapToObj(NetlinkSocketTest::message).toList());
+        int[] errors = socket.request(
+                IntStream.range(0, 450).mapToObj(NetlinkSocketTest::message).toList());
 
         assertThat(errors).isEqualTo(IntStream.range(0, 450).toArray());
         assertThat(kernel.sent).extracting(List::size).containsExactly(200, 200, 50);
@@ -48,8 +47,7 @@ class NetlinkSocketTest {
     @ParameterizedTest
     @ValueSource(ints = {16, 22})
     void aTransactionFailsWithItsFrameOrWithAnyRequest(int failing) throws IOException {
-        kernel.answers =
-                request -> List.of(ack(request.type() == failing ? ErrnoException.ENOMEM : 0));
+        kernel.answers = request -> List.of(ack(request.type() == failing ? ErrnoException.ENOMEM : 0));
 
         assertThat(socket.transact(message(16), List.of(message(20), REQUEST), message(17)))
                 .isEqualTo(ErrnoException.ENOMEM);
@@ -57,16 +55,11 @@ class NetlinkSocketTest {
 
     @Test
     void aListThatChangedWhileItWasReadIsReadAgain() throws IOException {
-        kernel.answers =
-                request ->
-                        switch (request.sequence()) {
-                            case 1 ->
-                                    List.of(
-                                            message(20).numbered(0, NetlinkMessage.NLM_F_DUMP_INTR),
-                                            DONE);
-                            case 2 -> List.of(message(21), INTERRUPTED);
-                            default -> List.of(message(22), message(23), DONE);
-                        };
+        kernel.answers = request -> switch (request.sequence()) {
+            case 1 -> List.of(message(20).numbered(0, NetlinkMessage.NLM_F_DUMP_INTR), DONE);
+            case 2 -> List.of(message(21), INTERRUPTED);
+            default -> List.of(message(22), message(23), DONE);
+        };
 
         assertThat(socket.dump(REQUEST)).extracting(NetlinkMessage::type).containsExactly(22, 23);
     }
@@ -75,16 +68,15 @@ class NetlinkSocketTest {
     void aListThatIsNeverWholeIsNone() {
         kernel.alwaysAnswer(message(20), INTERRUPTED);
 
-        assertThatIOException()
-                .isThrownBy(() -> socket.dump(REQUEST))
-                .withMessageContaining("has changed each time");
+        assertThatIOException().isThrownBy(() -> socket.dump(REQUEST)).withMessageContaining("has changed each time");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {NetlinkMessage.NLMSG_DONE, NetlinkMessage.NLMSG_ERROR})
     void aListThatEndsWithAnErrorIsNone(int type) {
         kernel.alwaysAnswer(
-                message(20), NetlinkMessage.builder(type, 0).u32(-ErrnoException.EINTR).build());
+                message(20),
+                NetlinkMessage.builder(type, 0).u32(-ErrnoException.EINTR).build());
 
         assertThatIOException()
                 .isThrownBy(() -> socket.dump(REQUEST))
@@ -95,8 +87,7 @@ class NetlinkSocketTest {
     void theRestOfAStoppedListDoesNotReachTheNextOne() throws IOException {
         kernel.alwaysAnswer(message(20), message(21), DONE);
 
-        assertThat(socket.dump(REQUEST, entry -> false))
-                .isEqualTo(NetlinkSocket.DumpResult.STOPPED);
+        assertThat(socket.dump(REQUEST, entry -> false)).isEqualTo(NetlinkSocket.DumpResult.STOPPED);
 
         assertThat(socket.dump(REQUEST)).hasSize(2);
     }

@@ -25,35 +25,20 @@ class RtnetlinkTest {
             assertThat(real.nameOf(1)).hasValue("lo");
             assertThat(real.nameOf(Integer.MAX_VALUE)).isEmpty();
             assertThat(real.links()).extracting(Link::name).contains("lo");
-            assertThat(real.addresses())
-                    .extracting(InterfaceAddress::key)
-                    .contains(key("127.0.0.1"));
+            assertThat(real.addresses()).extracting(InterfaceAddress::key).contains(key("127.0.0.1"));
         }
     }
 
     /** The kernel would load a module of that name. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "dccp",
-                "all",
-                "default",
-                "lo/",
-                ".",
-                "..",
-                "",
-                "lo\0",
-                "l\ud800",
-                "longer-than-any-name"
-            })
+    @ValueSource(strings = {"dccp", "all", "default", "lo/", ".", "..", "", "lo\0", "l\ud800", "longer-than-any-name"})
     void aNameOfNoInterfaceGoesIntoNoIoctl(String name) throws IOException {
-        Kernel strict =
-                new ForwardingKernel(NativeKernel.load()) {
-                    @Override
-                    public void ioctl(int fd, int request, byte[] argument) {
-                        throw new AssertionError("an ioctl");
-                    }
-                };
+        Kernel strict = new ForwardingKernel(NativeKernel.load()) {
+            @Override
+            public void ioctl(int fd, int request, byte[] argument) {
+                throw new AssertionError("an ioctl");
+            }
+        };
 
         try (Rtnetlink real = new Rtnetlink(strict)) {
             assertThat(real.indexOf(name)).isEmpty();
@@ -68,9 +53,7 @@ class RtnetlinkTest {
                         .build(),
                 DONE);
 
-        assertThat(rtnetlink.addresses())
-                .extracting(InterfaceAddress::key)
-                .containsExactly(key("10.0.0.1"));
+        assertThat(rtnetlink.addresses()).extracting(InterfaceAddress::key).containsExactly(key("10.0.0.1"));
     }
 
     @Test
@@ -79,18 +62,17 @@ class RtnetlinkTest {
                 request -> List.of(address("fd00::" + request.sequence(), 0).build(), INTERRUPTED);
         assertThat(rtnetlink.addresses()).hasSize(1);
 
-        kernel.answers =
-                request ->
-                        List.of(
-                                address("fd00::" + request.sequence(), InterfaceAddress.IFA_F_NODAD)
-                                        .build(),
-                                INTERRUPTED);
+        kernel.answers = request -> List.of(
+                address("fd00::" + request.sequence(), InterfaceAddress.IFA_F_NODAD)
+                        .build(),
+                INTERRUPTED);
         assertThatIOException().isThrownBy(rtnetlink::addresses);
     }
 
     @Test
     void damagedAddressesAreRefused() throws Throwable {
-        kernel.alwaysAnswer(address("10.0.0.1", 0).build(), address("fd00::1", 0).build(), DONE);
+        kernel.alwaysAnswer(
+                address("10.0.0.1", 0).build(), address("fd00::1", 0).build(), DONE);
 
         kernel.fuzz(rtnetlink::addresses);
     }

@@ -53,11 +53,7 @@ final class ScriptedNetlink extends ForwardingKernel {
         Random random = new Random(1);
         int failures = 0;
         for (int round = 0; round < 2000; round++) {
-            damage =
-                    datagram ->
-                            random.nextBoolean()
-                                    ? DamagingKernel.damage(datagram, random)
-                                    : datagram;
+            damage = datagram -> random.nextBoolean() ? DamagingKernel.damage(datagram, random) : datagram;
             try {
                 call.get();
             } catch (IOException e) {
@@ -88,8 +84,7 @@ final class ScriptedNetlink extends ForwardingKernel {
             sent.add(requests);
             for (NetlinkMessage request : requests) {
                 for (NetlinkMessage answer : answers.apply(request)) {
-                    queue.add(
-                            NetlinkMessage.encode(List.of(answer.numbered(request.sequence(), 0))));
+                    queue.add(NetlinkMessage.encode(List.of(answer.numbered(request.sequence(), 0))));
                 }
             }
         } catch (ProtocolException e) {
@@ -103,8 +98,7 @@ final class ScriptedNetlink extends ForwardingKernel {
     }
 
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
         return Set.of();
     }
 

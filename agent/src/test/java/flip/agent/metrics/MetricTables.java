@@ -19,15 +19,12 @@ public final class MetricTables {
     private static String table(Metric.Scope scope) {
         return Markdown.table(
                 List.of("Metric", "Type", "Labels", "Meaning"),
-                Stream.of(Metric.values())
-                        .filter(it -> it.scope() == scope)
-                        .map(MetricTables::row));
+                Stream.of(Metric.values()).filter(it -> it.scope() == scope).map(MetricTables::row));
     }
 
     private static List<String> row(Metric metric) {
         return List.of(
-                Markdown.code(
-                        metric.family() + (metric.type() == Metric.Type.COUNTER ? "_total" : "")),
+                Markdown.code(metric.family() + (metric.type() == Metric.Type.COUNTER ? "_total" : "")),
                 Families.label(metric.type()),
                 Markdown.codes(metric.labels()),
                 Markdown.text(metric.help()));

@@ -14,12 +14,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MetricsExporterTest {
-    private final JsonObject status =
-            JsonParser.parseString(Reports.of(StatusReport.Health.HEALTHY).toJson())
-                    .getAsJsonObject();
+    private final JsonObject status = JsonParser.parseString(
+                    Reports.of(StatusReport.Health.HEALTHY).toJson())
+            .getAsJsonObject();
     private final AtomicInteger reads = new AtomicInteger();
-    private final MetricsExporter exporter =
-            new MetricsExporter(this::read, new MoveCounter(), Duration.ofHours(1));
+    private final MetricsExporter exporter = new MetricsExporter(this::read, new MoveCounter(), Duration.ofHours(1));
 
     @Test
     void theAcceptHeaderChoosesTheFormat() {
@@ -36,10 +35,9 @@ class MetricsExporterTest {
 
     @Test
     void ownersAreBoundedButAllDataAreCounted() {
-        String data =
-                IntStream.range(0, StatusMetrics.MAX_OWNERS + 5)
-                        .mapToObj(i -> "d" + i + ": {held: [a], here: alive}")
-                        .collect(Collectors.joining(","));
+        String data = IntStream.range(0, StatusMetrics.MAX_OWNERS + 5)
+                .mapToObj(i -> "d" + i + ": {held: [a], here: alive}")
+                .collect(Collectors.joining(","));
         status.add("systems", JsonParser.parseString("{ip: {data: {" + data + "}}}"));
 
         assertThat(scrape("").lines())
@@ -52,10 +50,7 @@ class MetricsExporterTest {
     void roleAndPenaltyAreThoseOfThisServer() {
         status.getAsJsonObject("servers")
                 .getAsJsonObject(status.get("server").getAsString())
-                .add(
-                        "checks",
-                        JsonParser.parseString(
-                                "{db: {role: primary}, web: {role: '', penalty: 30}}"));
+                .add("checks", JsonParser.parseString("{db: {role: primary}, web: {role: '', penalty: 30}}"));
 
         assertThat(scrape(""))
                 .contains("flip_primary{system=\"db\"} 1", "flip_penalty{system=\"web\"} 30")
@@ -69,14 +64,11 @@ class MetricsExporterTest {
                 .getAsJsonObject(self)
                 .add(
                         "checks",
-                        JsonParser.parseString(
-                                "{web: {fitness: unfit, role: ''}, db: {fitness: avoided, role: ''}}"));
-        String data =
-                "{data: {x: {held: [%s], here: alive}, y: {held: [], here: down}}}".formatted(self);
+                        JsonParser.parseString("{web: {fitness: unfit, role: ''}, db: {fitness: avoided, role: ''}}"));
+        String data = "{data: {x: {held: [%s], here: alive}, y: {held: [], here: down}}}".formatted(self);
         status.add("systems", JsonParser.parseString("{web: " + data + ", db: " + data + "}"));
 
-        assertThat(scrape(""))
-                .contains("flip_data_unfit{system=\"web\"} 1", "flip_data_unfit{system=\"db\"} 0");
+        assertThat(scrape("")).contains("flip_data_unfit{system=\"web\"} 1", "flip_data_unfit{system=\"db\"} 0");
     }
 
     private StatusReport read() {

@@ -31,8 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DatagramSocketsTest {
-    private final MultiThreadIoEventLoopGroup group =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
     @AfterEach
     void close() {
@@ -42,8 +41,7 @@ class DatagramSocketsTest {
     /** Each forgery has a socket of its own, so a limit for each socket would skip none. */
     @ParameterizedTest
     @CsvSource({"1, true", "1000, false"})
-    void ofCostlyForgeriesWithTheAddressesOfManyServersFewAreOpened(int bytes, boolean newSalt)
-            throws Exception {
+    void ofCostlyForgeriesWithTheAddressesOfManyServersFewAreOpened(int bytes, boolean newSalt) throws Exception {
         try (TestPeer flooded = TestPeer.bind("127.0.0.1", "secret");
                 Closer closer = Closer.create()) {
             byte[] ping = flooded.sealed(new byte[1]);
@@ -57,13 +55,12 @@ class DatagramSocketsTest {
             }
             long before = flooded.count(NetworkEvent.REFUSED_NOT_AUTHENTIC);
 
-            flooded.whileBusy(
-                    () -> {
-                        for (DatagramSocket server : servers) {
-                            send(server, flooded, forged, ping);
-                        }
-                        return 0;
-                    });
+            flooded.whileBusy(() -> {
+                for (DatagramSocket server : servers) {
+                    send(server, flooded, forged, ping);
+                }
+                return 0;
+            });
 
             flooded.awaitReceived(32);
             assertThat(flooded.count(NetworkEvent.REFUSED_NOT_AUTHENTIC) - before)
@@ -80,14 +77,13 @@ class DatagramSocketsTest {
             byte[] forged = valid.clone();
             forged[forged.length - 1] ^= 1;
 
-            flooded.whileBusy(
-                    () -> {
-                        for (int number = 0; number < 40; number++) {
-                            send(abused, flooded, forged);
-                            send(other, flooded, valid);
-                        }
-                        return 0;
-                    });
+            flooded.whileBusy(() -> {
+                for (int number = 0; number < 40; number++) {
+                    send(abused, flooded, forged);
+                    send(other, flooded, valid);
+                }
+                return 0;
+            });
 
             flooded.awaitReceived(40);
             flooded.awaitCount(NetworkEvent.SKIPPED, 1);
@@ -97,30 +93,28 @@ class DatagramSocketsTest {
     @Test
     void theLongestAckIsNeverSkippedForItsLength() {
         long most = Long.MAX_VALUE;
-        Header header =
-                new Header(
-                        new ServerId("x".repeat(ServerId.MAX_BYTES)),
-                        most,
-                        most,
-                        most,
-                        most,
-                        most,
-                        most,
-                        most,
-                        most,
-                        new ConfigVersion(most, most),
-                        Header.Wants.UP,
-                        true,
-                        ImmutableSet.copyOf(Header.Problem.values()),
-                        Duration.ZERO,
-                        ReleaseProgress.NONE,
-                        OverdueGroups.NONE);
+        Header header = new Header(
+                new ServerId("x".repeat(ServerId.MAX_BYTES)),
+                most,
+                most,
+                most,
+                most,
+                most,
+                most,
+                most,
+                most,
+                new ConfigVersion(most, most),
+                Header.Wants.UP,
+                true,
+                ImmutableSet.copyOf(Header.Problem.values()),
+                Duration.ZERO,
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
         Message.Ack ack = new Message.Ack(most, new LeaseGrant(most, most, Duration.ofHours(1)));
 
         byte[] payload = Wire.encode(new Message(header, ack));
 
-        assertThat(payload.length + Sealer.OVERHEAD_BYTES)
-                .isLessThanOrEqualTo(PacketHandler.MAX_CHEAP_BYTES);
+        assertThat(payload.length + Sealer.OVERHEAD_BYTES).isLessThanOrEqualTo(PacketHandler.MAX_CHEAP_BYTES);
     }
 
     private static DatagramSocket serverOf(TestPeer peer) throws Exception {
@@ -129,8 +123,7 @@ class DatagramSocketsTest {
         return server;
     }
 
-    private static void send(DatagramSocket from, TestPeer to, byte[]... datagrams)
-            throws IOException {
+    private static void send(DatagramSocket from, TestPeer to, byte[]... datagrams) throws IOException {
         for (byte[] datagram : datagrams) {
             from.send(new DatagramPacket(datagram, datagram.length, to.at()));
         }
@@ -144,32 +137,25 @@ class DatagramSocketsTest {
         InetSocketAddress at = TestPeer.freePort("127.0.0.1");
         NetworkEventLog counts = new NetworkEventLog(System::nanoTime, line -> {});
         CompletableFuture<DatagramSockets> sockets = new CompletableFuture<>();
-        PacketHandler closing =
-                new PacketHandler(
-                        new Opener(keys), (from, way, payload) -> sockets.join().close(), counts);
+        PacketHandler closing = new PacketHandler(
+                new Opener(keys), (from, way, payload) -> sockets.join().close(), counts);
         sockets.complete(new DatagramSockets(group.next(), at, closing, counts));
         List<Throwable> faults = new CopyOnWriteArrayList<>();
 
         try (DatagramSocket stranger = new DatagramSocket()) {
-            group.submit(
-                            () -> {
-                                Thread.currentThread()
-                                        .setUncaughtExceptionHandler(
-                                                (thread, fault) -> faults.add(fault));
-                                for (int junk = 1; junk < DatagramSockets.MAX_SHARED; junk++) {
-                                    stranger.send(new DatagramPacket(new byte[1], 1, at));
-                                }
-                                stranger.send(new DatagramPacket(valid, valid.length, at));
-                                return 0;
-                            })
+            group.submit(() -> {
+                        Thread.currentThread().setUncaughtExceptionHandler((thread, fault) -> faults.add(fault));
+                        for (int junk = 1; junk < DatagramSockets.MAX_SHARED; junk++) {
+                            stranger.send(new DatagramPacket(new byte[1], 1, at));
+                        }
+                        stranger.send(new DatagramPacket(valid, valid.length, at));
+                        return 0;
+                    })
                     .get(20, TimeUnit.SECONDS);
         }
 
-        TestPeer.patiently()
-                .until(
-                        () ->
-                                counts.snapshot().getOrDefault(NetworkEvent.DATAGRAM_RECEIVED, 0L)
-                                        == 1);
-        assertThat(group.submit(() -> List.copyOf(faults)).get(20, TimeUnit.SECONDS)).isEmpty();
+        TestPeer.patiently().until(() -> counts.snapshot().getOrDefault(NetworkEvent.DATAGRAM_RECEIVED, 0L) == 1);
+        assertThat(group.submit(() -> List.copyOf(faults)).get(20, TimeUnit.SECONDS))
+                .isEmpty();
     }
 }

@@ -28,8 +28,7 @@ class FormerAddressTest {
     private static final String LATER = "127.0.7.3";
     private static final ServerId B = new ServerId("b");
 
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private InetSocketAddress at;
     private SealedEndpoint endpoint;
     private DatagramSocket stranger;
@@ -44,10 +43,7 @@ class FormerAddressTest {
         endpoint = SealedEndpoint.bind(loop, at, KeyRing.of("secret"), (from, way, payload) -> {});
         stranger = new DatagramSocket(0, InetAddresses.forString(FORMER));
         addresses =
-                new ServerAddresses(
-                        roster(B, "b.example"),
-                        OWN,
-                        (host, preferIpv4) -> InetAddresses.forString(named));
+                new ServerAddresses(roster(B, "b.example"), OWN, (host, preferIpv4) -> InetAddresses.forString(named));
         await().until(() -> !addresses.of(B).isEmpty());
         send();
     }

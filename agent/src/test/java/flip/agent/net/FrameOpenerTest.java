@@ -16,22 +16,17 @@ import org.junit.jupiter.api.Test;
 
 /** The test is the event loop: it runs the tasks itself, one in each turn. */
 class FrameOpenerTest {
-    private static final InetSocketAddress FROM =
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+    private static final InetSocketAddress FROM = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     private static final KeyRing KEYS = KeyRing.of("secret");
     private static final int MAX_LENGTH = Sealer.MAX_PAYLOAD_BYTES;
 
     private final BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
     private final List<Integer> lengths = new ArrayList<>();
     private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, line -> {});
-    private final FrameOpener frames =
-            new FrameOpener(
-                    loop::add,
-                    KEYS,
-                    new PacketHandler(
-                            new Opener(KEYS),
-                            (from, way, payload) -> lengths.add(payload.length),
-                            counts));
+    private final FrameOpener frames = new FrameOpener(
+            loop::add,
+            KEYS,
+            new PacketHandler(new Opener(KEYS), (from, way, payload) -> lengths.add(payload.length), counts));
 
     @AfterEach
     void close() {
@@ -39,8 +34,7 @@ class FrameOpenerTest {
     }
 
     private boolean offer(boolean ofServer, int length) {
-        return frames.offer(
-                FROM, ofServer, new Sealer(KEYS, new SecureRandom()).seal(new byte[length]));
+        return frames.offer(FROM, ofServer, new Sealer(KEYS, new SecureRandom()).seal(new byte[length]));
     }
 
     private void turn() throws InterruptedException {

@@ -20,7 +20,8 @@ class FreePortTest {
     void aPortThatEitherProtocolUsesIsLeftOut() throws IOException {
         try (ServerSocket tcp = new ServerSocket(FreePort.at(OWN), 1, OWN);
                 DatagramSocket udp = new DatagramSocket(FreePort.at(OWN), OWN)) {
-            List<Integer> all = Stream.generate(() -> FreePort.at(OWN)).limit(10_000).toList();
+            List<Integer> all =
+                    Stream.generate(() -> FreePort.at(OWN)).limit(10_000).toList();
 
             assertThat(all).doesNotContain(tcp.getLocalPort(), udp.getLocalPort());
             assertThat(all.subList(0, 1000)).doesNotHaveDuplicates();

@@ -20,11 +20,7 @@ class InboundFrameTest {
             Progress before = frame.take(whole.slice(0, first));
             Progress after = frame.take(whole.slice(first, whole.readableBytes() - first));
 
-            assertThat(before)
-                    .isEqualTo(
-                            first < whole.readableBytes()
-                                    ? Progress.INCOMPLETE
-                                    : Progress.COMPLETE);
+            assertThat(before).isEqualTo(first < whole.readableBytes() ? Progress.INCOMPLETE : Progress.COMPLETE);
             assertThat(after).isEqualTo(Progress.COMPLETE);
             assertThat(frame.sealed()).isEqualTo(content);
         }
@@ -39,8 +35,7 @@ class InboundFrameTest {
             assertThat(frame.take(whole.slice(index, 1))).isEqualTo(Progress.INCOMPLETE);
         }
 
-        assertThat(frame.take(whole.slice(whole.readableBytes() - 1, 1)))
-                .isEqualTo(Progress.COMPLETE);
+        assertThat(frame.take(whole.slice(whole.readableBytes() - 1, 1))).isEqualTo(Progress.COMPLETE);
         assertThat(frame.sealed()).hasSize(5000);
     }
 

@@ -11,13 +11,10 @@ import org.junit.jupiter.api.Test;
 class LocalAddressTest {
     private final AtomicInteger questions = new AtomicInteger();
     private final AtomicBoolean isHere = new AtomicBoolean(true);
-    private final LocalAddress own =
-            new LocalAddress(
-                    InetAddress.getLoopbackAddress(),
-                    address -> {
-                        questions.incrementAndGet();
-                        return isHere.get();
-                    });
+    private final LocalAddress own = new LocalAddress(InetAddress.getLoopbackAddress(), address -> {
+        questions.incrementAndGet();
+        return isHere.get();
+    });
 
     @Test
     void aFloodOfFailedSendsSeldomAsksTheHost() {

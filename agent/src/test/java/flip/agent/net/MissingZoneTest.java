@@ -17,8 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Link-local addresses that name an interface which this host lacks. */
 class MissingZoneTest {
-    private static final String TEXT =
-            """
+    private static final String TEXT = """
             {"key": "a key of sixteen or more", "bind": "fe80::1%missing0",
              "servers": {"a": {"ip": "fe80::1%missing0", "port": 2200},
                          "b": {"ip": "fe80::2%missing0", "port": 2200, "systems": ["ip"]}},
@@ -38,17 +37,14 @@ class MissingZoneTest {
 
     @Test
     void aDatumIsReadWithoutItsZone() {
-        assertThat(
-                        clusterSpec.systems().values().stream()
-                                .flatMap(it -> WatchedAddresses.of(it).stream()))
+        assertThat(clusterSpec.systems().values().stream().flatMap(it -> WatchedAddresses.of(it).stream()))
                 .containsExactly(InetAddresses.forString("fe80::50"));
     }
 
     @Test
     void aServerHasNoAddress() {
         try (ServerAddresses addresses =
-                new ServerAddresses(
-                        clusterSpec.configuration().roster(), InetAddresses.forString("::1"))) {
+                new ServerAddresses(clusterSpec.configuration().roster(), InetAddresses.forString("::1"))) {
             assertThat(addresses.of(new ServerId("b"))).isEmpty();
         }
     }

@@ -17,9 +17,8 @@ class NetworkEventLogTest {
         networkEventLog.count(NetworkEvent.REFUSED_UNKNOWN_KEY, peer(9));
 
         assertThat(lines)
-                .containsExactly(
-                        "1 packet from 10.0.0.9 refused: sealed with a key that is not in our file"
-                                + " (is `key` the same everywhere?)");
+                .containsExactly("1 packet from 10.0.0.9 refused: sealed with a key that is not in our file"
+                        + " (is `key` the same everywhere?)");
     }
 
     @Test
@@ -72,8 +71,7 @@ class NetworkEventLogTest {
         networkEventLog.count(NetworkEvent.REFUSED_TOO_LONG, peer(201));
 
         assertThat(lines).hasSize(1);
-        assertThat(lines.get(0))
-                .startsWith("201 packets from 10.0.0.1, 10.0.0.2, 10.0.0.3 and others refused");
+        assertThat(lines.get(0)).startsWith("201 packets from 10.0.0.1, 10.0.0.2, 10.0.0.3 and others refused");
     }
 
     @Test

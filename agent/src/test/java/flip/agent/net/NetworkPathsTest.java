@@ -27,18 +27,19 @@ class NetworkPathsTest {
     private long nanos;
 
     private static List<InetAddress> addresses(String words) {
-        return Splitter.on(' ').splitToStream(words).map(InetAddresses::forString).toList();
+        return Splitter.on(' ')
+                .splitToStream(words)
+                .map(InetAddresses::forString)
+                .toList();
     }
 
     private static Server server(ServerId id, TestPeer peer, String... hosts) {
         return new Server(id, ImmutableList.copyOf(hosts), peer.at().getPort(), Server.LAST, true);
     }
 
-    private static void send(
-            TestPeer peer, ServerAddresses addresses, ServerId from, ServerId to, byte[] payload)
+    private static void send(TestPeer peer, ServerAddresses addresses, ServerId from, ServerId to, byte[] payload)
             throws Exception {
-        peer.whileBusy(
-                Executors.callable(() -> addresses.send(peer.endpoint(), from, to, payload)));
+        peer.whileBusy(Executors.callable(() -> addresses.send(peer.endpoint(), from, to, payload)));
     }
 
     @ParameterizedTest
@@ -50,8 +51,7 @@ class NetworkPathsTest {
     void theSourceIsOfTheSamePath(String sender, String receiver, String source) {
         List<InetAddress> to = addresses(receiver);
 
-        assertThat(NetworkPaths.source(addresses(sender), to, to.get(0)))
-                .isEqualTo(InetAddresses.forString(source));
+        assertThat(NetworkPaths.source(addresses(sender), to, to.get(0))).isEqualTo(InetAddresses.forString(source));
     }
 
     @ParameterizedTest
@@ -75,9 +75,7 @@ class NetworkPathsTest {
         try (TestPeer a = TestPeer.bind("127.0.8.1", "secret");
                 TestPeer b = TestPeer.bind("127.0.9.2", "secret");
                 ServerAddresses ofA =
-                        new ServerAddresses(
-                                Roster.of(List.of(server(A, a, "127.0.8.1"))),
-                                a.at().getAddress())) {
+                        new ServerAddresses(Roster.of(List.of(server(A, a, "127.0.8.1"))), a.at().getAddress())) {
             send(a, ofA, A, B, new byte[1]);
             ofA.use(roster(a, b));
             send(a, ofA, A, B, new byte[1]);
@@ -91,17 +89,16 @@ class NetworkPathsTest {
     }
 
     private static Roster roster(TestPeer a, TestPeer b) {
-        return Roster.of(
-                List.of(
-                        server(A, a, "127.0.8.1", "127.0.9.1"),
-                        server(B, b, "127.0.8.2", "127.0.9.2")));
+        return Roster.of(List.of(server(A, a, "127.0.8.1", "127.0.9.1"), server(B, b, "127.0.8.2", "127.0.9.2")));
     }
 
     @Test
     void aPathIsLostOnlyWhileAnotherOneIsHeard() {
         List<InetAddress> both = addresses("10.0.0.2 10.1.0.2");
         NetworkPaths paths = new NetworkPaths(() -> nanos);
-        paths.expect(ImmutableSetMultimap.<ServerId, InetAddress>builder().putAll(B, both).build());
+        paths.expect(ImmutableSetMultimap.<ServerId, InetAddress>builder()
+                .putAll(B, both)
+                .build());
 
         hear(paths, both);
         assertThat(paths.lost()).isEmpty();

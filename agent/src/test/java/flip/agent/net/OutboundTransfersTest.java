@@ -61,8 +61,8 @@ class OutboundTransfersTest {
 
     @ParameterizedTest
     @CsvSource({"4, 0", "0, 4", "4, 4"})
-    void aServerAndStrangersThatReadNothingLeaveMemoryForTheLongestPayload(
-            int toServer, int toStrangers) throws Exception {
+    void aServerAndStrangersThatReadNothingLeaveMemoryForTheLongestPayload(int toServer, int toStrangers)
+            throws Exception {
         TestPeer one = peer(LONG);
         TestPeer two = peer(LONG);
         one.sendToAll(Collections.nCopies(toServer, withoutReader()), new byte[450_000]);
@@ -88,21 +88,12 @@ class OutboundTransfersTest {
     @Test
     void unlistedAddressesShareThePlacesOfOneServer() throws Exception {
         TestPeer one = peer(LONG);
-        List<InetSocketAddress> all =
-                IntStream.range(2, 12)
-                        .mapToObj(it -> new InetSocketAddress("127.0.0." + it, 1))
-                        .toList();
+        List<InetSocketAddress> all = IntStream.range(2, 12)
+                .mapToObj(it -> new InetSocketAddress("127.0.0." + it, 1))
+                .toList();
 
-        one.whileBusy(
-                Executors.callable(
-                        () ->
-                                all.forEach(
-                                        to ->
-                                                one.endpoint()
-                                                        .send(
-                                                                List.of(to),
-                                                                new byte[5_000],
-                                                                false))));
+        one.whileBusy(Executors.callable(
+                () -> all.forEach(to -> one.endpoint().send(List.of(to), new byte[5_000], false))));
 
         assertThat(one.count(NetworkEvent.TRANSFER_DROPPED)).isEqualTo(6);
     }

@@ -23,10 +23,7 @@ class PortBindExceptionTest {
             assertThat(other.isBound()).isTrue();
 
             assertThat(refusal(at))
-                    .startsWith(
-                            "cannot listen on udp 127.0.0.1:"
-                                    + at.getPort()
-                                    + ": the port is in use")
+                    .startsWith("cannot listen on udp 127.0.0.1:" + at.getPort() + ": the port is in use")
                     .contains("another `port`");
         }
     }
@@ -37,8 +34,7 @@ class PortBindExceptionTest {
         try (ServerSocket other = new ServerSocket(at.getPort(), 1, at.getAddress())) {
             assertThat(other.isBound()).isTrue();
 
-            assertThat(refusal(at))
-                    .startsWith("cannot listen on tcp 127.0.0.1:" + at.getPort() + ": the port");
+            assertThat(refusal(at)).startsWith("cannot listen on tcp 127.0.0.1:" + at.getPort() + ": the port");
         }
 
         try (DatagramSocket free = new DatagramSocket(at)) {
@@ -67,11 +63,10 @@ class PortBindExceptionTest {
 
     @Test
     void aPrivilegedPortSaysWhatItNeeds() {
-        PortBindException refused =
-                PortBindException.of(
-                        "udp",
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 22),
-                        new BindException("Permission denied"));
+        PortBindException refused = PortBindException.of(
+                "udp",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 22),
+                new BindException("Permission denied"));
 
         assertThat(refused.getMessage())
                 .contains("127.0.0.1:22")
@@ -81,19 +76,12 @@ class PortBindExceptionTest {
 
     /** Returns the message, and checks that it is one line. */
     private static String refusal(InetSocketAddress at) {
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory("bind-test", true), NioIoHandler.newFactory());
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("bind-test", true), NioIoHandler.newFactory());
         try {
-            PortBindException refused =
-                    catchThrowableOfType(
-                            PortBindException.class,
-                            () ->
-                                    SealedEndpoint.bind(
-                                            group,
-                                            at,
-                                            KeyRing.of("secret"),
-                                            (from, way, bytes) -> {}));
+            PortBindException refused = catchThrowableOfType(
+                    PortBindException.class,
+                    () -> SealedEndpoint.bind(group, at, KeyRing.of("secret"), (from, way, bytes) -> {}));
             assertThat(refused).isNotNull();
             assertThat(refused.getMessage()).doesNotContain("\n");
             return String.valueOf(refused.getMessage());

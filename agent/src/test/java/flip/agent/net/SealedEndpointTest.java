@@ -74,16 +74,14 @@ class SealedEndpointTest {
         try (DatagramSocket socket = new DatagramSocket(TestPeer.freePort("127.0.0.1"))) {
             two.send((InetSocketAddress) socket.getLocalSocketAddress(), HELLO);
 
-            two.whileBusy(
-                    () -> {
-                        for (int number = 0; number < 20; number++) {
-                            byte[] packet = server.seal(HELLO);
-                            packet[Envelope.SALT_AT] ^=
-                                    (byte) (number % 19); // First and last are real.
-                            socket.send(new DatagramPacket(packet, packet.length, two.at()));
-                        }
-                        return 0;
-                    });
+            two.whileBusy(() -> {
+                for (int number = 0; number < 20; number++) {
+                    byte[] packet = server.seal(HELLO);
+                    packet[Envelope.SALT_AT] ^= (byte) (number % 19); // First and last are real.
+                    socket.send(new DatagramPacket(packet, packet.length, two.at()));
+                }
+                return 0;
+            });
 
             two.awaitReceived(2);
         }
@@ -251,28 +249,21 @@ class SealedEndpointTest {
     void anExceptionOfTheReceiverGoesToTheHandlerOfUncaughtExceptions() throws Exception {
         TestPeer one = peer("127.0.0.1", "secret");
         BlockingQueue<Throwable> uncaught = new LinkedBlockingQueue<>();
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1,
-                        new DefaultThreadFactory("faulty") {
-                            @Override
-                            protected Thread newThread(Runnable runnable, String name) {
-                                Thread thread = super.newThread(runnable, name);
-                                thread.setUncaughtExceptionHandler(
-                                        (where, what) -> uncaught.add(what));
-                                return thread;
-                            }
-                        },
-                        NioIoHandler.newFactory());
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(
+                1,
+                new DefaultThreadFactory("faulty") {
+                    @Override
+                    protected Thread newThread(Runnable runnable, String name) {
+                        Thread thread = super.newThread(runnable, name);
+                        thread.setUncaughtExceptionHandler((where, what) -> uncaught.add(what));
+                        return thread;
+                    }
+                },
+                NioIoHandler.newFactory());
         InetSocketAddress at = TestPeer.freePort("127.0.0.1");
-        try (SealedEndpoint faulty =
-                SealedEndpoint.bind(
-                        group,
-                        at,
-                        KeyRing.of("secret"),
-                        (from, way, payload) -> {
-                            throw new AssertionError("of " + payload.length + " bytes");
-                        })) {
+        try (SealedEndpoint faulty = SealedEndpoint.bind(group, at, KeyRing.of("secret"), (from, way, payload) -> {
+            throw new AssertionError("of " + payload.length + " bytes");
+        })) {
             one.send(at, HELLO);
             one.send(at, new byte[2000]);
 
@@ -306,14 +297,13 @@ class SealedEndpointTest {
         TestPeer two = peer("127.0.0.1", "secret");
         two.send(one.at(), HELLO);
 
-        two.whileBusy(
-                () -> {
-                    for (int number = 0; number < 3000; number++) {
-                        raw(two.at(), HELLO);
-                    }
-                    one.send(two.at(), HELLO);
-                    return true;
-                });
+        two.whileBusy(() -> {
+            for (int number = 0; number < 3000; number++) {
+                raw(two.at(), HELLO);
+            }
+            one.send(two.at(), HELLO);
+            return true;
+        });
 
         two.awaitReceived(1);
     }
@@ -331,17 +321,15 @@ class SealedEndpointTest {
         flooded.send(flooded.at(), HELLO);
         flooded.awaitReceived(1);
 
-        flooded.whileBusy(
-                () -> {
-                    for (DatagramSocket server : servers) {
-                        for (int number = 0; number < 32; number++) {
-                            server.send(
-                                    new DatagramPacket(recorded, recorded.length, flooded.at()));
-                        }
-                        server.close();
-                    }
-                    return true;
-                });
+        flooded.whileBusy(() -> {
+            for (DatagramSocket server : servers) {
+                for (int number = 0; number < 32; number++) {
+                    server.send(new DatagramPacket(recorded, recorded.length, flooded.at()));
+                }
+                server.close();
+            }
+            return true;
+        });
 
         flooded.awaitReceived(1 + 20 * 32);
         assertThat(flooded.mostInATurn()).isLessThan(DatagramSockets.MAX_BEFORE_TIMERS + 32 + 20);
@@ -392,13 +380,11 @@ class SealedEndpointTest {
 
     private static void awaitRefusals(TestPeer peer, long number) {
         TestPeer.patiently()
-                .until(
-                        () ->
-                                peer.count(NetworkEvent.REFUSED_TOO_SHORT)
-                                                + peer.count(NetworkEvent.REFUSED_TOO_LONG)
-                                                + peer.count(NetworkEvent.REFUSED_UNKNOWN_VERSION)
-                                                + peer.count(NetworkEvent.REFUSED_UNKNOWN_KEY)
-                                                + peer.count(NetworkEvent.REFUSED_NOT_AUTHENTIC)
-                                        >= number);
+                .until(() -> peer.count(NetworkEvent.REFUSED_TOO_SHORT)
+                                + peer.count(NetworkEvent.REFUSED_TOO_LONG)
+                                + peer.count(NetworkEvent.REFUSED_UNKNOWN_VERSION)
+                                + peer.count(NetworkEvent.REFUSED_UNKNOWN_KEY)
+                                + peer.count(NetworkEvent.REFUSED_NOT_AUTHENTIC)
+                        >= number);
     }
 }

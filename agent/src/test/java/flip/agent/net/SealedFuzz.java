@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Fuzz test: a packet that was not sealed with the right key is refused, whether it is whole or
- * changed, a datagram or a frame in pieces of any length.
+ * Fuzz test: a packet that was not sealed with the right key is refused, whether it is whole or changed, a datagram or
+ * a frame in pieces of any length.
  */
 public final class SealedFuzz {
     private static final KeyRing OURS = KeyRing.of(List.of("a key of ours", "the one before"));
@@ -45,21 +45,18 @@ public final class SealedFuzz {
             return;
         }
         byte[] payload = Arrays.copyOfRange(input, 2, input.length);
-        byte[] sealed =
-                new Sealer(OURS, new byte[Envelope.SALT_BYTES], new Random(0)).seal(payload);
+        byte[] sealed = new Sealer(OURS, new byte[Envelope.SALT_BYTES], new Random(0)).seal(payload);
         int place = (input[1] & 0xff) * sealed.length / 256;
-        byte[] sent =
-                switch (input[0] & 3) {
-                    case 0 -> sealed;
-                    case 1 -> Arrays.copyOf(sealed, place);
-                    case 2 -> Arrays.copyOf(sealed, sealed.length + 1 + place);
-                    default -> flipped(sealed, place, 1 << (input[0] >> 2 & 7));
-                };
+        byte[] sent = switch (input[0] & 3) {
+            case 0 -> sealed;
+            case 1 -> Arrays.copyOf(sealed, place);
+            case 2 -> Arrays.copyOf(sealed, sealed.length + 1 + place);
+            default -> flipped(sealed, place, 1 << (input[0] >> 2 & 7));
+        };
         OpenResult openResult = new Opener(OURS).open(sent, Sealer.MAX_FRAME_BYTES);
         if (sent != sealed) {
             refused(openResult);
-        } else if (!(openResult instanceof OpenResult.Payload same)
-                || !Arrays.equals(same.bytes(), payload)) {
+        } else if (!(openResult instanceof OpenResult.Payload same) || !Arrays.equals(same.bytes(), payload)) {
             throw new AssertionError("what was sealed does not come out: " + openResult);
         }
     }
@@ -80,8 +77,7 @@ public final class SealedFuzz {
             progress = frame.take(rest.readSlice(piece));
             taken += piece;
             if (frame.heldBytes() > 4096 + 2 * taken) {
-                throw new AssertionError(
-                        frame.heldBytes() + " bytes are held for " + taken + " that came");
+                throw new AssertionError(frame.heldBytes() + " bytes are held for " + taken + " that came");
             }
         }
         if (progress == InboundFrame.Progress.COMPLETE) {

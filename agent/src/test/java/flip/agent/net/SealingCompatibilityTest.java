@@ -25,8 +25,7 @@ class SealingCompatibilityTest {
 
     @Test
     void aFrozenDatagramArrives() throws Exception {
-        for (Release.Sample<byte[]> sample :
-                Release.samples("sealed-datagram.txt", Map.of("short", SHORT))) {
+        for (Release.Sample<byte[]> sample : Release.samples("sealed-datagram.txt", Map.of("short", SHORT))) {
             byte[] bytes = HexFormat.of().parseHex(sample.text());
             try (TestPeer peer = TestPeer.bind("127.0.0.1", KEY);
                     DatagramSocket socket = new DatagramSocket()) {
@@ -40,8 +39,7 @@ class SealingCompatibilityTest {
 
     @Test
     void aFrozenTransferArrives() throws Exception {
-        for (Release.Sample<byte[]> sample :
-                Release.samples("sealed-transfer.txt", Map.of("long", LONG))) {
+        for (Release.Sample<byte[]> sample : Release.samples("sealed-transfer.txt", Map.of("long", LONG))) {
             try (TestPeer peer = TestPeer.bind("127.0.0.1", KEY);
                     Socket socket = new Socket(peer.at().getAddress(), peer.at().getPort())) {
                 socket.getOutputStream().write(HexFormat.of().parseHex(sample.text()));

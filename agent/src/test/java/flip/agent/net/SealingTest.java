@@ -38,15 +38,14 @@ class SealingTest {
 
     @Test
     void twoSealersDifferEvenWhenTheRandomSourceWasReset() {
-        SecureRandom setBack =
-                new SecureRandom() {
-                    private static final long serialVersionUID = 1L;
+        SecureRandom setBack = new SecureRandom() {
+            private static final long serialVersionUID = 1L;
 
-                    @Override
-                    public void nextBytes(byte[] bytes) {
-                        Arrays.fill(bytes, (byte) 7);
-                    }
-                };
+            @Override
+            public void nextBytes(byte[] bytes) {
+                Arrays.fill(bytes, (byte) 7);
+            }
+        };
 
         byte[] first = new Sealer(KeyRing.of("secret"), setBack).seal(HELLO);
         byte[] second = new Sealer(KeyRing.of("secret"), setBack).seal(HELLO);
@@ -113,12 +112,11 @@ class SealingTest {
             byte[] flipped = sealed.clone();
             flipped[bit / 8] ^= (byte) (1 << bit % 8);
 
-            NetworkEvent expected =
-                    switch (bit / 8) {
-                        case Envelope.VERSION_AT -> NetworkEvent.REFUSED_UNKNOWN_VERSION;
-                        case Envelope.FINGERPRINT_AT -> NetworkEvent.REFUSED_UNKNOWN_KEY;
-                        default -> NetworkEvent.REFUSED_NOT_AUTHENTIC;
-                    };
+            NetworkEvent expected = switch (bit / 8) {
+                case Envelope.VERSION_AT -> NetworkEvent.REFUSED_UNKNOWN_VERSION;
+                case Envelope.FINGERPRINT_AT -> NetworkEvent.REFUSED_UNKNOWN_KEY;
+                default -> NetworkEvent.REFUSED_NOT_AUTHENTIC;
+            };
             assertThat(refusal(opener.open(flipped, LIMIT))).as("bit %d", bit).isEqualTo(expected);
         }
     }
@@ -211,12 +209,11 @@ class SealingTest {
 
     @Test
     void aChangeOfKeysLosesNoPacket() {
-        List<KeyRing> steps =
-                List.of(
-                        KeyRing.of("old"),
-                        KeyRing.of(List.of("old", "new")),
-                        KeyRing.of(List.of("new", "old")),
-                        KeyRing.of("new"));
+        List<KeyRing> steps = List.of(
+                KeyRing.of("old"),
+                KeyRing.of(List.of("old", "new")),
+                KeyRing.of(List.of("new", "old")),
+                KeyRing.of("new"));
 
         // While a step spreads, some servers are one step ahead of the others.
         for (int step = 0; step + 1 < steps.size(); step++) {
@@ -232,7 +229,8 @@ class SealingTest {
 
     @Test
     void aKeyRingIsLimited() {
-        List<String> many = IntStream.range(0, 9).mapToObj(number -> "key" + number).toList();
+        List<String> many =
+                IntStream.range(0, 9).mapToObj(number -> "key" + number).toList();
 
         assertThatThrownBy(() -> KeyRing.of(List.of())).hasMessageContaining("not 0");
         assertThatThrownBy(() -> KeyRing.of(many)).hasMessageContaining("not 9");
@@ -250,19 +248,14 @@ class SealingTest {
         assertThat(sealed).isNotEqualTo(foretold);
     }
 
-    /**
-     * Two sealers with one salt and seed are a virtual machine before and after it was set back.
-     */
+    /** Two sealers with one salt and seed are a virtual machine before and after it was set back. */
     @Test
     void aMachineThatIsSetBackSealsOtherPayloadsUnderOtherNonces() {
         Set<Long> nonces = new HashSet<>();
         for (byte life = 0; life < 10; life++) {
-            Sealer sealer =
-                    new Sealer(KeyRing.of("secret"), new byte[Envelope.SALT_BYTES], new Random(0));
+            Sealer sealer = new Sealer(KeyRing.of("secret"), new byte[Envelope.SALT_BYTES], new Random(0));
             for (int number = 0; number < 100; number++) {
-                nonces.add(
-                        ByteBuffer.wrap(sealer.seal(new byte[] {life}))
-                                .getLong(Envelope.COUNTER_AT));
+                nonces.add(ByteBuffer.wrap(sealer.seal(new byte[] {life})).getLong(Envelope.COUNTER_AT));
             }
         }
 

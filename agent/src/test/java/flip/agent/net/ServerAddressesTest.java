@@ -23,10 +23,7 @@ class ServerAddressesTest {
     private static final ServerId B = new ServerId("b");
 
     private static Roster roster(String a, String b, int port) {
-        return Roster.of(
-                List.of(
-                        new Server(A, a, port, Server.LAST, true),
-                        new Server(B, b, port, Server.LAST, true)));
+        return Roster.of(List.of(new Server(A, a, port, Server.LAST, true), new Server(B, b, port, Server.LAST, true)));
     }
 
     private static InetSocketAddress at(String address, int port) {
@@ -36,8 +33,7 @@ class ServerAddressesTest {
     @Test
     void anAddressIsKnownAtOnce() {
         Roster roster = roster("10.0.0.1", "fd00::2", 7);
-        try (ServerAddresses addresses =
-                new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).containsExactly(at("fd00::2", 7));
             assertThat(addresses.of(new ServerId("c"))).isEmpty();
@@ -47,32 +43,26 @@ class ServerAddressesTest {
     @Test
     void aNameIsLookedUpInTheAddressFamilyOfThisServer() {
         Roster roster = roster("10.0.0.1", "localhost", 7);
-        try (ServerAddresses addresses =
-                new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
-            await().untilAsserted(
-                            () -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
+        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+            await().untilAsserted(() -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
         }
     }
 
     @Test
     void anAddressThatThisServerCannotReachReplacesNoOther() {
         AtomicInteger lookUps = new AtomicInteger();
-        try (ServerAddresses addresses =
-                new ServerAddresses(
-                        roster("10.0.0.1", "10.0.0.2", 7),
-                        InetAddresses.forString("0.0.0.0"),
-                        (host, preferIpv4) -> {
-                            lookUps.incrementAndGet();
-                            return InetAddresses.forString("fd00::2");
-                        })) {
+        try (ServerAddresses addresses = new ServerAddresses(
+                roster("10.0.0.1", "10.0.0.2", 7), InetAddresses.forString("0.0.0.0"), (host, preferIpv4) -> {
+                    lookUps.incrementAndGet();
+                    return InetAddresses.forString("fd00::2");
+                })) {
             AtomicInteger port = new AtomicInteger(7);
 
             // A name is looked up again only after the former answer was taken in.
-            await().until(
-                            () -> {
-                                addresses.use(roster("10.0.0.1", "name", port.incrementAndGet()));
-                                return lookUps.get() >= 2;
-                            });
+            await().until(() -> {
+                addresses.use(roster("10.0.0.1", "name", port.incrementAndGet()));
+                return lookUps.get() >= 2;
+            });
 
             assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", port.get()));
         }
@@ -81,15 +71,13 @@ class ServerAddressesTest {
     @Test
     void aNameWithoutAnAddressDoesNotHoldUpOthers() {
         Roster roster = roster("10.0.0.1", "no-such-host.invalid", 7);
-        try (ServerAddresses addresses =
-                new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).isEmpty();
 
             addresses.use(roster("10.0.0.1", "localhost", 7));
 
-            await().untilAsserted(
-                            () -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
+            await().untilAsserted(() -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
         }
     }
@@ -98,34 +86,27 @@ class ServerAddressesTest {
     @Test
     void aLookUpThatHangsDoesNotHoldUpOthers() {
         CountDownLatch answer = new CountDownLatch(1);
-        ServerAddresses.Resolver resolver =
-                (host, ipv4) -> {
-                    if (host.equals("slow")) {
-                        Uninterruptibles.awaitUninterruptibly(answer);
-                    }
-                    return InetAddresses.forString("10.0.0.2");
-                };
+        ServerAddresses.Resolver resolver = (host, ipv4) -> {
+            if (host.equals("slow")) {
+                Uninterruptibles.awaitUninterruptibly(answer);
+            }
+            return InetAddresses.forString("10.0.0.2");
+        };
         try (ServerAddresses addresses =
-                new ServerAddresses(
-                        roster("slow", "quick", 7),
-                        InetAddresses.forString("10.0.0.9"),
-                        resolver)) {
-            await().untilAsserted(
-                            () -> assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7)));
+                new ServerAddresses(roster("slow", "quick", 7), InetAddresses.forString("10.0.0.9"), resolver)) {
+            await().untilAsserted(() -> assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7)));
             assertThat(addresses.of(A)).isEmpty();
 
             answer.countDown();
 
-            await().untilAsserted(
-                            () -> assertThat(addresses.of(A)).containsExactly(at("10.0.0.2", 7)));
+            await().untilAsserted(() -> assertThat(addresses.of(A)).containsExactly(at("10.0.0.2", 7)));
         }
     }
 
     @Test
     void anotherConfigurationHasOtherAddresses() {
         Roster roster = roster("10.0.0.1", "10.0.0.2", 7);
-        try (ServerAddresses addresses =
-                new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             addresses.use(roster("10.0.0.3", "10.0.0.2", 8));
 
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.3", 8));
@@ -137,8 +118,7 @@ class ServerAddressesTest {
     @Test
     void aRemovedServerIsReachedAtItsFormerAddress() {
         Roster roster = roster("10.0.0.1", "10.0.0.2", 7);
-        try (ServerAddresses addresses =
-                new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             addresses.use(alone("10.0.0.1"));
 
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
@@ -153,8 +133,7 @@ class ServerAddressesTest {
     @Test
     void anUnlistedServerIsAnsweredWhereItsMessageCameFrom() {
         Message ping = ping(B);
-        try (ServerAddresses addresses =
-                new ServerAddresses(alone("10.0.0.1"), InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = new ServerAddresses(alone("10.0.0.1"), InetAddresses.forString("10.0.0.9"))) {
             assertThat(addresses.of(B)).isEmpty();
 
             addresses.received(at("10.0.0.4", 8), ping);
@@ -166,8 +145,7 @@ class ServerAddressesTest {
     @Test
     void aListedServerIsReachedAtItsConfiguredAddress() {
         Roster roster = roster("10.0.0.1", "no-such-host.invalid", 7);
-        try (ServerAddresses addresses =
-                new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
             addresses.received(at("10.0.0.4", 8), ping(A));
             addresses.received(at("10.0.0.4", 8), ping(B));
 
@@ -190,21 +168,17 @@ class ServerAddressesTest {
         CountDownLatch answer = new CountDownLatch(1);
         CompletableFuture<List<InetSocketAddress>> seen = new CompletableFuture<>();
         CompletableFuture<ServerAddresses> made = new CompletableFuture<>();
-        ServerAddresses.Resolver resolver =
-                (host, ipv4) -> {
-                    if (host.equals("slow")) {
-                        asked.countDown();
-                        Uninterruptibles.awaitUninterruptibly(answer);
-                    } else if (host.equals("next")) {
-                        seen.complete(made.join().of(A));
-                    }
-                    return InetAddresses.forString("10.0.0.2");
-                };
+        ServerAddresses.Resolver resolver = (host, ipv4) -> {
+            if (host.equals("slow")) {
+                asked.countDown();
+                Uninterruptibles.awaitUninterruptibly(answer);
+            } else if (host.equals("next")) {
+                seen.complete(made.join().of(A));
+            }
+            return InetAddresses.forString("10.0.0.2");
+        };
         try (ServerAddresses addresses =
-                new ServerAddresses(
-                        roster("10.0.0.1", "slow", 7),
-                        InetAddresses.forString("10.0.0.9"),
-                        resolver)) {
+                new ServerAddresses(roster("10.0.0.1", "slow", 7), InetAddresses.forString("10.0.0.9"), resolver)) {
             made.complete(addresses);
             asked.await();
 

@@ -13,9 +13,7 @@ class SourceTest {
 
     @Test
     void portsOfAHostAreOneSource() throws IOException {
-        assertThat(source("192.0.2.1", 1))
-                .isEqualTo(source("192.0.2.1", 2))
-                .isNotEqualTo(source("192.0.2.2", 1));
+        assertThat(source("192.0.2.1", 1)).isEqualTo(source("192.0.2.1", 2)).isNotEqualTo(source("192.0.2.2", 1));
     }
 
     @Test

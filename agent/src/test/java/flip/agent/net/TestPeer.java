@@ -34,20 +34,12 @@ final class TestPeer implements AutoCloseable {
     private final AtomicInteger mostInATurn = new AtomicInteger();
     private int inTurn;
 
-    private TestPeer(InetSocketAddress at, KeyRing keys, Duration transferTimeout)
-            throws PortBindException {
+    private TestPeer(InetSocketAddress at, KeyRing keys, Duration transferTimeout) throws PortBindException {
         this.at = at;
-        group =
-                new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory(THREAD, true), NioIoHandler.newFactory());
+        group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(THREAD, true), NioIoHandler.newFactory());
         try {
             endpoint =
-                    SealedEndpoint.bind(
-                            group,
-                            at,
-                            keys,
-                            (from, way, payload) -> keep(from, payload),
-                            transferTimeout);
+                    SealedEndpoint.bind(group, at, keys, (from, way, payload) -> keep(from, payload), transferTimeout);
         } catch (PortBindException e) {
             shutDown();
             throw e;
@@ -134,11 +126,9 @@ final class TestPeer implements AutoCloseable {
 
     void awaitCount(NetworkEvent event, long number) {
         patiently()
-                .untilAsserted(
-                        () ->
-                                assertThat(count(event))
-                                        .as("%s of %s", event, endpoint.counters())
-                                        .isGreaterThanOrEqualTo(number));
+                .untilAsserted(() -> assertThat(count(event))
+                        .as("%s of %s", event, endpoint.counters())
+                        .isGreaterThanOrEqualTo(number));
     }
 
     /** Checks that all earlier packets were processed, and that the port is still open. */

@@ -90,7 +90,8 @@ class TransferTest {
         TestPeer two = peer(LONG);
         byte[] flipped = frame("secret", 10_000);
         flipped[flipped.length - 1] ^= 1;
-        byte[] oneTooLong = ByteBuffer.allocate(4).putInt(Sealer.MAX_FRAME_BYTES + 1).array();
+        byte[] oneTooLong =
+                ByteBuffer.allocate(4).putInt(Sealer.MAX_FRAME_BYTES + 1).array();
 
         sendAndAwaitEnd(two, "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         sendAndAwaitEnd(two, oneTooLong);
@@ -119,9 +120,7 @@ class TransferTest {
             OutputStream out = dripping.getOutputStream();
             ByteBuffer rest = ByteBuffer.wrap(frame("secret", 100_000));
             // One byte every few milliseconds: never idle, but minutes from complete.
-            TestPeer.patiently()
-                    .pollInterval(Duration.ofMillis(5))
-                    .until(() -> !drip(out, rest.get()));
+            TestPeer.patiently().pollInterval(Duration.ofMillis(5)).until(() -> !drip(out, rest.get()));
 
             two.awaitCount(NetworkEvent.CONNECTION_TIMED_OUT, 2);
             silent.setSoTimeout(10_000);
@@ -206,10 +205,9 @@ class TransferTest {
     void theMemoryOfAllConnectionsIsLimited() throws Exception {
         TestPeer one = peer(LONG);
         TestPeer two = peer(LONG);
-        byte[] part =
-                ByteBuffer.allocate(Sealer.MAX_FRAME_BYTES - 10)
-                        .putInt(Sealer.MAX_FRAME_BYTES)
-                        .array();
+        byte[] part = ByteBuffer.allocate(Sealer.MAX_FRAME_BYTES - 10)
+                .putInt(Sealer.MAX_FRAME_BYTES)
+                .array();
         List<Socket> sockets = new ArrayList<>();
         try {
             // Two from one source, and one from another.
@@ -225,18 +223,13 @@ class TransferTest {
             close(sockets);
         }
         // The strangers may have used up the bytes of this second.
-        TestPeer.patiently()
-                .pollInterval(SHORT)
-                .until(
-                        () -> {
-                            one.send(two.at(), new byte[Sealer.MAX_PAYLOAD_BYTES]);
-                            return !two.received.isEmpty();
-                        });
+        TestPeer.patiently().pollInterval(SHORT).until(() -> {
+            one.send(two.at(), new byte[Sealer.MAX_PAYLOAD_BYTES]);
+            return !two.received.isEmpty();
+        });
     }
 
-    /**
-     * Strangers have the first two addresses. The last is that of any user on the server's host.
-     */
+    /** Strangers have the first two addresses. The last is that of any user on the server's host. */
     @Test
     void idleConnectionsTakeNoPlaceOfAServer() throws Exception {
         TestPeer one = peer(LONG);
@@ -244,12 +237,11 @@ class TransferTest {
         two.send(one.at(), new byte[1]);
         for (String from : List.of("127.0.0.2", "127.0.0.3", "127.0.0.1")) {
             for (int number = 0; number < 40; number++) {
-                open.add(
-                        new Socket(
-                                two.at().getAddress(),
-                                two.at().getPort(),
-                                TestPeer.address(from, 0).getAddress(),
-                                0));
+                open.add(new Socket(
+                        two.at().getAddress(),
+                        two.at().getPort(),
+                        TestPeer.address(from, 0).getAddress(),
+                        0));
             }
         }
         two.awaitCount(NetworkEvent.CONNECTION_REFUSED, 3 * 8);
@@ -266,14 +258,12 @@ class TransferTest {
         try (DatagramSocket stranger = new DatagramSocket(TestPeer.address("127.0.0.2", 0))) {
             two.sendToUnlisted((InetSocketAddress) stranger.getLocalSocketAddress(), new byte[1]);
 
-            TestPeer.patiently()
-                    .until(
-                            () -> {
-                                for (int number = 0; number < 400; number++) {
-                                    stranger.send(new DatagramPacket(new byte[1], 1, two.at()));
-                                }
-                                return two.count(NetworkEvent.FLOOD) > 0;
-                            });
+            TestPeer.patiently().until(() -> {
+                for (int number = 0; number < 400; number++) {
+                    stranger.send(new DatagramPacket(new byte[1], 1, two.at()));
+                }
+                return two.count(NetworkEvent.FLOOD) > 0;
+            });
         }
     }
 
@@ -306,9 +296,11 @@ class TransferTest {
     }
 
     private static byte[] frame(String key, int payloadBytes) {
-        byte[] sealed =
-                new Sealer(KeyRing.of(key), new SecureRandom()).seal(new byte[payloadBytes]);
-        return ByteBuffer.allocate(4 + sealed.length).putInt(sealed.length).put(sealed).array();
+        byte[] sealed = new Sealer(KeyRing.of(key), new SecureRandom()).seal(new byte[payloadBytes]);
+        return ByteBuffer.allocate(4 + sealed.length)
+                .putInt(sealed.length)
+                .put(sealed)
+                .array();
     }
 
     private static void sendAndAwaitEnd(TestPeer to, byte[] bytes) throws IOException {

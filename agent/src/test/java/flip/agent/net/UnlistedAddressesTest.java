@@ -36,24 +36,23 @@ class UnlistedAddressesTest {
 
     /** A message with this sender, sequence number and echo. */
     static Message message(ServerId sender, long stamp, long echo, Message.Body body) {
-        Header header =
-                new Header(
-                        sender,
-                        1,
-                        1,
-                        stamp,
-                        echo,
-                        1,
-                        1,
-                        1,
-                        1,
-                        new ConfigVersion(1, 1),
-                        Header.Wants.UP,
-                        false,
-                        ImmutableSet.of(),
-                        Duration.ZERO,
-                        ReleaseProgress.NONE,
-                        OverdueGroups.NONE);
+        Header header = new Header(
+                sender,
+                1,
+                1,
+                stamp,
+                echo,
+                1,
+                1,
+                1,
+                1,
+                new ConfigVersion(1, 1),
+                Header.Wants.UP,
+                false,
+                ImmutableSet.of(),
+                Duration.ZERO,
+                ReleaseProgress.NONE,
+                OverdueGroups.NONE);
         return new Message(header, body);
     }
 
@@ -100,10 +99,7 @@ class UnlistedAddressesTest {
         assertThat(unlistedAddresses.of(X)).contains(HERE);
     }
 
-    /**
-     * Recorded in an earlier run of the sender, or of this server. No number says which run was
-     * later.
-     */
+    /** Recorded in an earlier run of the sender, or of this server. No number says which run was later. */
     @Test
     void aMessageReplayedFromAnEarlierRunDoesNotChangeTheAddress() {
         say(SAID);
@@ -187,8 +183,7 @@ class UnlistedAddressesTest {
     void aServerInTheRosterIsForgotten() {
         unlistedAddresses.received(HERE, ping(5, 0));
 
-        unlistedAddresses.forget(
-                Roster.of(List.of(new Server(X, "10.0.0.9", 7, Server.LAST, true))));
+        unlistedAddresses.forget(Roster.of(List.of(new Server(X, "10.0.0.9", 7, Server.LAST, true))));
 
         assertThat(unlistedAddresses.of(X)).isEmpty();
     }
@@ -200,8 +195,7 @@ class UnlistedAddressesTest {
         unlistedAddresses.received(HERE, message(silent, 1, 0, new Message.Ping()));
         for (int other = 0; other < UnlistedAddresses.MAX_SERVERS - 1; other++) {
             unlistedAddresses.received(HERE, ping(2 + other, 0));
-            unlistedAddresses.received(
-                    HERE, message(new ServerId("other" + other), 1, 0, new Message.Ping()));
+            unlistedAddresses.received(HERE, message(new ServerId("other" + other), 1, 0, new Message.Ping()));
         }
 
         assertThat(unlistedAddresses.of(silent)).isEmpty();

@@ -11,18 +11,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FileAccessTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     /** Another user can choose the name, as the target of a link. */
     @ParameterizedTest
     @ValueSource(strings = {"two words", "$(touch ran)", "x;touch ran", "'`touch ran`'"})
-    void theRemedyMendsTheFolderAndRunsNothingElse(String name)
-            throws IOException, InterruptedException {
+    void theRemedyMendsTheFolderAndRunsNothingElse(String name) throws IOException, InterruptedException {
         Path open = Files.createDirectory(folder.resolve(name));
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
 
         String remedy = FileAccess.of(open).orElseThrow().remedy();
-        new ProcessBuilder("sh", "-c", remedy).directory(folder.toFile()).start().waitFor();
+        new ProcessBuilder("sh", "-c", remedy)
+                .directory(folder.toFile())
+                .start()
+                .waitFor();
 
         assertThat(FileAccess.of(open).orElseThrow().isOpen()).isFalse();
         assertThat(folder.resolve("ran")).doesNotExist();

@@ -78,12 +78,11 @@ class HostNameResolverTest {
 
     @Test
     void aRefusalKeepsItsReason() {
-        HostNameResolver names =
-                new HostNameResolver(
-                        host -> {
-                            throw new UnknownHostException(host + ": not known");
-                        },
-                        Duration.ofDays(1));
+        HostNameResolver names = new HostNameResolver(
+                host -> {
+                    throw new UnknownHostException(host + ": not known");
+                },
+                Duration.ofDays(1));
 
         assertThatThrownBy(() -> names.lookUp("name"))
                 .isInstanceOf(UnknownHostException.class)

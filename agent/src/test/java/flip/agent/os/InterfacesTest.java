@@ -18,8 +18,7 @@ class InterfacesTest {
 
     @Test
     void aWholeMainOrAlternativeNameFindsItsInterface() {
-        String links =
-                """
+        String links = """
                 1: lo: <LOOPBACK> mtu 65536\\    link/loopback 00:00:00:00:00:00
                 2: eth0@if7: <UP> mtu 1500\\    link/ether 9a:d5:60:d9:9c:c1\\    altname front0\\    altname f1
                 """;
@@ -34,17 +33,7 @@ class InterfacesTest {
     void aPathIsNoInterface(@TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve("arp_ignore"), "0");
 
-        assertThat(
-                        List.of(
-                                folder.toString(),
-                                "../conf/lo",
-                                "lo/",
-                                "..",
-                                ".",
-                                "",
-                                "all",
-                                "default",
-                                "a\0"))
+        assertThat(List.of(folder.toString(), "../conf/lo", "lo/", "..", ".", "", "all", "default", "a\0"))
                 .allSatisfy(name -> assertThat(Interfaces.main(name)).isEmpty())
                 .noneMatch(Interfaces::answersForOthers);
     }

@@ -55,8 +55,7 @@ class IpAddressTest {
 
     @Test
     void aZoneNeedNotExistOnThisHost() {
-        assertThat(IpAddress.parse("FE80::01%absent0").orElseThrow())
-                .hasToString("fe80::1%absent0");
+        assertThat(IpAddress.parse("FE80::01%absent0").orElseThrow()).hasToString("fe80::1%absent0");
         assertThat(IpAddress.parse("10.0.0.1%eth0")).isEmpty();
     }
 }

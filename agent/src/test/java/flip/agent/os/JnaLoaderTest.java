@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JnaLoaderTest {
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     @Test
     void theLibraryGoesIntoAPrivateFolderOfTheFirstUsableParent() throws IOException {
@@ -20,8 +21,7 @@ class JnaLoaderTest {
 
         assertThat(unpacked).hasParentRaw(folder);
         assertThat(unpacked.resolve("libjnidispatch.so")).isNotEmptyFile();
-        assertThat(Files.getPosixFilePermissions(unpacked))
-                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(Files.getPosixFilePermissions(unpacked)).isEqualTo(PosixFilePermissions.fromString("rwx------"));
     }
 
     @Test

@@ -13,12 +13,9 @@ class MissingCodeTest {
         private Program() {}
 
         public static void main(String[] arguments) throws InterruptedException {
-            Thread thread =
-                    Threads.create(
-                            "failing",
-                            () -> {
-                                throw new IllegalStateException();
-                            });
+            Thread thread = Threads.create("failing", () -> {
+                throw new IllegalStateException();
+            });
             thread.start();
             thread.join();
         }
@@ -28,14 +25,13 @@ class MissingCodeTest {
     @Test
     @Timeout(60)
     void aProcessThatCannotLoadItsLogEnds() throws Exception {
-        Process process =
-                new ProcessBuilder(
-                                System.getProperty("java.home") + "/bin/java",
-                                "-cp",
-                                source(Threads.class) + ":" + source(Program.class),
-                                Program.class.getName())
-                        .redirectErrorStream(true)
-                        .start();
+        Process process = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        source(Threads.class) + ":" + source(Program.class),
+                        Program.class.getName())
+                .redirectErrorStream(true)
+                .start();
 
         assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                 .contains("Was the jar overwritten?");

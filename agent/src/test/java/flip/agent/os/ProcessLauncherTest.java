@@ -26,16 +26,13 @@ class ProcessLauncherTest {
 
     @Test
     void theOutputIsBounded() {
-        assertThat(ProcessLauncher.run(List.of("seq", "200000")).output())
-                .hasSize(ProcessLauncher.MAX_OUTPUT_BYTES);
+        assertThat(ProcessLauncher.run(List.of("seq", "200000")).output()).hasSize(ProcessLauncher.MAX_OUTPUT_BYTES);
     }
 
     @Test
     void aCommandThatIgnoresTermIsKilledAfterTheTimeout() {
         ProcessLauncher.Result result =
-                ProcessLauncher.run(
-                        List.of("sh", "-c", "trap '' TERM; exec sleep 59.123"),
-                        Duration.ofMillis(500));
+                ProcessLauncher.run(List.of("sh", "-c", "trap '' TERM; exec sleep 59.123"), Duration.ofMillis(500));
 
         assertThat(result.code()).isEqualTo(ProcessLauncher.TIMED_OUT);
         await().until(() -> !isSleeping());

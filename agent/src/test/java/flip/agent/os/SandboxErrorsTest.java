@@ -7,15 +7,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SandboxErrorsTest {
-    private static final Sandbox UNIT =
-            new Sandbox(
-"""
+    private static final Sandbox UNIT = new Sandbox("""
 40 30 8:1 / / ro,relatime shared:1 - ext4 /dev/sda1 rw
 41 40 0:25 /systemd/inaccessible/dir /home ro,nosuid - tmpfs tmpfs rw
-""",
-                    true);
-    private static final Sandbox BROKEN_DISK =
-            new Sandbox("40 30 8:1 / / ro,relatime - ext4 /dev/sda1 ro\n", false);
+""", true);
+    private static final Sandbox BROKEN_DISK = new Sandbox("40 30 8:1 / / ro,relatime - ext4 /dev/sda1 ro\n", false);
 
     @ParameterizedTest
     @CsvSource({
@@ -30,8 +26,7 @@ class SandboxErrorsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"su: user x does not exist", "http://web/home: not found", "/home is full"})
+    @ValueSource(strings = {"su: user x does not exist", "http://web/home: not found", "/home is full"})
     void otherErrorsStayAsTheyAre(String error) {
         assertThat(UNIT.explain(error)).isEqualTo(error);
     }

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SocketFileTest {
     private static final Path DATA_DIR = Path.of("/var/lib/flip");
 
-    @TempDir private Path shared;
+    @TempDir
+    private Path shared;
 
     @BeforeEach
     void share() throws IOException {

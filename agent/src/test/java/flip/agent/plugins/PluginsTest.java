@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class PluginsTest {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
-    private record Doing(String name, Supplier<Optional<String>> work)
-            implements Plugin.Check, Plugin.Driver {
+    private record Doing(String name, Supplier<Optional<String>> work) implements Plugin.Check, Plugin.Driver {
         @Override
         public Optional<String> failure(String system) {
             return work.get();
@@ -47,8 +47,7 @@ class PluginsTest {
 
     private record Hearing(String name, Runnable work) implements Plugin.Listener {
         @Override
-        public void assigned(
-                String system, String datum, List<String> owners, List<String> previous) {
+        public void assigned(String system, String datum, List<String> owners, List<String> previous) {
             work.run();
         }
 
@@ -58,8 +57,7 @@ class PluginsTest {
         }
     }
 
-    private record Living(String name, Runnable onStart, List<String> calls)
-            implements Plugin.Listener {
+    private record Living(String name, Runnable onStart, List<String> calls) implements Plugin.Listener {
         @Override
         public void start(Plugin.Context context) {
             onStart.run();
@@ -72,8 +70,7 @@ class PluginsTest {
         }
 
         @Override
-        public void assigned(
-                String system, String datum, List<String> owners, List<String> previous) {}
+        public void assigned(String system, String datum, List<String> owners, List<String> previous) {}
 
         @Override
         public void happened(String system, String datum, boolean held) {
@@ -81,16 +78,14 @@ class PluginsTest {
         }
     }
 
-    private record Fixed(Optional<String> status, Optional<String> configuration)
-            implements Plugin.Context {}
+    private record Fixed(Optional<String> status, Optional<String> configuration) implements Plugin.Context {}
 
     @Test
     void onlyAPluginThatHasStartedGetsItsEventsAndThenItsStop() {
         List<String> calls = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> end = new CompletableFuture<>();
         Plugins plugins = new Plugins(Duration.ofSeconds(2));
-        plugins.add(
-                "bad", new Living("bad", CompletableFuture.failedFuture(new Error())::join, calls));
+        plugins.add("bad", new Living("bad", CompletableFuture.failedFuture(new Error())::join, calls));
         plugins.add("hung", new Living("hung", end::join, calls));
         plugins.add("sound", new Living("sound", () -> {}, calls));
 
@@ -99,8 +94,7 @@ class PluginsTest {
         plugins.stop();
 
         assertThat(calls).containsExactly("start sound {}", "event sound", "stop sound");
-        assertThat(plugins.problems().toString())
-                .contains("bad is switched off", "did not start within");
+        assertThat(plugins.problems().toString()).contains("bad is switched off", "did not start within");
         end.complete(null);
     }
 
@@ -127,13 +121,9 @@ class PluginsTest {
     void whatThrowsOrIsBrokenIsNamedAndCostsNothingElse() throws IOException {
         Files.writeString(folder.resolve("broken.jar"), "noise");
         Plugins plugins = Plugins.load(folder);
-        plugins.add(
-                "bad",
-                new Doing(
-                        "bad",
-                        () -> {
-                            throw new StackOverflowError("deep");
-                        }));
+        plugins.add("bad", new Doing("bad", () -> {
+            throw new StackOverflowError("deep");
+        }));
         plugins.add("good", new Doing("good", () -> Optional.of("cold")));
 
         assertThat(plugins.failure("bad", "web", TIMEOUT)).get().asString().contains("deep");
@@ -194,10 +184,7 @@ class PluginsTest {
         AtomicInteger calls = new AtomicInteger();
         Plugins plugins = Plugins.load(folder);
         plugins.add(
-                "slow",
-                new Doing(
-                        "slow",
-                        () -> calls.incrementAndGet() == 1 ? answer.join() : Optional.of("cold")));
+                "slow", new Doing("slow", () -> calls.incrementAndGet() == 1 ? answer.join() : Optional.of("cold")));
 
         assertThat(plugins.failure("slow", "web", TIMEOUT)).isPresent();
         assertThat(plugins.failure("slow", "web", TIMEOUT)).isPresent();
@@ -221,16 +208,8 @@ class PluginsTest {
     }
 
     private RunOutcome run(Plugins plugins, boolean down) {
-        return plugins.run(
-                        new ScriptRun(
-                                1,
-                                "plugin/slow",
-                                List.of("x"),
-                                Map.of(),
-                                folder,
-                                TIMEOUT,
-                                down,
-                                ScriptRun.NO_LEASE))
+        return plugins.run(new ScriptRun(
+                        1, "plugin/slow", List.of("x"), Map.of(), folder, TIMEOUT, down, ScriptRun.NO_LEASE))
                 .join();
     }
 }

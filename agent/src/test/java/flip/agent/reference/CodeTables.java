@@ -27,9 +27,7 @@ final class CodeTables {
     private static String events(EventCode.Topic topic) {
         return Markdown.table(
                 List.of("Code", "Severity", "Detail", "Fields", "Meaning"),
-                Stream.of(EventCode.values())
-                        .filter(it -> it.topic() == topic)
-                        .map(CodeTables::row));
+                Stream.of(EventCode.values()).filter(it -> it.topic() == topic).map(CodeTables::row));
     }
 
     private static List<String> row(EventCode code) {

@@ -23,9 +23,7 @@ public final class Markdown {
 
     /** Escapes a text whose only markup is backticks. */
     public static String text(String text) {
-        return CODE_OR_MARKUP
-                .matcher(text)
-                .replaceAll(it -> Matcher.quoteReplacement(escaped(it.group())));
+        return CODE_OR_MARKUP.matcher(text).replaceAll(it -> Matcher.quoteReplacement(escaped(it.group())));
     }
 
     public static String code(String text) {
@@ -41,8 +39,6 @@ public final class Markdown {
     }
 
     private static String escaped(String found) {
-        return found.length() == 1
-                ? "&#" + (int) found.charAt(0) + ";"
-                : code(found.substring(1, found.length() - 1));
+        return found.length() == 1 ? "&#" + (int) found.charAt(0) + ";" : code(found.substring(1, found.length() - 1));
     }
 }

@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The generated sections of docs/reference are current. {@code bin/reference} writes them. */
 class ReferenceTest {
-    private static final Path PAGES =
-            Path.of(System.getProperty("flip.repository", ".."), "docs/reference");
+    private static final Path PAGES = Path.of(System.getProperty("flip.repository", ".."), "docs/reference");
     private static final boolean WRITES = Boolean.getBoolean("flip.reference.write");
     private static final String END = "<!-- end -->\n";
 
@@ -43,13 +42,7 @@ class ReferenceTest {
 
     @Test
     void theCodesAreThoseOfTheAgent() throws IOException {
-        check(
-                "events.md",
-                ImmutableMap.of(
-                        "event codes",
-                        CodeTables.events(),
-                        "problem codes",
-                        CodeTables.problems()));
+        check("events.md", ImmutableMap.of("event codes", CodeTables.events(), "problem codes", CodeTables.problems()));
     }
 
     private static void check(String name, Map<String, String> sections) throws IOException {
@@ -57,9 +50,7 @@ class ReferenceTest {
         String page = Files.readString(file);
         for (Map.Entry<String, String> section : sections.entrySet()) {
             String begin = "<!-- bin/reference writes: " + section.getKey() + " -->\n";
-            assertThat(page)
-                    .as("the marks in docs/reference/" + name)
-                    .containsSubsequence(begin, END);
+            assertThat(page).as("the marks in docs/reference/" + name).containsSubsequence(begin, END);
             int from = page.indexOf(begin) + begin.length();
             String rest = page.substring(page.indexOf(END, from));
             page = page.substring(0, from) + "\n" + section.getValue() + "\n" + rest;

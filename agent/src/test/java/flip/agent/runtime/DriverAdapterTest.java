@@ -23,14 +23,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Leases that a driver gets, and events that it sends to the node. The clock moves only when the
- * test says so.
- */
+/** Leases that a driver gets, and events that it sends to the node. The clock moves only when the test says so. */
 class DriverAdapterTest {
     private static final Duration LEASE = Duration.ofMillis(1500);
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeDriver fake;
 
     /** Ahead of the real clock, so that no lease ends just because the test is slow. */
@@ -66,8 +65,7 @@ class DriverAdapterTest {
     }
 
     private Settings settings(String policy, String self) {
-        String text =
-                """
+        String text = """
                 {"id": "a", "key": "a key of sixteen or more",
                  "servers": {
                   "a": {"ip": "10.0.0.1", "port": 1, "systems": ["ip"]},
@@ -75,11 +73,9 @@ class DriverAdapterTest {
                   "c": {"ip": "10.0.0.3", "port": 1}},
                  "cluster": {"system": {"ip": {
                   "driver": "fake", "no_quorum_policy": "%s", "data": ["1"]}}}}
-                """
-                        .formatted(policy);
+                """.formatted(policy);
         ReadResult readResult =
-                ConfigurationFile.read(
-                        text, folder.resolve("flip.json"), new LocalIdSource.Named(self), false);
+                ConfigurationFile.read(text, folder.resolve("flip.json"), new LocalIdSource.Named(self), false);
         return ((ReadResult.Accepted) readResult).settings();
     }
 
@@ -138,9 +134,7 @@ class DriverAdapterTest {
         DriverAdapter driverAdapter = driving("freeze");
         lease = new Moment(nanos).plus(LEASE);
         runs(driverAdapter, Verb.ALIVE, "1");
-        assertThat(pause(driverAdapter))
-                .as("375 ms before its end")
-                .isEqualTo(Duration.ofMillis(1125));
+        assertThat(pause(driverAdapter)).as("375 ms before its end").isEqualTo(Duration.ofMillis(1125));
         passes(Duration.ofSeconds(1));
         passes(Duration.ofMillis(124));
         driverAdapter.renew();
@@ -157,9 +151,7 @@ class DriverAdapterTest {
         assertThat(renewals(driverAdapter)).as("of the quorum's again").hasSize(3);
     }
 
-    /**
-     * The driver may have paused, too. It must not serve data again that others may have by now.
-     */
+    /** The driver may have paused, too. It must not serve data again that others may have by now. */
     @Test
     void aLeaseThatEndedDuringAPauseIsRenewedOnlyByTheQuorumOrAnAlive() {
         DriverAdapter driverAdapter = driving("freeze");
@@ -235,8 +227,7 @@ class DriverAdapterTest {
         fake.drivers.setListener(events::add);
         runs(driverAdapter, Verb.ALIVE, "removed");
 
-        await().atMost(FakeDriver.TIMEOUT)
-                .until(() -> events.contains(new Event.Removed("ip", "removed")));
+        await().atMost(FakeDriver.TIMEOUT).until(() -> events.contains(new Event.Removed("ip", "removed")));
     }
 
     @Test

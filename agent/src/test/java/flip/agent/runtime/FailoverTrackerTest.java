@@ -34,9 +34,7 @@ class FailoverTrackerTest {
         assertThat(standby.only().gapMs()).isBetween(outage, outage + PING_MS);
         assertThat(arbiter.only().gapMs()).isBetween(outage, outage + 2 * PING_MS);
         assertThat(standby.only().cause()).isEqualTo(Cause.SERVER_DOWN);
-        assertThat(standby.only().steps())
-                .extracting(Failover.Step::step)
-                .containsExactlyInAnyOrder(Stage.values());
+        assertThat(standby.only().steps()).extracting(Failover.Step::step).containsExactlyInAnyOrder(Stage.values());
         assertThat(standby.only().advice()).contains("ping_timeout (1000 ms)");
         assertThat(arbiter.stalls).isEmpty();
     }
@@ -167,8 +165,9 @@ class FailoverTrackerTest {
         assertThat(failover.count()).isEqualTo(1050);
         assertThat(failover.data()).hasSize(Failover.MAX_DATA);
         assertThat(failover.endedAt())
-                .isEqualTo(
-                        Instant.EPOCH.plusNanos(large.server("b").acquiredAt.nanos()).toString());
+                .isEqualTo(Instant.EPOCH
+                        .plusNanos(large.server("b").acquiredAt.nanos())
+                        .toString());
     }
 
     @Test

@@ -50,15 +50,13 @@ class HeldUpAliveTest {
                 new ScriptResolver(List.of(folder), this::isTrusted),
                 running -> {
                     try {
-                        await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
-                                .until(() -> !held.isEmpty());
+                        await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS).until(() -> !held.isEmpty());
                         running.node().execute(this::standStill);
                         assertThat(standing.await(SingleNodeFixture.BOUND_SECONDS, SECONDS))
                                 .isTrue();
                         sleptNanos.set(Duration.ofHours(1).toNanos());
                         goOn.countDown();
-                        await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
-                                .until(this::isRunOver);
+                        await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS).until(this::isRunOver);
                         assertThat(done).doesNotExist();
                     } finally {
                         goOn.countDown(); // Otherwise the node could not be ended.
@@ -84,17 +82,14 @@ class HeldUpAliveTest {
         script("down", "echo down >>done");
         script("ip_watch", "echo hello 1; while read -r verb _; do : >\"$verb\"; done");
 
-        one.live(
-                one.holding("192.0.2.1", "{\"interface\": \"eth9\"}"),
-                running -> {
-                    await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS)
-                            .until(() -> Files.exists(folder.resolve("ask")));
-                    Files.writeString(done, ""); // The start sweep has run down.
+        one.live(one.holding("192.0.2.1", "{\"interface\": \"eth9\"}"), running -> {
+            await().atMost(SingleNodeFixture.BOUND_SECONDS, SECONDS).until(() -> Files.exists(folder.resolve("ask")));
+            Files.writeString(done, ""); // The start sweep has run down.
 
-                    running.submit(new Event.Leave());
+            running.submit(new Event.Leave());
 
-                    running.nodeExit().get(SingleNodeFixture.BOUND_SECONDS, SECONDS);
-                });
+            running.nodeExit().get(SingleNodeFixture.BOUND_SECONDS, SECONDS);
+        });
 
         assertThat(one.broken()).isEmpty();
         assertThat(done).isEmptyFile();

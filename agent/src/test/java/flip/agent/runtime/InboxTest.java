@@ -57,16 +57,15 @@ class InboxTest {
         List<String> steps = stepsOf(Collections.nCopies(1000, report));
 
         assertThat(steps.size()).as("steps; other events may come in between").isLessThan(10);
-        assertThat(String.join(" ", steps).split(" ", -1)).filteredOn(NAME::equals).hasSize(1000);
+        assertThat(String.join(" ", steps).split(" ", -1))
+                .filteredOn(NAME::equals)
+                .hasSize(1000);
     }
 
     @Test
     void reportsKeepTheirPlaceAmongOtherEvents() throws Exception {
         List<Event> events =
-                List.of(
-                        new Event.Found(NAME, "1"),
-                        new Event.DriverEnded(NAME),
-                        new Event.Found(NAME, "2"));
+                List.of(new Event.Found(NAME, "1"), new Event.DriverEnded(NAME), new Event.Found(NAME, "2"));
 
         // The host monitor may add a report of its own to a batch.
         assertThat(stepsOf(events))
@@ -80,14 +79,10 @@ class InboxTest {
     void aTimerComesBetweenTwoBatches() {
         List<String> order = new ArrayList<>();
         EventLoop loop = channel.eventLoop();
-        Inbox slow =
-                new Inbox(
-                        loop,
-                        event -> {
-                            order.add("batch of " + ((Event.Reported) event).reports().size());
-                            Future<?> unused =
-                                    loop.schedule(() -> order.add("timer"), 0, TimeUnit.SECONDS);
-                        });
+        Inbox slow = new Inbox(loop, event -> {
+            order.add("batch of " + ((Event.Reported) event).reports().size());
+            Future<?> unused = loop.schedule(() -> order.add("timer"), 0, TimeUnit.SECONDS);
+        });
 
         whileBusy(() -> Collections.nCopies(300, LOST).forEach(slow::add));
 
@@ -115,17 +110,15 @@ class InboxTest {
     void aPacketWaitsForAllChecksButForNoOtherReport() {
         List<Event.Report> checks = Collections.nCopies(1000, UNFIT);
 
-        whileBusy(
-                () -> {
-                    inbox.add(LOST);
-                    checks.forEach(inbox::add);
-                    channel.eventLoop().execute(inbox::passChecks);
-                });
+        whileBusy(() -> {
+            inbox.add(LOST);
+            checks.forEach(inbox::add);
+            channel.eventLoop().execute(inbox::passChecks);
+        });
 
         assertThat(told)
                 .containsExactly(
-                        new Event.Reported(ImmutableList.copyOf(checks)),
-                        new Event.Reported(ImmutableList.of(LOST)));
+                        new Event.Reported(ImmutableList.copyOf(checks)), new Event.Reported(ImmutableList.of(LOST)));
     }
 
     @Test
@@ -133,13 +126,11 @@ class InboxTest {
         Event ended = new Event.DriverEnded(NAME);
         List<Event> seen = new ArrayList<>();
 
-        whileBusy(
-                () -> {
-                    Collections.nCopies(300, LOST).forEach(inbox::add);
-                    inbox.add(ended);
-                    channel.eventLoop()
-                            .execute(() -> inbox.afterDriverEnds(() -> seen.addAll(told)));
-                });
+        whileBusy(() -> {
+            Collections.nCopies(300, LOST).forEach(inbox::add);
+            inbox.add(ended);
+            channel.eventLoop().execute(() -> inbox.afterDriverEnds(() -> seen.addAll(told)));
+        });
 
         assertThat(seen).containsOnlyOnce(ended);
     }
@@ -153,17 +144,14 @@ class InboxTest {
 
     /** Tells the events while the event loop is busy. Returns their steps, without the times. */
     private List<String> stepsOf(List<Event> events) throws Exception {
-        one.live(
-                one.settings(1),
-                running -> {
-                    NodeLoop loop = running.node();
-                    loop.execute(
-                            () -> {
-                                events.forEach(loop::submit);
-                                loop.submit(new Event.Leave());
-                            });
-                    running.nodeExit().get(SingleNodeFixture.BOUND_SECONDS, TimeUnit.SECONDS);
-                });
+        one.live(one.settings(1), running -> {
+            NodeLoop loop = running.node();
+            loop.execute(() -> {
+                events.forEach(loop::submit);
+                loop.submit(new Event.Leave());
+            });
+            running.nodeExit().get(SingleNodeFixture.BOUND_SECONDS, TimeUnit.SECONDS);
+        });
         ByteArrayOutputStream dump = new ByteArrayOutputStream();
         one.stepRecorder().write(dump, "1", "test");
         try (InputStream text = new GZIPInputStream(new ByteArrayInputStream(dump.toByteArray()))) {

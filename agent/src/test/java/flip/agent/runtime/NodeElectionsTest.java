@@ -36,30 +36,20 @@ class NodeElectionsTest {
     void aRequestedViewHasAHigherEpochAndTheSameFile() throws Exception {
         Settings settings = one.settings(1);
         try (ConfigReconciler reconciler = one.commandExecutor(settings).configReconciler()) {
-            one.live(
-                    settings,
-                    running -> {
-                        await().atMost(TIMEOUT)
-                                .until(() -> running.snapshot().view().isUp(settings.self()));
-                        NodeSnapshot before = running.snapshot();
+            one.live(settings, running -> {
+                await().atMost(TIMEOUT).until(() -> running.snapshot().view().isUp(settings.self()));
+                NodeSnapshot before = running.snapshot();
 
-                        await().atMost(TIMEOUT)
-                                .until(
-                                        () -> {
-                                            reconciler
-                                                    .requestView(); // The elector repeats it, too.
-                                            return running.snapshot()
-                                                    .clusterSpec()
-                                                    .revision()
-                                                    .summary()
-                                                    .contains("elections");
-                                        });
+                await().atMost(TIMEOUT).until(() -> {
+                    reconciler.requestView(); // The elector repeats it, too.
+                    return running.snapshot().clusterSpec().revision().summary().contains("elections");
+                });
 
-                        NodeSnapshot after = running.snapshot();
-                        assertThat(after.view().epoch()).isGreaterThan(before.view().epoch());
-                        assertThat(after.clusterSpec().configuration().file())
-                                .isEqualTo(before.clusterSpec().configuration().file());
-                    });
+                NodeSnapshot after = running.snapshot();
+                assertThat(after.view().epoch()).isGreaterThan(before.view().epoch());
+                assertThat(after.clusterSpec().configuration().file())
+                        .isEqualTo(before.clusterSpec().configuration().file());
+            });
         }
     }
 
@@ -67,32 +57,23 @@ class NodeElectionsTest {
     void aPingMakesNoStepUnlessTheClockHasJumped() throws Exception {
         AtomicLong sleptNanos = new AtomicLong();
         AgentClock clock =
-                new AgentClock(
-                        System::nanoTime,
-                        () -> System.nanoTime() + sleptNanos.get(),
-                        Path.of("/dev/null"));
-        one.live(
-                one.settings(1),
-                clock,
-                new ScriptResolver(List.of()),
-                running -> {
-                    try (LineClient client = new LineClient(one.electionSocket())) {
-                        await().atMost(TIMEOUT).until(() -> client.ping().contains("permit"));
-                        // The node's own timer may come in between.
-                        await().atMost(TIMEOUT)
-                                .until(
-                                        () -> {
-                                            String before = dump();
-                                            client.ping();
-                                            return dump().equals(before);
-                                        });
-
-                        sleptNanos.set(Duration.ofHours(1).toNanos());
-                        client.ping();
-
-                        assertThat(dump()).contains("clock-jumped");
-                    }
+                new AgentClock(System::nanoTime, () -> System.nanoTime() + sleptNanos.get(), Path.of("/dev/null"));
+        one.live(one.settings(1), clock, new ScriptResolver(List.of()), running -> {
+            try (LineClient client = new LineClient(one.electionSocket())) {
+                await().atMost(TIMEOUT).until(() -> client.ping().contains("permit"));
+                // The node's own timer may come in between.
+                await().atMost(TIMEOUT).until(() -> {
+                    String before = dump();
+                    client.ping();
+                    return dump().equals(before);
                 });
+
+                sleptNanos.set(Duration.ofHours(1).toNanos());
+                client.ping();
+
+                assertThat(dump()).contains("clock-jumped");
+            }
+        });
     }
 
     private String dump() throws IOException {

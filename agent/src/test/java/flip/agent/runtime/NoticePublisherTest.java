@@ -9,21 +9,18 @@ import org.junit.jupiter.api.Test;
 class NoticePublisherTest {
     @Test
     void twoFilesOfOneVersionAreReportedWithBothServersAndTheKeysThatDiffer() {
-        Notice notice =
-                new Notice.ConfigDiffers(
-                        new ServerId("flip"),
-                        new ServerId("flip2"),
-                        3,
-                        "{\"quorum\":2,\"version\":3}",
-                        "{\"quorum\":1,\"version\":3}");
+        Notice notice = new Notice.ConfigDiffers(
+                new ServerId("flip"),
+                new ServerId("flip2"),
+                3,
+                "{\"quorum\":2,\"version\":3}",
+                "{\"quorum\":1,\"version\":3}");
 
         assertThat(NoticePublisher.sentence(notice))
-                .isEqualTo(
-                        "version 3 of the configuration differs between flip (here) and flip2 in"
-                                + " quorum: make them equal, or give the newer one a higher version");
+                .isEqualTo("version 3 of the configuration differs between flip (here) and flip2 in"
+                        + " quorum: make them equal, or give the newer one a higher version");
         assertThat(notice.sentence())
-                .startsWith(
-                        "version 3 of the configuration differs between flip (here) and flip2:");
+                .startsWith("version 3 of the configuration differs between flip (here) and flip2:");
         assertThat(notice.isWarning()).isTrue();
     }
 }

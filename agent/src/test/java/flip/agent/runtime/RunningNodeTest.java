@@ -30,23 +30,15 @@ class RunningNodeTest {
 
     @Test
     void anErrorInAStepOfTheNodeEndsTheProcess() throws Exception {
-        assertThat(
-                        brokenBy(
-                                running ->
-                                        running.submit(
-                                                new Event.ConfigRead("which is read by a class"))))
+        assertThat(brokenBy(running -> running.submit(new Event.ConfigRead("which is read by a class"))))
                 .isInstanceOf(NoClassDefFoundError.class);
     }
 
     @Test
     void anErrorBesideTheNodeEndsTheProcess() throws Exception {
-        Consumer<RunningNode> wrong =
-                running ->
-                        running.node()
-                                .execute(
-                                        () -> {
-                                            throw new StackOverflowError();
-                                        });
+        Consumer<RunningNode> wrong = running -> running.node().execute(() -> {
+            throw new StackOverflowError();
+        });
 
         assertThat(brokenBy(wrong)).isInstanceOf(StackOverflowError.class);
     }
@@ -57,13 +49,8 @@ class RunningNodeTest {
 
         one.live(
                 settings,
-                running ->
-                        assertThat(
-                                        one.agreed()
-                                                .poll(
-                                                        SingleNodeFixture.BOUND_SECONDS,
-                                                        TimeUnit.SECONDS))
-                                .isEqualTo(settings.clusterSpec()));
+                running -> assertThat(one.agreed().poll(SingleNodeFixture.BOUND_SECONDS, TimeUnit.SECONDS))
+                        .isEqualTo(settings.clusterSpec()));
 
         assertThat(one.broken()).isEmpty();
     }
@@ -97,17 +84,10 @@ class RunningNodeTest {
 
     private Throwable brokenBy(Consumer<RunningNode> wrong) throws Exception {
         BlockingQueue<Throwable> found = new LinkedBlockingQueue<>();
-        one.live(
-                one.settings(1),
-                running -> {
-                    wrong.accept(running);
-                    found.add(
-                            Objects.requireNonNull(
-                                    one.broken()
-                                            .poll(
-                                                    SingleNodeFixture.BOUND_SECONDS,
-                                                    TimeUnit.SECONDS)));
-                });
+        one.live(one.settings(1), running -> {
+            wrong.accept(running);
+            found.add(Objects.requireNonNull(one.broken().poll(SingleNodeFixture.BOUND_SECONDS, TimeUnit.SECONDS)));
+        });
         return found.remove();
     }
 

@@ -75,27 +75,20 @@ public final class SingleNodeFixture {
     }
 
     public DefaultAdminService overview() throws IOException {
-        return new DefaultAdminService(
-                link, commandExecutor(settings(1)), stepRecorder, List.of(), List::of);
+        return new DefaultAdminService(link, commandExecutor(settings(1)), stepRecorder, List.of(), List::of);
     }
 
     /** The command executor of an agent that began with these settings. */
     public CommandExecutor commandExecutor(Settings settings) {
-        ProgramRunner programs =
-                new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file());
-        CommandExecutor commandExecutor =
-                new CommandExecutor(
-                        file(),
-                        new HostValidator(settings, programs::find),
-                        link,
-                        new ClusterKeys(settings, link));
+        ProgramRunner programs = new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file());
+        CommandExecutor commandExecutor = new CommandExecutor(
+                file(), new HostValidator(settings, programs::find), link, new ClusterKeys(settings, link));
         agreedToo = commandExecutor.configReconciler()::scheduleReconcile;
         return commandExecutor;
     }
 
     private ClusterSpecCache clusterSpecs(Settings settings) {
-        ClusterSpecCache present =
-                clusterSpecs.orElseGet(() -> new ClusterSpecCache(reader, settings.clusterSpec()));
+        ClusterSpecCache present = clusterSpecs.orElseGet(() -> new ClusterSpecCache(reader, settings.clusterSpec()));
         clusterSpecs = Optional.of(present);
         return present;
     }
@@ -106,45 +99,35 @@ public final class SingleNodeFixture {
     }
 
     /** Runs a node with this clock and these scripts. */
-    void live(
-            Settings settings,
-            AgentClock clock,
-            ScriptResolver scripts,
-            ThrowingConsumer<RunningNode> what)
+    void live(Settings settings, AgentClock clock, ScriptResolver scripts, ThrowingConsumer<RunningNode> what)
             throws Exception {
         EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory("flip-node"), NioIoHandler.newFactory());
+                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("flip-node"), NioIoHandler.newFactory());
         try (StateFile file = StateFile.open(folder.resolve("data"));
                 ScriptRunner runner = new ScriptRunner(scripts);
                 EventJournal journal = new EventJournal(folder.resolve("data"));
-                ElectionService elections =
-                        new ElectionService(settings.self(), () -> {}, broken::add);
-                DriverRegistry drivers =
-                        new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
-                AddressWatch watch =
-                        new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
+                ElectionService elections = new ElectionService(settings.self(), () -> {}, broken::add);
+                DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
+                AddressWatch watch = new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
             Plugins plugins = Plugins.load(settings.pluginsDir());
-            NodeServices nodeServices =
-                    new NodeServices(
-                            clusterSpecs(settings),
-                            new ScriptAdapter(runner, plugins, folder),
-                            drivers,
-                            watch,
-                            new ProgramRunner(scripts, settings, file()),
-                            plugins,
-                            new ClusterKeys(settings, link),
-                            (from, body) -> {},
-                            stepRecorder,
-                            journal,
-                            elections.bridge(),
-                            broken::add,
-                            clusterSpec -> {
-                                agreed.add(clusterSpec);
-                                agreedToo.run();
-                            });
-            try (RunningNode running =
-                    new RunningNode(settings, file, group, clock, nodeServices)) {
+            NodeServices nodeServices = new NodeServices(
+                    clusterSpecs(settings),
+                    new ScriptAdapter(runner, plugins, folder),
+                    drivers,
+                    watch,
+                    new ProgramRunner(scripts, settings, file()),
+                    plugins,
+                    new ClusterKeys(settings, link),
+                    (from, body) -> {},
+                    stepRecorder,
+                    journal,
+                    elections.bridge(),
+                    broken::add,
+                    clusterSpec -> {
+                        agreed.add(clusterSpec);
+                        agreedToo.run();
+                    });
+            try (RunningNode running = new RunningNode(settings, file, group, clock, nodeServices)) {
                 link.attach(running);
                 elections.listen(new ElectionSettings(electionSocket(), true), folder);
                 what.accept(running);
@@ -164,25 +147,21 @@ public final class SingleNodeFixture {
 
     /** Settings from a new file with this version. */
     public Settings settings(long version) throws IOException {
-        String text =
-                """
+        String text = """
                 {"version": %d, "id": "a", "key": "a key of sixteen or more", "data_dir": "data",
                  "mature": 0, "servers": {"a": {"ip": "127.0.0.1", "port": %d}}}
                 """;
         return settings(text.formatted(version, port));
     }
 
-    /**
-     * Settings from a new file with one datum, which is held by scripts, and never without a lease.
-     */
+    /** Settings from a new file with one datum, which is held by scripts, and never without a lease. */
     public Settings holding() throws IOException {
         return holding("1", "{}");
     }
 
     /** The same, with this datum and its config. */
     Settings holding(String datum, String config) throws IOException {
-        String text =
-                """
+        String text = """
                 {"version": 1, "id": "a", "key": "a key of sixteen or more", "data_dir": "data",
                  "gossip_interval": 100, "mature": 0, "ping_timeout": 1000,
                  "servers": {"a": {"ip": "127.0.0.1", "port": %d, "systems": ["job"]}},

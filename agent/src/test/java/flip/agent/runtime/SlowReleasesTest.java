@@ -23,17 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 class SlowReleasesTest {
     private static final ClusterSpec SPEC = spec(100, "stop", false);
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private static ClusterSpec spec(int guardMillis, String policy, boolean kernelLease) {
-        String text =
-                """
+        String text = """
                 {"guard": %d, "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]}},
                  "cluster": {"system": {"s": {
                    "driver": "own", "no_quorum_policy": "%s", "kernel_lease": %s, "data": ["1"]}}}}
                 """;
-        return new AgreedSpecReader(new ServerId("a"))
-                .read(text.formatted(guardMillis, policy, kernelLease));
+        return new AgreedSpecReader(new ServerId("a")).read(text.formatted(guardMillis, policy, kernelLease));
     }
 
     private static void run(SlowReleases releases, Verb verb, int millis) {
@@ -42,18 +41,7 @@ class SlowReleasesTest {
 
     private static void run(SlowReleases releases, ResourceAgent tool, Verb verb, int millis) {
         Duration took = Duration.ofMillis(millis);
-        releases.begins(
-                new Run(
-                        1,
-                        "s",
-                        "1",
-                        verb,
-                        tool,
-                        "{}",
-                        ImmutableSortedMap.of(),
-                        took,
-                        took,
-                        Supervision.NONE));
+        releases.begins(new Run(1, "s", "1", verb, tool, "{}", ImmutableSortedMap.of(), took, took, Supervision.NONE));
         releases.ended(1, new RunOutcome.Succeeded(took));
     }
 
@@ -65,8 +53,7 @@ class SlowReleasesTest {
             run(releases, Verb.DOWN, 412);
         }
 
-        Release.assertKeptSinceEach(
-                "slow-releases.list", Files.readAllLines(folder.resolve("slow-releases")));
+        Release.assertKeptSinceEach("slow-releases.list", Files.readAllLines(folder.resolve("slow-releases")));
     }
 
     @Test
@@ -88,10 +75,7 @@ class SlowReleasesTest {
     void aConfigurationThatDoesNotRelyOnTheReleaseEndsTheWarning() {
         try (SlowReleases releases = new SlowReleases(folder)) {
             for (ClusterSpec next :
-                    List.of(
-                            spec(200, "stop", false),
-                            spec(100, "freeze", false),
-                            spec(100, "stop", true))) {
+                    List.of(spec(200, "stop", false), spec(100, "freeze", false), spec(100, "stop", true))) {
                 releases.use(SPEC);
                 run(releases, Verb.ALIVE, 1);
                 run(releases, Verb.DOWN, 101);
@@ -105,11 +89,10 @@ class SlowReleasesTest {
 
     @Test
     void aSlowScriptCountsBesideAQuickDriverWithAKernelLease() {
-        String text =
-                spec(100, "stop", true)
-                        .configuration()
-                        .text()
-                        .replace("\"driver\"", "\"alive\": \"u\", \"down\": \"d\", \"driver\"");
+        String text = spec(100, "stop", true)
+                .configuration()
+                .text()
+                .replace("\"driver\"", "\"alive\": \"u\", \"down\": \"d\", \"driver\"");
         ResourceAgent scripts = new ResourceAgent.Scripts("u", "d");
         try (SlowReleases releases = new SlowReleases(folder)) {
             releases.use(new AgreedSpecReader(new ServerId("a")).read(text));

@@ -34,15 +34,11 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/**
- * Real nodes with their trackers, in virtual time. The server a is preferred to b, and c is an
- * arbiter.
- */
+/** Real nodes with their trackers, in virtual time. The server a is preferred to b, and c is an arbiter. */
 final class TrackedCluster {
     static final Duration SCRIPT_TIME = Duration.ofMillis(30);
 
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
     {
       "gossip_interval": 200, "ping_timeout": 1000, "guard": 250,
       "servers": {
@@ -70,7 +66,10 @@ final class TrackedCluster {
 
     /** The same with more keys of the system, each after a comma. */
     TrackedCluster(int data, String keys) {
-        String ids = IntStream.range(0, data).mapToObj(it -> "\"d" + it + "\"").toList().toString();
+        String ids = IntStream.range(0, data)
+                .mapToObj(it -> "\"d" + it + "\"")
+                .toList()
+                .toString();
         document = DocumentDraft.first(reader.read(CONFIGURATION.replace("DATA", ids + keys)));
         List.of("a", "b", "c").forEach(id -> servers.put(id, new Server(new ServerId(id))));
         runFor(20);
@@ -86,15 +85,7 @@ final class TrackedCluster {
     }
 
     void order(Constraint.Kind kind, String server) {
-        change(
-                draft ->
-                        draft.add(
-                                new Constraint(
-                                        kind,
-                                        server,
-                                        "",
-                                        "",
-                                        new Constraint.Metadata("test", 1, 0, ""))));
+        change(draft -> draft.add(new Constraint(kind, server, "", "", new Constraint.Metadata("test", 1, 0, ""))));
     }
 
     void undo(Constraint.Kind kind) {
@@ -106,9 +97,8 @@ final class TrackedCluster {
         View view = server("c").node.view();
         document = edit.apply(new DocumentDraft(document, view)).build("test", "a change");
         server("c")
-                .step(
-                        new Event.Propose(
-                                view.configVersion().version(), document.configuration().text()));
+                .step(new Event.Propose(
+                        view.configVersion().version(), document.configuration().text()));
         runFor(10);
     }
 
@@ -144,15 +134,14 @@ final class TrackedCluster {
         private final List<Notice> notices = new ArrayList<>();
 
         private Server(ServerId id) {
-            node =
-                    new Node(
-                            id,
-                            document,
-                            reader,
-                            Optional.empty(),
-                            new SplittableRandom(id.value().hashCode()),
-                            now,
-                            Rules.ALL);
+            node = new Node(
+                    id,
+                    document,
+                    reader,
+                    Optional.empty(),
+                    new SplittableRandom(id.value().hashCode()),
+                    now,
+                    Rules.ALL);
             tracker = new FailoverTracker(id, node, 0, this);
         }
 

@@ -32,7 +32,9 @@ class WatchAdapterTest {
     private static final ImmutableSortedMap<String, String> ETH0 =
             ImmutableSortedMap.of("FLIP_CONFIG_interface", "eth0");
 
-    @TempDir private Path folder = Path.of("");
+    @TempDir
+    private Path folder = Path.of("");
+
     private FakeWatch fake;
     private long nanos = 5_000_000_000L;
     private Moment lease = Moment.NEVER;
@@ -52,10 +54,7 @@ class WatchAdapterTest {
 
     private WatchAdapter watching(Settings settings) {
         return new WatchAdapter(
-                fake.watch,
-                settings,
-                new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
-                () -> lease);
+                fake.watch, settings, new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")), () -> lease);
     }
 
     private ClusterSpec clusterSpec(String type, String place) {
@@ -67,8 +66,7 @@ class WatchAdapterTest {
     }
 
     private Settings settings(String type, String place, String keys) {
-        String text =
-                """
+        String text = """
                 {"id": "a", "key": "a key of sixteen or more",
                  "servers": {
                   "a": {"ip": "10.0.0.1", "port": 1, "systems": ["ip"]},
@@ -77,11 +75,9 @@ class WatchAdapterTest {
                  "cluster": {"system": {"ip": {
                   "alive": "u", "down": "d", "type": "%s",
                   "config": {"interface": "%s"}, "data": ["10.0.0.1"]%s}}}}
-                """
-                        .formatted(type, place, keys);
+                """.formatted(type, place, keys);
         ReadResult readResult =
-                ConfigurationFile.read(
-                        text, folder.resolve("flip.json"), new LocalIdSource.Named("a"), false);
+                ConfigurationFile.read(text, folder.resolve("flip.json"), new LocalIdSource.Named("a"), false);
         return ((ReadResult.Accepted) readResult).settings();
     }
 
@@ -89,11 +85,7 @@ class WatchAdapterTest {
         return run(verb, datum, environment, new ResourceAgent.Scripts("u", "d"));
     }
 
-    private Run run(
-            Verb verb,
-            String datum,
-            ImmutableSortedMap<String, String> environment,
-            ResourceAgent tool) {
+    private Run run(Verb verb, String datum, ImmutableSortedMap<String, String> environment, ResourceAgent tool) {
         return new Run(
                 ++runs,
                 "ip",
@@ -117,7 +109,9 @@ class WatchAdapterTest {
     private List<String> heard() {
         fake.watch.defend("mark", "mark");
         fake.awaitHeard(lines -> lines.contains("defend mark mark"));
-        return fake.heard().stream().filter(line -> !line.startsWith("defend mark")).toList();
+        return fake.heard().stream()
+                .filter(line -> !line.startsWith("defend mark"))
+                .toList();
     }
 
     /** Waits until the watch is ready. Before that it gets no requests. */
@@ -138,10 +132,7 @@ class WatchAdapterTest {
         watchAdapter.begins(run(Verb.DOWN, "10.0.0.1/24", ETH0));
 
         assertThat(heard())
-                .endsWith(
-                        "watch ip 10.0.0.1/24 " + ON_ETH0,
-                        "defend ip 10.0.0.1/24",
-                        "unwatch ip 10.0.0.1/24");
+                .endsWith("watch ip 10.0.0.1/24 " + ON_ETH0, "defend ip 10.0.0.1/24", "unwatch ip 10.0.0.1/24");
     }
 
     @Test
@@ -157,9 +148,7 @@ class WatchAdapterTest {
     @Test
     void aWatchThatOffersItAnnouncesForScripts() throws IOException {
         fake.close();
-        fake =
-                new FakeWatch(Files.createDirectory(folder.resolve("new")))
-                        .with("version", "1 expect");
+        fake = new FakeWatch(Files.createDirectory(folder.resolve("new"))).with("version", "1 expect");
         watchAdapter = watching(settings("shard", "eth0"));
         isReady();
         Run alive = run(Verb.ALIVE, "10.0.0.1", ETH0);

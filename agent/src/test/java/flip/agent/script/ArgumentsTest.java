@@ -14,16 +14,15 @@ class ArgumentsTest {
     @Test
     void blanksAroundAnArgumentStay() {
         List<String> lines = new ArrayList<>();
-        ScriptRun run =
-                new ScriptRun(
-                        1,
-                        "/bin/echo",
-                        List.of(" -x "),
-                        Map.of(),
-                        Path.of("/"),
-                        Duration.ofSeconds(20),
-                        false,
-                        ScriptRun.NO_LEASE);
+        ScriptRun run = new ScriptRun(
+                1,
+                "/bin/echo",
+                List.of(" -x "),
+                Map.of(),
+                Path.of("/"),
+                Duration.ofSeconds(20),
+                false,
+                ScriptRun.NO_LEASE);
 
         try (ScriptRunner runner = new ScriptRunner(new ScriptResolver(List.of()))) {
             runner.run(run, lines::add).join();

@@ -36,13 +36,8 @@ class CancelledScriptTest {
         Duration grace = Duration.ofMillis(50);
         scripts.with("deaf", "trap '' TERM", "touch ready", "while :; do sleep 1; done");
         ScriptResolver folders = new ScriptResolver(List.of(scripts.folder));
-        try (ScriptRunner patient =
-                new ScriptRunner(
-                        folders,
-                        scripts.scratch,
-                        TestScripts.LONG,
-                        new ProcessThreads("flip-test"),
-                        new HostProcesses())) {
+        try (ScriptRunner patient = new ScriptRunner(
+                folders, scripts.scratch, TestScripts.LONG, new ProcessThreads("flip-test"), new HostProcesses())) {
             ScriptRun deaf = scripts.asked("deaf", TestScripts.LONG);
             CompletableFuture<RunOutcome> run = patient.run(deaf, line -> {});
             await().atMost(30, SECONDS).until(() -> scripts.has("ready"));
@@ -51,8 +46,7 @@ class CancelledScriptTest {
             patient.cancel(deaf.id(), grace);
 
             assertThat(TestScripts.ended(run)).isInstanceOf(RunOutcome.Cancelled.class);
-            assertThat(Duration.ofNanos(System.nanoTime() - begin))
-                    .isBetween(grace, TestScripts.LONG.dividedBy(2));
+            assertThat(Duration.ofNanos(System.nanoTime() - begin)).isBetween(grace, TestScripts.LONG.dividedBy(2));
         }
     }
 
@@ -61,13 +55,8 @@ class CancelledScriptTest {
     void aGraceThatHasBegunIsShortenedAndNeverMadeLonger() throws IOException {
         scripts.with("deaf", "trap ': >termed' TERM", "while :; do sleep 0.1; done");
         ScriptResolver folders = new ScriptResolver(List.of(scripts.folder));
-        try (ScriptRunner patient =
-                new ScriptRunner(
-                        folders,
-                        scripts.scratch,
-                        TestScripts.LONG,
-                        new ProcessThreads("flip-test"),
-                        new HostProcesses())) {
+        try (ScriptRunner patient = new ScriptRunner(
+                folders, scripts.scratch, TestScripts.LONG, new ProcessThreads("flip-test"), new HostProcesses())) {
             ScriptRun deaf = scripts.asked("deaf", SHORT);
             CompletableFuture<RunOutcome> run = patient.run(deaf, line -> {});
             await().atMost(30, SECONDS).until(() -> scripts.has("termed"));
@@ -107,8 +96,7 @@ class CancelledScriptTest {
 
         assertThat(TestScripts.ended(waiting)).isEqualTo(new RunOutcome.Cancelled(Duration.ZERO));
         Files.createFile(scripts.folder.resolve("go"));
-        assertThat(blocks.stream().map(TestScripts::ended))
-                .allMatch(RunOutcome.Succeeded.class::isInstance);
+        assertThat(blocks.stream().map(TestScripts::ended)).allMatch(RunOutcome.Succeeded.class::isInstance);
         assertThat(scripts.has("marked")).isFalse();
     }
 }

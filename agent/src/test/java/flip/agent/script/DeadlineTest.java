@@ -11,8 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeadlineTest {
     private final ProcessThreads threads = new ProcessThreads("test");
     private final CompletableFuture<Long> ranNanos = new CompletableFuture<>();
-    private final Deadline deadline =
-            new Deadline(threads, () -> ranNanos.complete(System.nanoTime()));
+    private final Deadline deadline = new Deadline(threads, () -> ranNanos.complete(System.nanoTime()));
 
     @AfterEach
     void end() {

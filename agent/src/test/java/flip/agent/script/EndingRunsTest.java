@@ -31,13 +31,12 @@ class EndingRunsTest {
 
     EndingRunsTest(@TempDir Path place) throws IOException {
         scripts = new TestScripts(place);
-        runner =
-                new ScriptRunner(
-                        new ScriptResolver(List.of(scripts.folder)),
-                        scripts.scratch,
-                        SHORT,
-                        new ProcessThreads("flip-test"),
-                        new HostProcesses(this::slowly));
+        runner = new ScriptRunner(
+                new ScriptResolver(List.of(scripts.folder)),
+                scripts.scratch,
+                SHORT,
+                new ProcessThreads("flip-test"),
+                new HostProcesses(this::slowly));
     }
 
     private Map<String, List<ProcessHandle>> slowly() {
@@ -107,20 +106,13 @@ class EndingRunsTest {
         AtomicBoolean out = new AtomicBoolean();
         ProcessThreads threads = TestScripts.threadsUnless(out);
         CompletableFuture<RunOutcome> outcome;
-        try (ScriptRunner busy =
-                new ScriptRunner(
-                        new ScriptResolver(List.of(scripts.folder)),
-                        scripts.scratch,
-                        SHORT,
-                        threads,
-                        new HostProcesses())) {
+        try (ScriptRunner busy = new ScriptRunner(
+                new ScriptResolver(List.of(scripts.folder)), scripts.scratch, SHORT, threads, new HostProcesses())) {
             outcome = busy.run(scripts.asked("deaf", TestScripts.LONG), line -> {});
             await().atMost(30, SECONDS).until(() -> scripts.has("script"));
             out.set(true);
             for (int i = 0; i < 10; i++) { // More than it has threads: the last holds up its timer.
-                Future<?> unused =
-                        threads.schedule(
-                                Duration.ZERO, () -> Uninterruptibles.awaitUninterruptibly(looked));
+                Future<?> unused = threads.schedule(Duration.ZERO, () -> Uninterruptibles.awaitUninterruptibly(looked));
             }
         }
 

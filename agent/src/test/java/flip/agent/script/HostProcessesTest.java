@@ -32,14 +32,12 @@ class HostProcessesTest {
 
     @Test
     void oneSearchServesAllEarlierCallers() throws InterruptedException {
-        HostProcesses slow =
-                new HostProcesses(
-                        () -> {
-                            if (looks.incrementAndGet() == 1) {
-                                Uninterruptibles.awaitUninterruptibly(over);
-                            }
-                            return Map.of("mark", List.of(SELF));
-                        });
+        HostProcesses slow = new HostProcesses(() -> {
+            if (looks.incrementAndGet() == 1) {
+                Uninterruptibles.awaitUninterruptibly(over);
+            }
+            return Map.of("mark", List.of(SELF));
+        });
         Queue<List<ProcessHandle>> found = new ConcurrentLinkedQueue<>();
         List<Thread> asking = new ArrayList<>();
         asking.add(new Thread(() -> found.add(slow.marked("mark"))));
@@ -51,11 +49,7 @@ class HostProcessesTest {
             thread.start();
         }
         await().atMost(30, SECONDS)
-                .until(
-                        () ->
-                                asking.stream()
-                                        .skip(1)
-                                        .allMatch(it -> it.getState() == Thread.State.BLOCKED));
+                .until(() -> asking.stream().skip(1).allMatch(it -> it.getState() == Thread.State.BLOCKED));
 
         over.countDown();
         for (Thread thread : asking) {
@@ -68,8 +62,7 @@ class HostProcessesTest {
 
     @Test
     void aLaterCallerGetsALaterSearch() {
-        HostProcesses counted =
-                new HostProcesses(() -> Map.of("look " + looks.incrementAndGet(), List.of(SELF)));
+        HostProcesses counted = new HostProcesses(() -> Map.of("look " + looks.incrementAndGet(), List.of(SELF)));
 
         assertThat(counted.marked("look 1")).containsExactly(SELF);
         assertThat(counted.marked("look 1")).isEmpty();
@@ -132,7 +125,8 @@ class HostProcessesTest {
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aProcessOfAnotherUserThatHangsHoldsNoSearchUp(@TempDir Path all) throws Exception {
         Path pipe = Files.createDirectory(all.resolve("1")).resolve("environ");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
         HostProcesses processes = new HostProcesses(new HostProcesses.Search(all, Optional.of(-1)));
 
         assertThat(processes.marked("one")).isEmpty();

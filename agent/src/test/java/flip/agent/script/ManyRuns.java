@@ -29,23 +29,21 @@ final class ManyRuns {
         try (ScriptRunner runner = new ScriptRunner(new ScriptResolver(List.of(folder)));
                 RandomAccessFile lines = new RandomAccessFile(gate.toFile(), "rw")) {
             for (int i = 0; i < ScriptRunner.MAX_RELEASING; i++) {
-                ScriptRun run =
-                        new ScriptRun(
-                                i,
-                                "wait",
-                                List.of(gate.toString()),
-                                Map.of(),
-                                folder,
-                                Duration.ofHours(1),
-                                true,
-                                ScriptRun.NO_LEASE);
+                ScriptRun run = new ScriptRun(
+                        i,
+                        "wait",
+                        List.of(gate.toString()),
+                        Map.of(),
+                        folder,
+                        Duration.ofHours(1),
+                        true,
+                        ScriptRun.NO_LEASE);
                 ends.add(runner.run(run, line -> up.countDown()));
             }
             if (!up.await(2, TimeUnit.MINUTES)) {
                 throw new AssertionError(up.getCount() + " of them are not up");
             }
-            lines.write(
-                    "\n".repeat(ScriptRunner.MAX_RELEASING).getBytes(StandardCharsets.US_ASCII));
+            lines.write("\n".repeat(ScriptRunner.MAX_RELEASING).getBytes(StandardCharsets.US_ASCII));
             for (CompletableFuture<RunOutcome> end : ends) {
                 RunOutcome how = end.get(2, TimeUnit.MINUTES);
                 if (!(how instanceof RunOutcome.Succeeded)) {

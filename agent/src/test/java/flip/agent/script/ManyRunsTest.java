@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * As many {@code down} runs as docs/reference/configuration.md promises, in the memory of an agent.
- */
+/** As many {@code down} runs as docs/reference/configuration.md promises, in the memory of an agent. */
 @Tag("slow")
 class ManyRunsTest {
     @Test
@@ -22,29 +20,27 @@ class ManyRunsTest {
         scripts.with("wait", "echo up", "read -r line <\"$1\"");
         Path gate = place.resolve("gate");
         Path said = place.resolve("said");
-        assertThat(new ProcessBuilder("mkfifo", gate.toString()).start().waitFor()).isZero();
+        assertThat(new ProcessBuilder("mkfifo", gate.toString()).start().waitFor())
+                .isZero();
 
         // The limits are those of bin/flip.
-        Process process =
-                new ProcessBuilder(
-                                List.of(
-                                        Path.of(System.getProperty("java.home"), "bin/java")
-                                                .toString(),
-                                        "-XX:+UseSerialGC",
-                                        "-Xms8m",
-                                        "-Xmx32m",
-                                        "-Xmn2m",
-                                        "-Xss256k",
-                                        "-XX:+ExitOnOutOfMemoryError",
-                                        "-Djava.io.tmpdir=" + scripts.scratch,
-                                        "-cp",
-                                        System.getProperty("java.class.path"),
-                                        ManyRuns.class.getName(),
-                                        scripts.folder.toString(),
-                                        gate.toString()))
-                        .redirectErrorStream(true)
-                        .redirectOutput(said.toFile())
-                        .start();
+        Process process = new ProcessBuilder(List.of(
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-Xms8m",
+                        "-Xmx32m",
+                        "-Xmn2m",
+                        "-Xss256k",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-Djava.io.tmpdir=" + scripts.scratch,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ManyRuns.class.getName(),
+                        scripts.folder.toString(),
+                        gate.toString()))
+                .redirectErrorStream(true)
+                .redirectOutput(said.toFile())
+                .start();
         try {
             assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
         } finally {

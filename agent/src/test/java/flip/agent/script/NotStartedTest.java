@@ -36,25 +36,21 @@ class NotStartedTest {
 
     @Test
     void anAbsolutePathThatIsNotThere() {
-        assertReason(
-                "/nowhere/x", "there is no script /nowhere/x: put it there or correct the path");
+        assertReason("/nowhere/x", "there is no script /nowhere/x: put it there or correct the path");
     }
 
     @Test
     void aScriptThatIsNotExecutable() throws IOException {
         scripts.withText("x.sh", "rw-r--r--", "#!/bin/sh\n");
 
-        assertReason(
-                "x", "script %1$s is not executable: run chmod a+rx %1$s".formatted(at("x.sh")));
+        assertReason("x", "script %1$s is not executable: run chmod a+rx %1$s".formatted(at("x.sh")));
     }
 
     @Test
     void aFolder() throws IOException {
         Files.createDirectory(at("x"));
 
-        assertReason(
-                "x",
-                "script %s is a folder: put a script there or correct its name".formatted(at("x")));
+        assertReason("x", "script %s is a folder: put a script there or correct its name".formatted(at("x")));
     }
 
     @Test
@@ -74,8 +70,7 @@ class NotStartedTest {
 
         assertReason(
                 "x",
-                ("script %s has the line ends of Windows, so that its interpreter is not found:"
-                                + " convert it")
+                ("script %s has the line ends of Windows, so that its interpreter is not found:" + " convert it")
                         .formatted(at("x")));
     }
 
@@ -83,22 +78,12 @@ class NotStartedTest {
     void aWorkingFolderThatIsNotThere() throws IOException {
         scripts.with("x", "exit 0");
         Path gone = at("gone");
-        ScriptRun run =
-                new ScriptRun(
-                        1,
-                        "x",
-                        List.of(),
-                        Map.of(),
-                        gone,
-                        TestScripts.LONG,
-                        false,
-                        ScriptRun.NO_LEASE);
+        ScriptRun run = new ScriptRun(1, "x", List.of(), Map.of(), gone, TestScripts.LONG, false, ScriptRun.NO_LEASE);
 
         assertThat(TestScripts.ended(scripts.start(run)))
-                .isEqualTo(
-                        new RunOutcome.NotStarted(
-                                "script %s cannot be started in folder %s, which is not there: make it"
-                                        .formatted(at("x"), gone)));
+                .isEqualTo(new RunOutcome.NotStarted(
+                        "script %s cannot be started in folder %s, which is not there: make it"
+                                .formatted(at("x"), gone)));
     }
 
     @Test
@@ -106,12 +91,10 @@ class NotStartedTest {
         scripts.with("x", "exit 0");
 
         assertThat(scripts.run("x", "a".repeat(3_000_000)))
-                .isEqualTo(
-                        new RunOutcome.NotStarted(
-                                ("script %s cannot be started: its arguments and environment are"
-                                                + " longer than this system takes: make its config"
-                                                + " shorter")
-                                        .formatted(at("x"))));
+                .isEqualTo(new RunOutcome.NotStarted(("script %s cannot be started: its arguments and environment are"
+                                + " longer than this system takes: make its config"
+                                + " shorter")
+                        .formatted(at("x"))));
     }
 
     @Test
@@ -121,24 +104,14 @@ class NotStartedTest {
         assertThat(scripts.run("x", "a\0b"))
                 .isInstanceOfSatisfying(
                         RunOutcome.NotStarted.class,
-                        it ->
-                                assertThat(it.reason())
-                                        .startsWith("script " + at("x") + " cannot be started: "));
+                        it -> assertThat(it.reason()).startsWith("script " + at("x") + " cannot be started: "));
     }
 
     @Test
     void anEnvironmentThatNoProcessCanHave() throws IOException {
         scripts.with("x", "exit 0");
-        ScriptRun run =
-                new ScriptRun(
-                        1,
-                        "x",
-                        List.of(),
-                        Map.of("A=B\0", "c"),
-                        scripts.folder,
-                        TestScripts.LONG,
-                        false,
-                        ScriptRun.NO_LEASE);
+        ScriptRun run = new ScriptRun(
+                1, "x", List.of(), Map.of("A=B\0", "c"), scripts.folder, TestScripts.LONG, false, ScriptRun.NO_LEASE);
 
         assertThat(TestScripts.ended(scripts.start(run)))
                 .isInstanceOf(RunOutcome.NotStarted.class)
@@ -166,26 +139,22 @@ class NotStartedTest {
         scripts.with("x", "exit 0");
         AtomicBoolean out = new AtomicBoolean(true);
         ProcessThreads threads = TestScripts.threadsUnless(out);
-        try (ScriptRunner runner =
-                new ScriptRunner(
-                        new ScriptResolver(List.of(scripts.folder)),
-                        scripts.scratch,
-                        TestScripts.LONG,
-                        threads,
-                        new HostProcesses())) {
+        try (ScriptRunner runner = new ScriptRunner(
+                new ScriptResolver(List.of(scripts.folder)),
+                scripts.scratch,
+                TestScripts.LONG,
+                threads,
+                new HostProcesses())) {
             ScriptRun run = scripts.asked("x", TestScripts.LONG);
 
             assertThat(TestScripts.ended(runner.run(run, line -> {})))
-                    .isEqualTo(
-                            new RunOutcome.NotStarted(
-                                    "script x cannot be started: this host is out of processes or"
-                                            + " memory: free some, or raise the limit of the"
-                                            + " agent"));
+                    .isEqualTo(new RunOutcome.NotStarted("script x cannot be started: this host is out of processes or"
+                            + " memory: free some, or raise the limit of the"
+                            + " agent"));
             assertThat(runner.cancel(run.id(), TestScripts.LONG)).isFalse();
 
             out.set(false);
-            assertThat(TestScripts.ended(runner.run(run, line -> {})))
-                    .isInstanceOf(RunOutcome.Succeeded.class);
+            assertThat(TestScripts.ended(runner.run(run, line -> {}))).isInstanceOf(RunOutcome.Succeeded.class);
         }
     }
 

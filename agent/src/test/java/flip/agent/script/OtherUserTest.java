@@ -22,10 +22,7 @@ class OtherUserTest {
     void aCancelledScriptOfAnotherUserDiesWithItsDaemon(@TempDir Path folder) throws IOException {
         try (TestScripts scripts = new TestScripts(folder)) {
             CompletableFuture<RunOutcome> run =
-                    scripts.start(
-                            shell(
-                                    "nobody",
-                                    "trap '' TERM; (setsid sleep 600 & echo $!); id -un; sleep 600"));
+                    scripts.start(shell("nobody", "trap '' TERM; (setsid sleep 600 & echo $!); id -un; sleep 600"));
             await().atMost(TestScripts.LONG).until(() -> scripts.printed.contains("nobody"));
             ProcessHandle daemon =
                     ProcessHandle.of(Long.parseLong(scripts.printed.remove())).orElseThrow();

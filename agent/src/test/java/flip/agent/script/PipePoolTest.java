@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pipes in a folder that goes with their owner. */
 class PipePoolTest {
-    @TempDir private Path parent;
+    @TempDir
+    private Path parent;
 
     @Test
     void theFolderIsPrivateAndIsDeletedInTheEnd() throws IOException {

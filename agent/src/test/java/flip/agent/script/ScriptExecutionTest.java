@@ -104,8 +104,7 @@ class ScriptExecutionTest {
 
         execution.cancel(TestScripts.LONG);
 
-        assertThat(TestScripts.ended(execution.outcome()))
-                .isEqualTo(new RunOutcome.Cancelled(Duration.ZERO));
+        assertThat(TestScripts.ended(execution.outcome())).isEqualTo(new RunOutcome.Cancelled(Duration.ZERO));
         letGoOn(thread);
         assertThat(scripts.has("marked")).isFalse();
     }
@@ -120,9 +119,7 @@ class ScriptExecutionTest {
         letGoOn(thread);
 
         assertThat(TestScripts.ended(execution.outcome()))
-                .isEqualTo(
-                        new RunOutcome.Unleased(
-                                Duration.ZERO, "script mark is not started: the lease is over"));
+                .isEqualTo(new RunOutcome.Unleased(Duration.ZERO, "script mark is not started: the lease is over"));
         assertThat(scripts.has("marked")).isFalse();
     }
 

@@ -73,9 +73,7 @@ class ScriptResolverTest {
     @Test
     void aNameThatCannotBeOneIsAReasonToo() {
         assertThat(folders.find("a\0b"))
-                .isEqualTo(
-                        new Found.Missing(
-                                "\"a\uFFFDb\" cannot be the name of a script: correct it"));
+                .isEqualTo(new Found.Missing("\"a\uFFFDb\" cannot be the name of a script: correct it"));
         assertThat(folders.find(" ")).isInstanceOf(Found.Missing.class);
     }
 
@@ -100,12 +98,8 @@ class ScriptResolverTest {
         Files.setPosixFilePermissions(first, PosixFilePermissions.fromString("rwxrwxrwx"));
 
         assertThat(folders.find("ip_up"))
-                .isEqualTo(
-                        new Found.Missing(
-                                "everybody may write into the folder of scripts "
-                                        + first
-                                        + ": run chmod o-w "
-                                        + first));
+                .isEqualTo(new Found.Missing(
+                        "everybody may write into the folder of scripts " + first + ": run chmod o-w " + first));
     }
 
     @Test
@@ -113,9 +107,7 @@ class ScriptResolverTest {
         Path script = script(first.resolve("ip_up"));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxrwxrwx"));
 
-        Found refused =
-                new Found.Missing(
-                        "everybody may write to script " + script + ": run chmod o-w " + script);
+        Found refused = new Found.Missing("everybody may write to script " + script + ": run chmod o-w " + script);
         assertThat(folders.find("ip_up")).isEqualTo(refused);
         assertThat(folders.find(script.toString())).isEqualTo(refused);
     }
@@ -165,12 +157,8 @@ class ScriptResolverTest {
         script(first.resolve("ip_up"));
         Path away = place.resolve("away");
         ScriptResolver ours = new ScriptResolver(List.of(first), owner -> false);
-        CompletableFuture<Set<Found>> searches =
-                CompletableFuture.supplyAsync(
-                        () ->
-                                IntStream.range(0, 20_000)
-                                        .mapToObj(it -> ours.find("ip_up"))
-                                        .collect(Collectors.toSet()));
+        CompletableFuture<Set<Found>> searches = CompletableFuture.supplyAsync(() ->
+                IntStream.range(0, 20_000).mapToObj(it -> ours.find("ip_up")).collect(Collectors.toSet()));
 
         while (!searches.isDone()) {
             Files.move(Files.move(first, away), first);
@@ -187,13 +175,11 @@ class ScriptResolverTest {
         Files.setAttribute(script, "unix:uid", 65534);
 
         assertThat(ours.find("ip_up"))
-                .isEqualTo(
-                        new Found.Missing(
-                                "script "
-                                        + script
-                                        + " belongs to neither root nor the owner of the"
-                                        + " configuration: run chown root "
-                                        + script));
+                .isEqualTo(new Found.Missing("script "
+                        + script
+                        + " belongs to neither root nor the owner of the"
+                        + " configuration: run chown root "
+                        + script));
     }
 
     @Test

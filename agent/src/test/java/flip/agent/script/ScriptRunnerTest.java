@@ -38,13 +38,7 @@ class ScriptRunnerTest {
 
     @Test
     void aScriptGetsItsArgumentsEnvironmentFolderAndNoInput() throws IOException {
-        scripts.with(
-                "show.sh",
-                "echo \"$1|$2|$#\"",
-                "echo \"$FLIP_DATUM\"",
-                "pwd",
-                "cat",
-                "echo fault >&2");
+        scripts.with("show.sh", "echo \"$1|$2|$#\"", "echo \"$FLIP_DATUM\"", "pwd", "cat", "echo fault >&2");
 
         RunOutcome outcome = scripts.run("show", "10.0.0.5/24", "{\"a b\": \"c  'd'\\\"\"}");
 
@@ -126,8 +120,7 @@ class ScriptRunnerTest {
 
     @Test
     void aScriptThatIgnoresTermIsKilledAfterTheGrace() throws IOException {
-        scripts.with(
-                "deaf", "trap '' TERM", "sleep 60 & echo $! >child", "echo $$ >script", "wait");
+        scripts.with("deaf", "trap '' TERM", "sleep 60 & echo $! >child", "echo $$ >script", "wait");
 
         RunOutcome outcome = scripts.run("deaf", SHORT);
 
@@ -170,11 +163,10 @@ class ScriptRunnerTest {
         CountDownLatch never = new CountDownLatch(1);
         List<CompletableFuture<RunOutcome>> stuck = new ArrayList<>();
         for (int i = 0; i < ScriptRunner.MAX_CONCURRENT; i++) {
-            stuck.add(
-                    scripts.runner.run(
-                            // On a busy machine, so many starts take seconds.
-                            scripts.asked("stuck", Duration.ofSeconds(8)),
-                            line -> Uninterruptibles.awaitUninterruptibly(never)));
+            stuck.add(scripts.runner.run(
+                    // On a busy machine, so many starts take seconds.
+                    scripts.asked("stuck", Duration.ofSeconds(8)),
+                    line -> Uninterruptibles.awaitUninterruptibly(never)));
         }
         assertThat(stuck.stream().map(TestScripts::ended)).allMatch(TestScripts::isTimedOut);
 
@@ -237,9 +229,8 @@ class ScriptRunnerTest {
         assertThat(scripts.printed)
                 .last()
                 .asString()
-                .isEqualTo(
-                        "(49,999,600 bytes more were dropped: a run may print 200 lines, 64 KiB and"
-                                + " 1024 bytes a line)");
+                .isEqualTo("(49,999,600 bytes more were dropped: a run may print 200 lines, 64 KiB and"
+                        + " 1024 bytes a line)");
     }
 
     @Test
@@ -281,8 +272,7 @@ class ScriptRunnerTest {
                 .hasSize(100);
         try (Stream<Path> files = Files.list(scripts.folder.resolve("most"))) {
             for (Path file : files.toList()) {
-                assertThat(Integer.parseInt(Files.readString(file).strip()))
-                        .isBetween(1, ScriptRunner.MAX_CONCURRENT);
+                assertThat(Integer.parseInt(Files.readString(file).strip())).isBetween(1, ScriptRunner.MAX_CONCURRENT);
             }
         }
     }
@@ -298,9 +288,7 @@ class ScriptRunnerTest {
         assertThat(TestScripts.ended(run)).isInstanceOf(RunOutcome.Cancelled.class);
         assertThat(scripts.isAlive("script")).isFalse();
         assertThat(scripts.run("deaf"))
-                .isEqualTo(
-                        new RunOutcome.NotStarted(
-                                "script deaf is not started: the agent is stopping"));
+                .isEqualTo(new RunOutcome.NotStarted("script deaf is not started: the agent is stopping"));
     }
 
     @Test
@@ -308,8 +296,7 @@ class ScriptRunnerTest {
         scripts.with("quick", "exit 0");
         ScriptRun run = scripts.asked("quick", TestScripts.LONG);
 
-        CompletableFuture<RunOutcome> again =
-                scripts.start(run).thenCompose(first -> scripts.start(run));
+        CompletableFuture<RunOutcome> again = scripts.start(run).thenCompose(first -> scripts.start(run));
 
         assertThat(TestScripts.ended(again)).isInstanceOf(RunOutcome.Succeeded.class);
     }
@@ -330,12 +317,9 @@ class ScriptRunnerTest {
     void aSinkThatThrowsEndsTheRunAndIsToldToTheAsker() throws IOException {
         scripts.with("talks", "echo $$ >script", "echo hello", "sleep 60 & wait");
 
-        CompletableFuture<RunOutcome> run =
-                scripts.runner.run(
-                        scripts.asked("talks", TestScripts.LONG),
-                        line -> {
-                            throw new IllegalStateException("no room for " + line);
-                        });
+        CompletableFuture<RunOutcome> run = scripts.runner.run(scripts.asked("talks", TestScripts.LONG), line -> {
+            throw new IllegalStateException("no room for " + line);
+        });
 
         await().atMost(20, SECONDS).until(run::isDone);
         assertThatThrownBy(run::join).hasRootCauseMessage("no room for hello");
@@ -358,7 +342,8 @@ class ScriptRunnerTest {
     }
 
     private void endChild() throws IOException {
-        long pid = Long.parseLong(Files.readString(scripts.folder.resolve("child")).strip());
+        long pid =
+                Long.parseLong(Files.readString(scripts.folder.resolve("child")).strip());
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
     }
 
@@ -367,20 +352,17 @@ class ScriptRunnerTest {
     void theCallerDoesNotMakeTheThreadOfARun() throws IOException {
         scripts.with("quick", "true");
         CompletableFuture<Thread> maker = new CompletableFuture<>();
-        ProcessThreads threads =
-                new ProcessThreads(
-                        task -> {
-                            maker.complete(Thread.currentThread());
-                            return new Thread(task);
-                        });
+        ProcessThreads threads = new ProcessThreads(task -> {
+            maker.complete(Thread.currentThread());
+            return new Thread(task);
+        });
 
-        try (ScriptRunner own =
-                new ScriptRunner(
-                        new ScriptResolver(List.of(scripts.folder)),
-                        scripts.scratch,
-                        TestScripts.LONG,
-                        threads,
-                        new HostProcesses())) {
+        try (ScriptRunner own = new ScriptRunner(
+                new ScriptResolver(List.of(scripts.folder)),
+                scripts.scratch,
+                TestScripts.LONG,
+                threads,
+                new HostProcesses())) {
             own.run(scripts.asked("quick", TestScripts.LONG), line -> {}).join();
         }
 

@@ -13,18 +13,13 @@ class TerminationTest {
     private final ProcessThreads threads = new ProcessThreads("flip-test");
     private final List<Boolean> lockedWhenTold = new ArrayList<>();
     private final Termination termination =
-            new Termination(
-                    new ProcessTree(Set.of(), new HostProcesses(), "TerminationTest"),
-                    threads,
-                    this::survived);
+            new Termination(new ProcessTree(Set.of(), new HostProcesses(), "TerminationTest"), threads, this::survived);
 
     private void survived() {
         lockedWhenTold.add(Thread.holdsLock(termination));
     }
 
-    /**
-     * A callback takes the lock of the run. Other threads hold that one, and wait for this lock.
-     */
+    /** A callback takes the lock of the run. Other threads hold that one, and wait for this lock. */
     @Test
     void callbacksRunWithoutTheLockWhileTheAgentEnds() {
         threads.shutdown();

@@ -32,13 +32,12 @@ final class TestScripts implements AutoCloseable {
     TestScripts(Path place) throws IOException {
         folder = Files.createDirectories(place.resolve("scripts"));
         scratch = Files.createDirectories(place.resolve("scratch"));
-        runner =
-                new ScriptRunner(
-                        new ScriptResolver(List.of(folder)),
-                        scratch,
-                        Duration.ofMillis(500),
-                        new ProcessThreads("flip-test"),
-                        new HostProcesses());
+        runner = new ScriptRunner(
+                new ScriptResolver(List.of(folder)),
+                scratch,
+                Duration.ofMillis(500),
+                new ProcessThreads("flip-test"),
+                new HostProcesses());
     }
 
     /** Writes a shell script that can be run. */
@@ -104,8 +103,7 @@ final class TestScripts implements AutoCloseable {
     }
 
     static boolean isTimedOut(RunOutcome outcome) {
-        return outcome instanceof RunOutcome.Failed failed
-                && failed.reason().startsWith("not over within ");
+        return outcome instanceof RunOutcome.Failed failed && failed.reason().startsWith("not over within ");
     }
 
     static RunOutcome ended(CompletableFuture<RunOutcome> run) {
@@ -118,13 +116,12 @@ final class TestScripts implements AutoCloseable {
 
     /** Threads of a host that has none to give while that is so. */
     static ProcessThreads threadsUnless(AtomicBoolean out) {
-        return new ProcessThreads(
-                task -> {
-                    if (out.get()) {
-                        throw new OutOfMemoryError("unable to create native thread");
-                    }
-                    return new Thread(task);
-                });
+        return new ProcessThreads(task -> {
+            if (out.get()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return new Thread(task);
+        });
     }
 
     /** The process whose id a script wrote into this file of the folder. */

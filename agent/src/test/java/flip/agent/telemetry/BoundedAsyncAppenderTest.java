@@ -15,8 +15,7 @@ class BoundedAsyncAppenderTest {
     private static final int MAX_BYTES = 14 * BoundedAsyncAppender.MIN_LINE_BYTES;
 
     private final Reader reader = new Reader();
-    private final BoundedAsyncAppender queue =
-            new BoundedAsyncAppender("test", reader, MAX_BYTES, this::missing);
+    private final BoundedAsyncAppender queue = new BoundedAsyncAppender("test", reader, MAX_BYTES, this::missing);
 
     /** Output that takes a line for each permit, or refuses it. */
     private static final class Reader implements BoundedAsyncAppender.Output {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EventJournalTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @Test
     void eventsOutliveARestartAndHalfALine() throws IOException {
@@ -56,8 +57,7 @@ class EventJournalTest {
                 add(file, "x".repeat(1900));
             }
 
-            assertThat(file.after(0))
-                    .hasSizeBetween(JournalFile.MAX_BYTES / 2000, JournalFile.MAX_BYTES / 950);
+            assertThat(file.after(0)).hasSizeBetween(JournalFile.MAX_BYTES / 2000, JournalFile.MAX_BYTES / 950);
         }
     }
 
@@ -100,12 +100,10 @@ class EventJournalTest {
     void aListenerFindsItsEventAndOutlivesABrokenOne() {
         List<EventRecord> seen = new ArrayList<>();
         try (EventJournal journal = new EventJournal(folder)) {
-            journal.subscribe(
-                    event -> {
-                        throw new IllegalStateException("broken");
-                    });
-            Subscription subscription =
-                    journal.subscribe(event -> seen.addAll(journal.after(event.id() - 1)));
+            journal.subscribe(event -> {
+                throw new IllegalStateException("broken");
+            });
+            Subscription subscription = journal.subscribe(event -> seen.addAll(journal.after(event.id() - 1)));
 
             add(journal, "one");
             subscription.close();
@@ -136,22 +134,21 @@ class EventJournalTest {
 
     @Test
     void aFailoverThatWasOpenAtARestartHasNoGapAndIsOver() {
-        Failover open =
-                new Failover(
-                        7,
-                        "ip",
-                        List.of("x"),
-                        1,
-                        List.of("a"),
-                        List.of("b"),
-                        Failover.Cause.ORDER,
-                        "a is drained",
-                        "2026-01-01T00:00:00Z",
-                        null,
-                        null,
-                        true,
-                        List.of(),
-                        "");
+        Failover open = new Failover(
+                7,
+                "ip",
+                List.of("x"),
+                1,
+                List.of("a"),
+                List.of("b"),
+                Failover.Cause.ORDER,
+                "a is drained",
+                "2026-01-01T00:00:00Z",
+                null,
+                null,
+                true,
+                List.of(),
+                "");
         try (EventJournal first = new EventJournal(folder)) {
             first.put(open);
             first.put(open);
@@ -169,10 +166,8 @@ class EventJournalTest {
     }
 
     private static String line(long id, String time, String message) {
-        return
-"""
+        return """
 {"id":%d,"time":"%s","code":"server_up","severity":"info","message":"%s","fields":{}}
-"""
-                .formatted(id, time, message);
+""".formatted(id, time, message);
     }
 }

@@ -8,9 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.util.List;
 
-/**
- * Fuzz test: the small files of data_dir may have any content, and the agent says so or goes on.
- */
+/** Fuzz test: the small files of data_dir may have any content, and the agent says so or goes on. */
 public final class FilesFuzz {
     private FilesFuzz() {}
 

@@ -19,13 +19,10 @@ class LogLayoutTest {
 
     @Test
     void aPersonReadsTimeAndSeverity() {
-        log.append(
-                new LogLayout(LogSettings.Format.TEXT, false)
-                        .doLayout(event(Level.WARN, "the disk is full")));
+        log.append(new LogLayout(LogSettings.Format.TEXT, false).doLayout(event(Level.WARN, "the disk is full")));
 
         assertThat(log.toString())
-                .matches(
-                        "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}(Z|[+-]\\d\\d:\\d\\d) WARN  the disk is full\n");
+                .matches("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}(Z|[+-]\\d\\d:\\d\\d) WARN  the disk is full\n");
     }
 
     @Test
@@ -44,16 +41,13 @@ class LogLayoutTest {
         failed.setThrowableProxy(new ThrowableProxy(new IllegalStateException("why\u001b")));
         log.append(JOURNAL.doLayout(failed));
 
-        assertThat(log.toString())
-                .startsWith("<3>failed\njava.lang.IllegalStateException: why\\u001b\n\tat ");
+        assertThat(log.toString()).startsWith("<3>failed\njava.lang.IllegalStateException: why\\u001b\n\tat ");
     }
 
     @Test
     void noExceptionForgesALine() {
         LoggingEvent failed = event(Level.ERROR, "failed");
-        failed.setThrowableProxy(
-                new ThrowableProxy(
-                        new IllegalStateException("a\n<3>b", new AssertionError("c\nd"))));
+        failed.setThrowableProxy(new ThrowableProxy(new IllegalStateException("a\n<3>b", new AssertionError("c\nd"))));
         log.append(JOURNAL.doLayout(failed));
 
         assertThat(log.toString()).contains("a\\n\\u003c3>b\n\tat ", "c\\nd\n");
@@ -72,9 +66,7 @@ class LogLayoutTest {
                 .allMatch(line -> line.getBytes(StandardCharsets.UTF_8).length < 48 * 1024)
                 .noneMatch(line -> line.startsWith("<0>"));
         assertThat(written.replace("\n<6>", "").lines())
-                .startsWith(
-                        "<6>" + text,
-                        "java.lang.IllegalStateException: " + text.replace("<", "\\u003c"));
+                .startsWith("<6>" + text, "java.lang.IllegalStateException: " + text.replace("<", "\\u003c"));
     }
 
     @Test
@@ -92,8 +84,7 @@ class LogLayoutTest {
     @Test
     void jsonHasCodeAndFieldsOnOneLine() {
         assertThat(new LogLayout(LogSettings.Format.JSON, false).doLayout(serverUp("a\n<0>b")))
-                .isEqualTo(
-                        """
+                .isEqualTo("""
                         {"time":"2026-01-01T00:00:00.000Z","severity":"notice","message":"a\\n\\u003c0>b",\
                         "code":"server_up","fields":{"server":"web1"}}
                         """);
@@ -114,8 +105,7 @@ class LogLayoutTest {
 
     private static SyslogLayout syslog(LogSettings.Format format) {
         LogSettings.Target host = new LogSettings.RemoteHost("logs", 514, LogSettings.Protocol.UDP);
-        return new SyslogLayout(
-                new LogSettings(format, Optional.empty(), 3, Optional.of(host)), "web2", 7);
+        return new SyslogLayout(new LogSettings(format, Optional.empty(), 3, Optional.of(host)), "web2", 7);
     }
 
     private static LoggingEvent serverUp(String message) {

@@ -22,11 +22,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class SyslogOutputTest {
     private final ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-    private final SyslogOutput output =
-            new SyslogOutput(
-                    new LogSettings.RemoteHost(
-                            "127.0.0.1", server.getLocalPort(), LogSettings.Protocol.TCP),
-                    Duration.ofMillis(200));
+    private final SyslogOutput output = new SyslogOutput(
+            new LogSettings.RemoteHost("127.0.0.1", server.getLocalPort(), LogSettings.Protocol.TCP),
+            Duration.ofMillis(200));
     private final BoundedAsyncAppender queue =
             new BoundedAsyncAppender("test", output, BoundedAsyncAppender.MAX_BYTES, count -> {});
 
@@ -44,13 +42,12 @@ class SyslogOutputTest {
     void aServerThatDoesNotReadIsAProblemAndBlocksNoCaller() {
         await().atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(10))
-                .until(
-                        () -> {
-                            Collections.nCopies(100, "x".repeat(4000)).forEach(queue::submit);
-                            return output.problem()
-                                    .filter(it -> it.message().endsWith("it does not answer"))
-                                    .isPresent();
-                        });
+                .until(() -> {
+                    Collections.nCopies(100, "x".repeat(4000)).forEach(queue::submit);
+                    return output.problem()
+                            .filter(it -> it.message().endsWith("it does not answer"))
+                            .isPresent();
+                });
     }
 
     @Test
@@ -60,11 +57,10 @@ class SyslogOutputTest {
 
         Future<Socket> next = Threads.POOL.submit(server::accept);
 
-        await().until(
-                        () -> {
-                            queue.submit("line");
-                            return next.isDone();
-                        });
+        await().until(() -> {
+            queue.submit("line");
+            return next.isDone();
+        });
         try (Socket socket = Objects.requireNonNull(Futures.getUnchecked(next))) {
             assertThat(socket.getInputStream().readNBytes(5)).asString().isEqualTo("line\n");
         }

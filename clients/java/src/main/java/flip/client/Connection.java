@@ -21,14 +21,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection to an agent, with the thread that pings and reconnects. It ends with its last
- * election.
+ * The connection to an agent, with the thread that pings and reconnects. It ends with its last election.
  *
- * <p>Elections share a connection if they have the same socket and ttl. Other ttls get their own,
- * because the agent applies the smallest one to the whole connection.
+ * <p>Elections share a connection if they have the same socket and ttl. Other ttls get their own, because the agent
+ * applies the smallest one to the whole connection.
  *
- * <p>This object's monitor guards its state and that of its elections. Nothing blocks or calls a
- * listener under it.
+ * <p>This object's monitor guards its state and that of its elections. Nothing blocks or calls a listener under it.
  */
 final class Connection {
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(250);
@@ -63,13 +61,9 @@ final class Connection {
 
     /** Starts an election on the connection that fits its options. */
     static Election enter(
-            ElectionOptions options,
-            Supplier<Timestamp> clock,
-            String request,
-            ElectionListener listener) {
+            ElectionOptions options, Supplier<Timestamp> clock, String request, ElectionListener listener) {
         synchronized (OPEN) {
-            return OPEN.computeIfAbsent(
-                            new Key(options.socket, options.ttl, clock), Connection::start)
+            return OPEN.computeIfAbsent(new Key(options.socket, options.ttl, clock), Connection::start)
                     .add(request, listener);
         }
     }
@@ -96,12 +90,11 @@ final class Connection {
         if (pending.remove(election)) {
             election.onLeft();
         }
-        joined.forEach(
-                (ref, each) -> {
-                    if (each == election) {
-                        leaves.add(ref);
-                    }
-                });
+        joined.forEach((ref, each) -> {
+            if (each == election) {
+                leaves.add(ref);
+            }
+        });
         wakeUp();
     }
 
@@ -204,8 +197,7 @@ final class Connection {
         }
     }
 
-    private void onElectionEvent(String kind, JsonObject event, Timestamp now)
-            throws ProtocolException {
+    private void onElectionEvent(String kind, JsonObject event, Timestamp now) throws ProtocolException {
         long ref = event.number("ref");
         Election election = joined.get(ref);
         if (election == null) {
@@ -213,8 +205,7 @@ final class Connection {
         }
         switch (kind) {
             case "selected" -> election.onLock(event.number("token"));
-            case "changed" ->
-                    election.onLeader(event.has("leader") ? leader(event.object("leader")) : null);
+            case "changed" -> election.onLeader(event.has("leader") ? leader(event.object("leader")) : null);
             case "left" -> detach(ref);
             case "error" -> {
                 Code code = Code.parse(event.text("code"));
@@ -230,21 +221,16 @@ final class Connection {
     }
 
     private static Leader leader(JsonObject json) throws ProtocolException {
-        return new Leader(
-                json.text("id"), json.text("value"), json.text("server"), json.number("token"));
+        return new Leader(json.text("id"), json.text("value"), json.text("server"), json.number("token"));
     }
 
     private synchronized void onFailure(Exception failure) {
         if (channel != null) {
-            report(
-                    Code.DISCONNECTED,
-                    "the connection to %s has ended: %s"
-                            .formatted(key.socket, failure.getMessage()));
+            report(Code.DISCONNECTED, "the connection to %s has ended: %s".formatted(key.socket, failure.getMessage()));
         } else if (failure instanceof BindException) { // The JDK's name for EACCES.
             report(
                     Code.NO_PERMISSION,
-                    "this user may not open %s: add the user to the group flip-elect"
-                            .formatted(key.socket));
+                    "this user may not open %s: add the user to the group flip-elect".formatted(key.socket));
         } else {
             report(
                     Code.NO_AGENT,

@@ -13,14 +13,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate for a path, or a watcher of one. Of all candidates in a cluster, at most one for each
- * path is selected.
+ * A candidate for a path, or a watcher of one. Of all candidates in a cluster, at most one for each path is selected.
  *
- * <p>An election lasts until it is closed. It waits for a missing agent, and joins again after a
- * loss. All methods are thread-safe. The client's threads do not keep the JVM alive.
+ * <p>An election lasts until it is closed. It waits for a missing agent, and joins again after a loss. All methods are
+ * thread-safe. The client's threads do not keep the JVM alive.
  *
- * <p>A process can be paused right after {@link #isSelected}, and then act after its successor.
- * Only a resource that refuses lower {@linkplain #token tokens} is safe from that.
+ * <p>A process can be paused right after {@link #isSelected}, and then act after its successor. Only a resource that
+ * refuses lower {@linkplain #token tokens} is safe from that.
  */
 public final class Election implements AutoCloseable {
     // Callbacks are not queued. A thread compares the state with what the listener has been told,
@@ -78,20 +77,14 @@ public final class Election implements AutoCloseable {
         return join(path, options, listener, SYSTEM_CLOCK);
     }
 
-    static Election join(
-            String path,
-            ElectionOptions options,
-            ElectionListener listener,
-            Supplier<Timestamp> clock) {
-        String request =
-                "\"op\":\"join\",\"path\":%s,\"id\":%s,\"value\":%s,\"ttl\":%s"
-                        .formatted(
-                                quotePath(path),
-                                JsonObject.quote(options.id),
-                                JsonObject.quote(options.value),
-                                options.ttl.toMillis() / 1000.0);
-        return Connection.enter(
-                options, clock, request, Objects.requireNonNull(listener, "listener"));
+    static Election join(String path, ElectionOptions options, ElectionListener listener, Supplier<Timestamp> clock) {
+        String request = "\"op\":\"join\",\"path\":%s,\"id\":%s,\"value\":%s,\"ttl\":%s"
+                .formatted(
+                        quotePath(path),
+                        JsonObject.quote(options.id),
+                        JsonObject.quote(options.value),
+                        options.ttl.toMillis() / 1000.0);
+        return Connection.enter(options, clock, request, Objects.requireNonNull(listener, "listener"));
     }
 
     /**
@@ -101,14 +94,10 @@ public final class Election implements AutoCloseable {
      */
     public static Election watch(String path, ElectionOptions options, ElectionListener listener) {
         String request = "\"op\":\"watch\",\"path\":" + quotePath(path);
-        return Connection.enter(
-                options, SYSTEM_CLOCK, request, Objects.requireNonNull(listener, "listener"));
+        return Connection.enter(options, SYSTEM_CLOCK, request, Objects.requireNonNull(listener, "listener"));
     }
 
-    /**
-     * Returns whether this candidate leads. Reads the clocks, so it may know of a loss before the
-     * listener does.
-     */
+    /** Returns whether this candidate leads. Reads the clocks, so it may know of a loss before the listener does. */
     public boolean isSelected() {
         return !remaining().isZero();
     }
@@ -120,10 +109,7 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns how long this candidate leads without a further permit: at most 1 s, and zero unless
-     * it is selected.
-     */
+    /** Returns how long this candidate leads without a further permit: at most 1 s, and zero unless it is selected. */
     public Duration remaining() {
         synchronized (connection) {
             return led && !closed ? connection.remainingPermit() : Duration.ZERO;
@@ -131,11 +117,10 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Ends this election. A leader gets {@code deselected}, and frees its lock when that has
-     * returned.
+     * Ends this election. A leader gets {@code deselected}, and frees its lock when that has returned.
      *
-     * <p>Waits up to 10 s for the listener, and 1 s for the agent. Does not wait in a callback, or
-     * on an interrupted thread. What is left then happens in the background.
+     * <p>Waits up to 10 s for the listener, and 1 s for the agent. Does not wait in a callback, or on an interrupted
+     * thread. What is left then happens in the background.
      */
     @Override
     public void close() {
@@ -201,9 +186,7 @@ public final class Election implements AutoCloseable {
         if (lock != null && !led) {
             led = !connection.remainingPermit().isZero();
         }
-        if (!dispatching
-                && !isLeaving()
-                && (closed || led != working || leaderPending || waitPending)) {
+        if (!dispatching && !isLeaving() && (closed || led != working || leaderPending || waitPending)) {
             dispatching = true;
             CALLBACKS.execute(this::dispatch);
         }

@@ -1,33 +1,23 @@
 package flip.client;
 
 /**
- * The callbacks of an {@link Election}. Those of one election run in order, on a thread of the
- * client. A slow callback delays only the later callbacks of its election. An exception is logged,
- * and changes nothing.
+ * The callbacks of an {@link Election}. Those of one election run in order, on a thread of the client. A slow callback
+ * delays only the later callbacks of its election. An exception is logged, and changes nothing.
  */
 public interface ElectionListener {
     /** This candidate leads now. Pass the token to each resource that you write to. */
     default void selected(long token) {}
 
-    /**
-     * This candidate no longer leads. Stop the work before you return. Follows each {@link
-     * #selected}.
-     */
+    /** This candidate no longer leads. Stop the work before you return. Follows each {@link #selected}. */
     default void deselected() {}
 
-    /**
-     * The path has this leader, which may be this candidate. These calls may lag, and skip a
-     * leader.
-     */
+    /** The path has this leader, which may be this candidate. These calls may lag, and skip a leader. */
     default void changed(Leader leader) {}
 
     /** The path has no leader. */
     default void vacant() {}
 
-    /**
-     * The election cannot go on for now, and the client keeps trying. By default, logs a warning
-     * once.
-     */
+    /** The election cannot go on for now, and the client keeps trying. By default, logs a warning once. */
     default void waiting(WaitReason reason) {
         reason.logOnce();
     }

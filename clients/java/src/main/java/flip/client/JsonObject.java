@@ -6,8 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON object from the agent. The JDK has no parser. Numbers and booleans are kept as text, and
- * arrays are skipped.
+ * A JSON object from the agent. The JDK has no parser. Numbers and booleans are kept as text, and arrays are skipped.
  */
 final class JsonObject {
     private final Map<String, @Nullable Object> fields = new HashMap<>();
@@ -16,8 +15,7 @@ final class JsonObject {
         try {
             return new Parser(line).object();
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-            throw new ProtocolException(
-                    "a line is not JSON, so this may not be an election socket");
+            throw new ProtocolException("a line is not JSON, so this may not be an election socket");
         }
     }
 

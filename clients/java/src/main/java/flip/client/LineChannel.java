@@ -16,10 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Lines of UTF-8 on a Unix socket. Only {@link #await} blocks, and only {@link #wakeUp} is
- * thread-safe.
- */
+/** Lines of UTF-8 on a Unix socket. Only {@link #await} blocks, and only {@link #wakeUp} is thread-safe. */
 final class LineChannel implements AutoCloseable {
     private static final int INPUT_BYTES = 32 * 1024;
 
@@ -78,15 +75,10 @@ final class LineChannel implements AutoCloseable {
         output.put(bytes);
     }
 
-    /**
-     * Sends what fits, and waits until the socket is ready, the timeout ends, or {@link #wakeUp} is
-     * called.
-     */
+    /** Sends what fits, and waits until the socket is ready, the timeout ends, or {@link #wakeUp} is called. */
     void await(Duration timeout) throws IOException {
         channel.write(output.flip());
-        channel.register(
-                selector,
-                SelectionKey.OP_READ | (output.hasRemaining() ? SelectionKey.OP_WRITE : 0));
+        channel.register(selector, SelectionKey.OP_READ | (output.hasRemaining() ? SelectionKey.OP_WRITE : 0));
         output.compact();
         selector.select(timeout.toMillis() + 1);
         selector.selectedKeys().clear();

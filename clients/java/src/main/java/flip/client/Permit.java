@@ -13,9 +13,7 @@ final class Permit {
     /** A longer gap between two pings means that this process was paused. */
     private static final Duration MAX_PING_GAP = PING_PERIOD.multipliedBy(2);
 
-    /**
-     * The agent reads lines at a limited rate. More requests ahead of a ping could cost the permit.
-     */
+    /** The agent reads lines at a limited rate. More requests ahead of a ping could cost the permit. */
     static final int MAX_REQUESTS_IN_FLIGHT = 64;
 
     /** Two seconds of pings. */
@@ -68,22 +66,15 @@ final class Permit {
         }
     }
 
-    /**
-     * E1: a permit counts from the sending of its ping, so one that lay in a buffer selects nobody.
-     */
+    /** E1: a permit counts from the sending of its ping, so one that lay in a buffer selects nobody. */
     Duration remaining(Timestamp now) {
         return permitted == null ? Duration.ZERO : permitted.sentAt.remaining(LENGTH, now);
     }
 
-    /**
-     * Returns the time until a loss must be announced. After a pause, one more ping gets its
-     * chance.
-     */
+    /** Returns the time until a loss must be announced. After a pause, one more ping gets its chance. */
     Duration untilLoss(Timestamp now) {
         Duration remaining = remaining(now);
-        return remaining.isZero() && afterPause != null
-                ? afterPause.sentAt.remaining(PING_PERIOD, now)
-                : remaining;
+        return remaining.isZero() && afterPause != null ? afterPause.sentAt.remaining(PING_PERIOD, now) : remaining;
     }
 
     boolean isAgentSilent() {

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The client against a scripted socket. Its clocks stand still unless a test moves them. */
 @Timeout(60)
 class ElectionTest {
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     private final AtomicReference<Timestamp> now = new AtomicReference<>(new Timestamp(0, 0));
     private final Supplier<Timestamp> clock = now::get;
@@ -49,9 +50,7 @@ class ElectionTest {
     @BeforeEach
     void listen() throws IOException {
         options = ElectionOptions.defaults().withSocket(folder.resolve("socket"));
-        server =
-                ServerSocketChannel.open(StandardProtocolFamily.UNIX)
-                        .bind(UnixDomainSocketAddress.of(options.socket));
+        server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(options.socket));
     }
 
     @AfterEach
@@ -116,10 +115,9 @@ class ElectionTest {
 
         for (int i = 0; i < 3; i++) {
             advance(250, 250);
-            agent.send(
-                    "{'event':'wait','reason':'no_quorum','message':'m','n':"
-                            + agent.expect("ping").number("n")
-                            + "}");
+            agent.send("{'event':'wait','reason':'no_quorum','message':'m','n':"
+                    + agent.expect("ping").number("n")
+                    + "}");
         }
         expectCalls("NO_QUORUM");
         awaitRead(agent);
@@ -131,11 +129,7 @@ class ElectionTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "{'event':'error','code':'closed','message':'m'}",
-                "HTTP/1.1 400",
-                "{'event':'permit'}",
-                "{'a':["
+            strings = {"{'event':'error','code':'closed','message':'m'}", "HTTP/1.1 400", "{'event':'permit'}", "{'a':["
             })
     void aNewConnectionNeedsItsOwnPermit(String lastLine) throws Exception {
         Election election = join();
@@ -155,13 +149,11 @@ class ElectionTest {
 
     @Test
     void closeLeavesAfterASlowDeselectedAndPingsMeanwhile() throws Exception {
-        Election election =
-                join(
-                        call -> {
-                            if (call.equals("deselected")) {
-                                unblock.join();
-                            }
-                        });
+        Election election = join(call -> {
+            if (call.equals("deselected")) {
+                unblock.join();
+            }
+        });
         ScriptedAgent agent = elect(7);
 
         CompletableFuture<Void> closing = CompletableFuture.runAsync(election::close);
@@ -178,11 +170,10 @@ class ElectionTest {
 
     @Test
     void aListenerMayCloseAndThrow() throws Exception {
-        join(
-                call -> {
-                    elections.get(0).close();
-                    throw new AssertionError("thrown on purpose");
-                });
+        join(call -> {
+            elections.get(0).close();
+            throw new AssertionError("thrown on purpose");
+        });
 
         ScriptedAgent agent = elect(7);
 
@@ -261,10 +252,7 @@ class ElectionTest {
         Files.move(hidden, options.socket);
 
         accept().expect("join");
-        assertThat(logged)
-                .singleElement()
-                .asString()
-                .contains("no agent listens on " + options.socket);
+        assertThat(logged).singleElement().asString().contains("no agent listens on " + options.socket);
     }
 
     @Test
@@ -285,12 +273,9 @@ class ElectionTest {
     void badArgumentsThrowWithTheBound() {
         assertThatThrownBy(() -> options.withId("é".repeat(33)))
                 .hasMessage("the id may have at most 64 bytes, but has 66");
-        assertThatThrownBy(() -> options.withValue("x".repeat(513)))
-                .hasMessageContaining("512 bytes");
-        assertThatThrownBy(() -> options.withTtl(Duration.ofMillis(1999)))
-                .hasMessageContaining("2 to 3600 s");
-        assertThatThrownBy(() -> options.withTtl(Duration.ofSeconds(3601)))
-                .hasMessageContaining("2 to 3600 s");
+        assertThatThrownBy(() -> options.withValue("x".repeat(513))).hasMessageContaining("512 bytes");
+        assertThatThrownBy(() -> options.withTtl(Duration.ofMillis(1999))).hasMessageContaining("2 to 3600 s");
+        assertThatThrownBy(() -> options.withTtl(Duration.ofSeconds(3601))).hasMessageContaining("2 to 3600 s");
         for (String path : List.of("", "a b", "é", "x".repeat(129))) {
             assertThatThrownBy(() -> Election.join(path, options, new ElectionListener() {}))
                     .hasMessageContaining("1 to 128");
@@ -302,39 +287,37 @@ class ElectionTest {
     }
 
     private Election join(Consumer<String> reaction) {
-        Consumer<String> record =
-                call -> {
-                    calls.add(call);
-                    reaction.accept(call);
-                };
-        ElectionListener listener =
-                new ElectionListener() {
-                    @Override
-                    public void selected(long token) {
-                        record.accept("selected " + token);
-                    }
+        Consumer<String> record = call -> {
+            calls.add(call);
+            reaction.accept(call);
+        };
+        ElectionListener listener = new ElectionListener() {
+            @Override
+            public void selected(long token) {
+                record.accept("selected " + token);
+            }
 
-                    @Override
-                    public void deselected() {
-                        record.accept("deselected");
-                    }
+            @Override
+            public void deselected() {
+                record.accept("deselected");
+            }
 
-                    @Override
-                    public void changed(Leader leader) {
-                        record.accept(leader.toString());
-                    }
+            @Override
+            public void changed(Leader leader) {
+                record.accept(leader.toString());
+            }
 
-                    @Override
-                    public void vacant() {
-                        record.accept("vacant");
-                    }
+            @Override
+            public void vacant() {
+                record.accept("vacant");
+            }
 
-                    @Override
-                    public void waiting(WaitReason reason) {
-                        ElectionListener.super.waiting(reason);
-                        record.accept(reason.code().name());
-                    }
-                };
+            @Override
+            public void waiting(WaitReason reason) {
+                ElectionListener.super.waiting(reason);
+                record.accept(reason.code().name());
+            }
+        };
         Election election = Election.join("/" + elections.size(), options, listener, clock);
         elections.add(election);
         return election;
@@ -376,11 +359,8 @@ class ElectionTest {
     private void advance(long monotonicMillis, long wallMillis) {
         Connection connection = elections.get(0).connection;
         synchronized (connection) {
-            now.updateAndGet(
-                    time ->
-                            new Timestamp(
-                                    time.monotonicNanos() + monotonicMillis * 1_000_000,
-                                    time.wallMillis() + wallMillis));
+            now.updateAndGet(time ->
+                    new Timestamp(time.monotonicNanos() + monotonicMillis * 1_000_000, time.wallMillis() + wallMillis));
             connection.wakeUp();
         }
     }

@@ -72,17 +72,12 @@ final class BenchFixture {
                 .orElseThrow(() -> failure("no answer from " + host, since));
     }
 
-    /**
-     * Waits for a random part of the contender's period, so that faults come at any moment of it.
-     */
+    /** Waits for a random part of the contender's period, so that faults come at any moment of it. */
     void waitForRandomPhase() {
         letPass(Duration.ofNanos(random.nextLong(contender.period().toNanos())));
     }
 
-    /**
-     * Lets time pass. This is a length that belongs to the measurement, and not a wait for a
-     * condition.
-     */
+    /** Lets time pass. This is a length that belongs to the measurement, and not a wait for a condition. */
     static void letPass(Duration length) {
         long until = System.nanoTime() + length.toNanos();
         for (long left = until - System.nanoTime(); left > 0; left = until - System.nanoTime()) {
@@ -98,11 +93,6 @@ final class BenchFixture {
 
     private IllegalStateException failure(String what, long since) {
         return new IllegalStateException(
-                contender.name()
-                        + ": "
-                        + what
-                        + "\n"
-                        + lab.timeline().describe(since)
-                        + contender.diagnostics());
+                contender.name() + ": " + what + "\n" + lab.timeline().describe(since) + contender.diagnostics());
     }
 }

@@ -29,8 +29,7 @@ import picocli.CommandLine.ParameterException;
 final class BenchOptions {
     private static final int DEFAULT_IDLE_SECONDS = 600;
     private static final String DOCS_PAGE = "docs/internals/benchmarks.md";
-    private static final List<String> PARTS =
-            List.of("crash", "planned", "isolation", "start", "idle");
+    private static final List<String> PARTS = List.of("crash", "planned", "isolation", "start", "idle");
     private static final List<String> CONTENDERS = List.of("flip", "keepalived");
 
     @Option(
@@ -86,10 +85,8 @@ final class BenchOptions {
 
     private void validate() {
         runs.ifPresent(it -> checkArgument(it > 0, "--runs needs a number above 0, not %s", it));
-        idleSeconds.ifPresent(
-                it -> checkArgument(it > 0, "--idle needs a number above 0, not %s", it));
-        settleSeconds.ifPresent(
-                it -> checkArgument(it > 0, "--settle needs a number above 0, not %s", it));
+        idleSeconds.ifPresent(it -> checkArgument(it > 0, "--idle needs a number above 0, not %s", it));
+        settleSeconds.ifPresent(it -> checkArgument(it > 0, "--settle needs a number above 0, not %s", it));
         for (String part : parts) {
             checkArgument(PARTS.contains(part), "no part %s, but %s", part, PARTS);
         }
@@ -117,10 +114,7 @@ final class BenchOptions {
     /** Returns the page to write. By default, a trial does not go to the documents. */
     Path out() {
         boolean isTrial =
-                runs.isPresent()
-                        || idleSeconds.isPresent()
-                        || settleSeconds.isPresent()
-                        || !contenders.isEmpty();
+                runs.isPresent() || idleSeconds.isPresent() || settleSeconds.isPresent() || !contenders.isEmpty();
         String page = isTrial ? "lab/target/benchmarks.md" : DOCS_PAGE;
         return out.orElseGet(() -> Repository.root().resolve(page));
     }

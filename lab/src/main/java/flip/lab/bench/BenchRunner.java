@@ -10,14 +10,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Measures one part. All contenders take turns, so that other load of the machine affects them
- * alike. While one of them is measured, nothing happens to the others.
+ * Measures one part. All contenders take turns, so that other load of the machine affects them alike. While one of them
+ * is measured, nothing happens to the others.
  */
 final class BenchRunner {
-    /**
-     * Runs in one turn: enough to be worth a start of the contender, and few enough for short
-     * turns.
-     */
+    /** Runs in one turn: enough to be worth a start of the contender, and few enough for short turns. */
     private static final int RUNS_PER_TURN = 5;
 
     /** Default time for which a cluster stands before its first fault. */
@@ -59,8 +56,7 @@ final class BenchRunner {
             Function<ContenderSpec, RunningContender> stands,
             Consumer<Duration> letPass,
             PrintStream progress) {
-        return new BenchRunner(part, settleTime, contenderSpecs, stands, letPass, progress)
-                .measure();
+        return new BenchRunner(part, settleTime, contenderSpecs, stands, letPass, progress).measure();
     }
 
     /** Runs in one turn of a part. */
@@ -93,8 +89,7 @@ final class BenchRunner {
     }
 
     /** A failure ends the runs of this turn, and the next turn begins afresh. */
-    private void measure(
-            ContenderSpec contenderSpec, RunningContender contender, int first, int last) {
+    private void measure(ContenderSpec contenderSpec, RunningContender contender, int first, int last) {
         int number = first;
         try (RunningContender stand = contender) {
             for (; number <= last; number++) {
@@ -110,21 +105,19 @@ final class BenchRunner {
     /** The section tells of a failure, too. */
     private void failed(ContenderSpec contenderSpec, int number, RuntimeException e) {
         String message = String.valueOf(e.getMessage());
-        failures.add(
-                contenderSpec.name()
-                        + ", run "
-                        + number
-                        + ": "
-                        + message.lines().findFirst().orElse(""));
+        failures.add(contenderSpec.name()
+                + ", run "
+                + number
+                + ": "
+                + message.lines().findFirst().orElse(""));
         progress.println("FAILED " + place(contenderSpec, number) + ": " + message);
         e.printStackTrace(progress);
     }
 
     private void say(ContenderSpec contenderSpec, int number, List<Samples> figures) {
-        progress.println(
-                place(contenderSpec, number)
-                        + ": "
-                        + String.join("; ", figures.stream().map(Samples::toString).toList()));
+        progress.println(place(contenderSpec, number)
+                + ": "
+                + String.join("; ", figures.stream().map(Samples::toString).toList()));
     }
 
     private String place(ContenderSpec contenderSpec, int number) {

@@ -2,9 +2,7 @@ package flip.lab.bench;
 
 import java.util.List;
 
-/**
- * Part of the bench: one thing that is measured for each contender. It is a section of the page.
- */
+/** Part of the bench: one thing that is measured for each contender. It is a section of the page. */
 interface Benchmark {
     /** Name on the command line, and heading on the page. */
     String name();
@@ -16,8 +14,8 @@ interface Benchmark {
     int runs();
 
     /**
-     * Whether each run is the first fault of a cluster that has stood for a while. That is what
-     * happens to users: a cluster stands for months, and then one server fails.
+     * Whether each run is the first fault of a cluster that has stood for a while. That is what happens to users: a
+     * cluster stands for months, and then one server fails.
      */
     default boolean isFirstFault() {
         return false;
@@ -27,8 +25,8 @@ interface Benchmark {
     boolean isFor(ContenderSpec contenderSpec);
 
     /**
-     * Does one run with a contender that runs everywhere. It leaves it running, unless another run
-     * gets another cluster. Runs are counted from 1.
+     * Does one run with a contender that runs everywhere. It leaves it running, unless another run gets another
+     * cluster. Runs are counted from 1.
      */
     List<Samples> run(BenchFixture benchFixture, int number);
 }

@@ -39,11 +39,7 @@ public final class Comparison implements Callable<Integer> {
 
     private record Checkout(String name, Path root) {}
 
-    @Option(
-            names = "--baseline",
-            paramLabel = "DIR",
-            required = true,
-            description = "The other checkout.")
+    @Option(names = "--baseline", paramLabel = "DIR", required = true, description = "The other checkout.")
     private Path baseline = Path.of("");
 
     @Option(
@@ -69,16 +65,14 @@ public final class Comparison implements Callable<Integer> {
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
     boolean help;
 
-    private final SamplesTable table =
-            new SamplesTable("this / baseline", Map.of("this", "baseline"));
+    private final SamplesTable table = new SamplesTable("this / baseline", Map.of("this", "baseline"));
 
     private Comparison() {}
 
     public static void main(String[] words) {
-        System.exit(
-                new CommandLine(new Comparison())
-                        .setCaseInsensitiveEnumValuesAllowed(true)
-                        .execute(words));
+        System.exit(new CommandLine(new Comparison())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(words));
     }
 
     @Override
@@ -112,12 +106,8 @@ public final class Comparison implements Callable<Integer> {
         }
         // Builds the jar and its class archive here: the hosts of the lab have no network.
         ProcessBuilder build = new ProcessBuilder(launcher.toString(), "--version").inheritIO();
-        build.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .environment()
-                .put("FLIP_ARCHIVE", "now");
-        return build.start().waitFor() == 0
-                ? Hosts.whyNot()
-                : Optional.of(launcher + " does not start");
+        build.redirectOutput(ProcessBuilder.Redirect.DISCARD).environment().put("FLIP_ARCHIVE", "now");
+        return build.start().waitFor() == 0 ? Hosts.whyNot() : Optional.of(launcher + " does not start");
     }
 
     private void measure(Part part, List<Checkout> checkouts) throws IOException {
@@ -136,8 +126,7 @@ public final class Comparison implements Callable<Integer> {
                         part == Part.KILLED
                                 ? KilledAgentBenchmark.run(cluster)
                                 : new PlannedMoveBenchmark(1).run(cluster, 1));
-                BenchFixture.letPass(
-                        cluster.contender().period()); // It is still busy with that fault.
+                BenchFixture.letPass(cluster.contender().period()); // It is still busy with that fault.
             }
         }
     }
@@ -146,8 +135,7 @@ public final class Comparison implements Callable<Integer> {
         Laboratory lab = Failover.openLaboratory();
         closer.register(lab::close);
         String name = checkout.name() + (hasDriver ? ", driver" : ", scripts");
-        FlipContender flip =
-                new FlipContender(lab, Timings.DOCUMENTED, name, checkout.root(), hasDriver);
+        FlipContender flip = new FlipContender(lab, Timings.DOCUMENTED, name, checkout.root(), hasDriver);
         closer.register(flip::close);
         BenchFixture cluster = new BenchFixture(lab, flip, new SplittableRandom());
         cluster.startAll();

@@ -15,25 +15,18 @@ import java.util.function.Function;
  * @param isFast whether these are the shorter timings of that program
  * @param contender creates the contender on the hosts of a laboratory
  */
-record ContenderSpec(
-        String program, String name, boolean isFast, Function<Laboratory, Contender> contender) {
+record ContenderSpec(String program, String name, boolean isFast, Function<Laboratory, Contender> contender) {
 
-    /**
-     * All entrants, in the order of their turns. Each is next to the one that it is compared with.
-     */
-    static final List<ContenderSpec> ALL =
-            List.of(
-                    flip(Timings.DOCUMENTED, false),
-                    keepalived("1", false),
-                    flip(Timings.SHORTEST, true),
-                    keepalived("0.1", true));
+    /** All entrants, in the order of their turns. Each is next to the one that it is compared with. */
+    static final List<ContenderSpec> ALL = List.of(
+            flip(Timings.DOCUMENTED, false),
+            keepalived("1", false),
+            flip(Timings.SHORTEST, true),
+            keepalived("0.1", true));
 
     private static ContenderSpec flip(Timings timings, boolean isFast) {
         return new ContenderSpec(
-                FlipContender.PROGRAM,
-                FlipContender.name(timings),
-                isFast,
-                lab -> new FlipContender(lab, timings));
+                FlipContender.PROGRAM, FlipContender.name(timings), isFast, lab -> new FlipContender(lab, timings));
     }
 
     private static ContenderSpec keepalived(String advertInterval, boolean isFast) {

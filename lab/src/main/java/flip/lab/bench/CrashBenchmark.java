@@ -41,8 +41,7 @@ record CrashBenchmark(int runs) implements Benchmark {
         benchFixture.owner().crash();
         long answered = benchFixture.answerFrom(Contender.SUCCESSOR, crashed).at();
         // The command that pulls the cable needs some milliseconds to start.
-        Duration silence =
-                benchFixture.lab().answers().longestSilence(Contender.ADDRESS, crashed, answered);
+        Duration silence = benchFixture.lab().answers().longestSilence(Contender.ADDRESS, crashed, answered);
         return List.of(
                 Samples.millis(SILENCE, contender.name(), silence.toNanos()),
                 new Samples(MEMORY, contender.name(), "MB", List.of(megabytes)));

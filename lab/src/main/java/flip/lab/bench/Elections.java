@@ -28,8 +28,7 @@ public final class Elections {
     /** Time in which all servers learn of 1,000 new leaders. That takes memory, too. */
     private static final Duration AFTERMATH = Duration.ofSeconds(4);
 
-    private static final String ABOUT_FAULTS =
-            """
+    private static final String ABOUT_FAULTS = """
             `bin/bench elections` runs flip and Debian's etcd on three servers each. flip has the timings 1000/1500/375, and etcd its defaults.
             Candidates are flip's Node client and `etcdctl lock`. The leader has a ttl of 2 s, the least that either allows at these timings.
             Its successor has 10 s. With 2 s, `etcdctl` can lose its own lease when another member crashes.
@@ -37,22 +36,19 @@ public final class Elections {
             The time runs from the fault until a candidate on another host prints that it leads. Each fault comes at a random moment.
             The hosts take turns, so some crashes also hit flip's coordinator or etcd's own leader. The bounds are those that flip promises.""";
 
-    private static final String ABOUT_FLOOD =
-            """
+    private static final String ABOUT_FLOOD = """
             One of three agents is killed. Its last will moves its address at once, so the time does not depend on the heartbeats.
             The election sockets of the other two are idle, or have been flooded for 12 s. One of the two is the coordinator.
 
             Each flood has 260 connections, 16 of which never read. They offer 3,000 lines of 4 KiB a second, and keep replacing
             1,300 candidates with the longest fields. An ordinary leader runs beside them. The flood may delay the address by 50 ms.""";
 
-    private static final String ABOUT_PATHS =
-            """
+    private static final String ABOUT_PATHS = """
             A program on each of five servers joins the same 1,000 paths. The coordinator's host leads them all, and crashes.
             The longest fields are a path of 128 bytes, an id of 64, and a value of 512.
             Memory is the most that any agent has before or after the crash, without its driver.""";
 
-    private static final String USAGE =
-            """
+    private static final String USAGE = """
             bin/bench elections [RUNS]
               measures four faults of a leader beside etcd, a flood of the election socket, and 1,000 paths
               makes 5 runs in 10 minutes (at most 2 with 1,000 paths), and writes them to docs/internals/benchmarks.md
@@ -112,10 +108,7 @@ public final class Elections {
         return Stream.of("etcd", "etcdctl", "node")
                 .filter(program -> !Command.exists(program))
                 .findFirst()
-                .map(
-                        program ->
-                                program
-                                        + " is missing: apt-get install etcd-server etcd-client nodejs");
+                .map(program -> program + " is missing: apt-get install etcd-server etcd-client nodejs");
     }
 
     /** Measures each fault so many times, and closes the contender. */
@@ -134,8 +127,7 @@ public final class Elections {
         }
     }
 
-    private static List<Samples> measureFault(
-            ElectionContender contender, Fault fault, Host from, Host to) {
+    private static List<Samples> measureFault(ElectionContender contender, Fault fault, Host from, Host to) {
         Daemon leader = contender.join(from, MIN_TTL);
         ProgramOutput.awaitLines(List.of(leader), contender.elected(), 1);
         Daemon successor = contender.join(to, DEFAULT_TTL);
@@ -160,8 +152,7 @@ public final class Elections {
         if (fault == Fault.CRASH) {
             contender
                     .awaitAddressFailover(from, start)
-                    .ifPresent(
-                            moved -> figures.add(afterFailover(contender.name(), elected - moved)));
+                    .ifPresent(moved -> figures.add(afterFailover(contender.name(), elected - moved)));
             from.boot();
             contender.start(List.of(from));
             BenchFixture.letPass(REJOIN_TIME);
@@ -176,8 +167,7 @@ public final class Elections {
             Host victim = flip.servers().get(2);
             List<Daemon> leader = List.of(flip.join(survivors.get(1), MIN_TTL));
             long start = System.nanoTime();
-            List<Daemon> floods =
-                    flooded ? survivors.stream().map(flip::flood).toList() : List.of();
+            List<Daemon> floods = flooded ? survivors.stream().map(flip::flood).toList() : List.of();
             BenchFixture.letPass(SETTLE_TIME);
             double moves = flip.cluster().movesSince(start);
 
@@ -195,11 +185,7 @@ public final class Elections {
                     Samples.millis("agent's kill to address failover", name, moved - killed),
                     new Samples("addresses moved before the kill", name, "", List.of(moves)),
                     new Samples("locks that the leader lost", name, "", List.of(losses)),
-                    new Samples(
-                            "resident memory",
-                            name,
-                            "MiB",
-                            List.of(maxMebibytes(flip, survivors))));
+                    new Samples("resident memory", name, "MiB", List.of(maxMebibytes(flip, survivors))));
         }
     }
 
@@ -208,20 +194,17 @@ public final class Elections {
             flip.start(flip.servers());
             Host victim = flip.servers().get(0);
             List<Host> survivors = flip.cluster().hosts().others(victim);
-            ProgramOutput.awaitLines(
-                    List.of(flip.join(victim, DEFAULT_TTL, PATHS, fields)), flip.elected(), PATHS);
-            List<Daemon> successors =
-                    survivors.stream()
-                            .map(host -> flip.join(host, DEFAULT_TTL, PATHS, fields))
-                            .toList();
+            ProgramOutput.awaitLines(List.of(flip.join(victim, DEFAULT_TTL, PATHS, fields)), flip.elected(), PATHS);
+            List<Daemon> successors = survivors.stream()
+                    .map(host -> flip.join(host, DEFAULT_TTL, PATHS, fields))
+                    .toList();
             waitForRandomPhase();
             double memoryBefore = maxMebibytes(flip, flip.servers());
             requireNoLeader(successors, flip);
 
             long crashed = System.nanoTime();
             victim.crash();
-            ProgramOutput.await(
-                    successors, "a leader for each path", () -> pathsLed(successors) == PATHS);
+            ProgramOutput.await(successors, "a leader for each path", () -> pathsLed(successors) == PATHS);
             long elected = System.nanoTime();
 
             BenchFixture.letPass(AFTERMATH);
@@ -245,8 +228,7 @@ public final class Elections {
     }
 
     private static Samples afterFailover(String contender, long nanos) {
-        return Samples.millis(
-                "of that, after the address failover (bound: 1500 ms)", contender, nanos);
+        return Samples.millis("of that, after the address failover (bound: 1500 ms)", contender, nanos);
     }
 
     private static double maxMebibytes(FlipElections flip, List<Host> hosts) {
@@ -259,8 +241,7 @@ public final class Elections {
     private static void requireNoLeader(List<Daemon> successors, ElectionContender contender) {
         if (ProgramOutput.count(successors, contender.elected()) > 0) {
             throw new IllegalStateException(
-                    contender.name()
-                            + " changed its leader before the fault: is the machine busy?");
+                    contender.name() + " changed its leader before the fault: is the machine busy?");
         }
     }
 

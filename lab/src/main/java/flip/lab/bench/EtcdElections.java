@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Three members of Debian's etcd with their default timings. Candidates run {@code etcdctl lock},
- * which queues like {@code etcdctl elect}. Only the former has an option for the ttl.
+ * Three members of Debian's etcd with their default timings. Candidates run {@code etcdctl lock}, which queues like
+ * {@code etcdctl elect}. Only the former has an option for the ttl.
  */
 final class EtcdElections implements ElectionContender {
     private static final String PATH = "/bench";
@@ -46,8 +46,7 @@ final class EtcdElections implements ElectionContender {
     public Daemon join(Host host, Duration ttl) {
         List<String> before = queue(host);
         Daemon candidate = run(host, "etcdctl", "lock", "--ttl=" + ttl.toSeconds(), PATH);
-        ProgramOutput.await(
-                List.of(candidate), "a place in the queue", () -> !before.containsAll(queue(host)));
+        ProgramOutput.await(List.of(candidate), "a place in the queue", () -> !before.containsAll(queue(host)));
         return candidate;
     }
 
@@ -70,9 +69,7 @@ final class EtcdElections implements ElectionContender {
 
     private Daemon startMember(Host host) {
         String members =
-                servers().stream()
-                        .map(each -> each + "=" + peerUrl(each))
-                        .collect(Collectors.joining(","));
+                servers().stream().map(each -> each + "=" + peerUrl(each)).collect(Collectors.joining(","));
         return run(
                 host,
                 "etcd",

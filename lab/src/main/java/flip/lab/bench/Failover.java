@@ -25,8 +25,7 @@ public final class Failover {
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(2);
     private static final int RUNS = 10;
 
-    static final String INTRODUCTION =
-            """
+    static final String INTRODUCTION = """
             # Benchmarks
 
             `bin/bench failover` measures flip beside keepalived, and writes this page. Real programs hold real addresses in
@@ -39,19 +38,11 @@ public final class Failover {
             - The last two columns divide the median and the worst of flip by those of keepalived. Below 1, flip is better.
               1000/1500/375 is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
             - A section shows the code of its date. Measure it again before you quote it.
-            """
-                    .formatted(QUESTION_PERIOD.toMillis());
+            """.formatted(QUESTION_PERIOD.toMillis());
 
     /** Sections of the page, in order. */
     static final List<String> SECTIONS =
-            List.of(
-                    "crash",
-                    "planned",
-                    "isolation",
-                    "start",
-                    "idle",
-                    Scale.PART,
-                    ManyAddresses.PART);
+            List.of("crash", "planned", "isolation", "start", "idle", Scale.PART, ManyAddresses.PART);
 
     private final BenchOptions options;
     private final PrintStream out;
@@ -71,8 +62,7 @@ public final class Failover {
         System.exit(run(words, System.out, System.err));
     }
 
-    private static int run(String[] words, PrintStream out, PrintStream progress)
-            throws IOException {
+    private static int run(String[] words, PrintStream out, PrintStream progress) throws IOException {
         BenchOptions options;
         try {
             options = BenchOptions.read(words);
@@ -111,33 +101,29 @@ public final class Failover {
     private void drawChart() throws IOException {
         Optional<FailoverChart> chart = FailoverChart.of(measured);
         if (chart.isEmpty()) {
-            progress.println(
-                    "no chart is drawn: it needs all runs of crash and planned, with all contenders");
+            progress.println("no chart is drawn: it needs all runs of crash and planned, with all contenders");
             return;
         }
         String flip = Command.run(Repository.launcher().toString(), "--version").strip();
-        List<String> setup =
-                List.of(
-                        "%s on three servers, and keepalived %s on two."
-                                .formatted(flip, Keepalived.version()),
-                        "Measured %s in network namespaces on %d cores. Each fault hits a cluster that has stood for %d s."
-                                .formatted(
-                                        LocalDate.now(ZoneId.systemDefault()),
-                                        Runtime.getRuntime().availableProcessors(),
-                                        options.settleTime().toSeconds()));
+        List<String> setup = List.of(
+                "%s on three servers, and keepalived %s on two.".formatted(flip, Keepalived.version()),
+                "Measured %s in network namespaces on %d cores. Each fault hits a cluster that has stood for %d s."
+                        .formatted(
+                                LocalDate.now(ZoneId.systemDefault()),
+                                Runtime.getRuntime().availableProcessors(),
+                                options.settleTime().toSeconds()));
         Files.writeString(options.chart(), chart.get().draw(setup));
         progress.println("the chart is written to " + options.chart());
     }
 
     private void measure(Benchmark part, List<ContenderSpec> contenderSpecs, Page page) {
-        Section section =
-                BenchRunner.measure(
-                        part,
-                        options.settleTime(),
-                        contenderSpecs,
-                        contenderSpec -> stand(contenderSpec, part),
-                        BenchFixture::letPass,
-                        progress);
+        Section section = BenchRunner.measure(
+                part,
+                options.settleTime(),
+                contenderSpecs,
+                contenderSpec -> stand(contenderSpec, part),
+                BenchFixture::letPass,
+                progress);
         failed |= !section.failures().isEmpty();
         if (section.isEmpty()) {
             failed = true;
@@ -170,14 +156,11 @@ public final class Failover {
 
     private boolean isThere(ContenderSpec contenderSpec) {
         Optional<String> whyNot =
-                contenderSpec.program().equals(FlipContender.PROGRAM)
-                        ? FlipContender.whyNot()
-                        : Keepalived.whyNot();
-        whyNot.ifPresent(
-                reason -> {
-                    failed = true;
-                    progress.println(contenderSpec.name() + " is left out: " + reason);
-                });
+                contenderSpec.program().equals(FlipContender.PROGRAM) ? FlipContender.whyNot() : Keepalived.whyNot();
+        whyNot.ifPresent(reason -> {
+            failed = true;
+            progress.println(contenderSpec.name() + " is left out: " + reason);
+        });
         return whyNot.isEmpty();
     }
 

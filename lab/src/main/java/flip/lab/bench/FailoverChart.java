@@ -8,19 +8,16 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Bar chart of flip beside keepalived, as SVG. Each panel has one measure, and a scale of its own
- * that begins at zero. A bar is the median, and a line is the range.
+ * Bar chart of flip beside keepalived, as SVG. Each panel has one measure, and a scale of its own that begins at zero.
+ * A bar is the median, and a line is the range.
  */
 final class FailoverChart {
     private record Panel(String measure, String title) {}
 
-    private static final List<Panel> PANELS =
-            List.of(
-                    new Panel(CrashBenchmark.SILENCE, "The owner crashes: clients wait"),
-                    new Panel(
-                            PlannedMoveBenchmark.SILENCE,
-                            "The owner is stopped on purpose: clients wait"),
-                    new Panel(CrashBenchmark.MEMORY, "Resident memory on the owner"));
+    private static final List<Panel> PANELS = List.of(
+            new Panel(CrashBenchmark.SILENCE, "The owner crashes: clients wait"),
+            new Panel(PlannedMoveBenchmark.SILENCE, "The owner is stopped on purpose: clients wait"),
+            new Panel(CrashBenchmark.MEMORY, "Resident memory on the owner"));
 
     private static final int WIDTH = 800;
     private static final int MARGIN = 24;
@@ -36,8 +33,7 @@ final class FailoverChart {
     private static final int CAPTION_LINE_HEIGHT = 18;
 
     /** The chart has its own background, because a page's theme may differ from the browser's. */
-    private static final String STYLE =
-            """
+    private static final String STYLE = """
             <style>
             svg { --paper: #fff; --ink: #1f2328; --muted: #59636e; --flip: #6cb0f5; }
             @media (prefers-color-scheme: dark) {
@@ -67,8 +63,8 @@ final class FailoverChart {
     /**
      * Picks the samples that the chart shows.
      *
-     * @return empty unless each contender has equally many samples of each measure. So no bar
-     *     stands without its counterpart.
+     * @return empty unless each contender has equally many samples of each measure. So no bar stands without its
+     *     counterpart.
      */
     static Optional<FailoverChart> of(List<Samples> samples) {
         List<Samples> bars = new ArrayList<>();
@@ -99,12 +95,11 @@ final class FailoverChart {
     }
 
     private void panel(Panel panel) {
-        double highest =
-                bars.stream()
-                        .filter(bar -> bar.measure().equals(panel.measure()))
-                        .mapToDouble(Samples::highest)
-                        .max()
-                        .orElseThrow();
+        double highest = bars.stream()
+                .filter(bar -> bar.measure().equals(panel.measure()))
+                .mapToDouble(Samples::highest)
+                .max()
+                .orElseThrow();
         double scale = highest > 0 ? MAX_BAR_WIDTH / highest : 0;
         text("title", MARGIN, panel.title());
         y += ROW_HEIGHT + 4;
@@ -137,10 +132,9 @@ final class FailoverChart {
 
     private void caption(int runs, List<String> setup) {
         List<String> lines = new ArrayList<>();
-        lines.add(
-                "Shorter is better. A bar is the median of %d %s, and its line is the range."
-                                .formatted(runs, runs == 1 ? "run" : "runs")
-                        + " Each panel has its own scale.");
+        lines.add("Shorter is better. A bar is the median of %d %s, and its line is the range."
+                        .formatted(runs, runs == 1 ? "run" : "runs")
+                + " Each panel has its own scale.");
         lines.add("flip's timings are gossip_interval/ping_timeout/guard in milliseconds.");
         lines.addAll(setup);
         for (String line : lines) {
@@ -155,8 +149,7 @@ final class FailoverChart {
         <title>Failover times and memory of flip and keepalived</title>
         %3$s<rect class="paper" width="%1$d" height="%2$d" rx="6"/>
         %4$s</svg>
-        """
-                .formatted(WIDTH, y - CAPTION_LINE_HEIGHT + MARGIN, STYLE, shapes);
+        """.formatted(WIDTH, y - CAPTION_LINE_HEIGHT + MARGIN, STYLE, shapes);
     }
 
     private void text(String style, int x, String text) {

@@ -45,9 +45,7 @@ final class FlipContender implements Contender {
                 .add(
                         "admin",
                         JsonParser.parseString(
-                                "{\"http\": {\"ip\": \"127.0.0.1\", \"port\": "
-                                        + MonitoringLoad.PORT
-                                        + "}}"));
+                                "{\"http\": {\"ip\": \"127.0.0.1\", \"port\": " + MonitoringLoad.PORT + "}}"));
         this.agents = Agents.ofCheckout(checkout, lab, file);
         this.name = name;
         this.timings = timings;

@@ -58,15 +58,14 @@ final class FlipElections implements ElectionContender {
      * @param fields {@code short} or {@code longest}, for paths, ids and values
      */
     Daemon join(Host host, Duration ttl, int paths, String fields) {
-        Daemon program =
-                cluster.run(
-                        host,
-                        List.of(
-                                "node",
-                                script("candidate.js"),
-                                Long.toString(ttl.toSeconds()),
-                                Integer.toString(paths),
-                                fields));
+        Daemon program = cluster.run(
+                host,
+                List.of(
+                        "node",
+                        script("candidate.js"),
+                        Long.toString(ttl.toSeconds()),
+                        Integer.toString(paths),
+                        fields));
         ProgramOutput.awaitLines(List.of(program), SEES, paths);
         return program;
     }

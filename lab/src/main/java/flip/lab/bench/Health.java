@@ -15,13 +15,9 @@ import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/**
- * Command {@code bin/bench health}: how long a client waits when a service fails on a host that
- * lives on.
- */
+/** Command {@code bin/bench health}: how long a client waits when a service fails on a host that lives on. */
 public final class Health {
-    static final String ABOUT =
-            """
+    static final String ABOUT = """
         `bin/bench health` puts nginx behind the address. The servers talk over a second network. Both programs check nginx and the
         gateway every second, with `fall` 2. nginx has 1 s to answer, and the gateway 200 ms. keepalived has `track_script` with
         curl and ping, and `track_interface`.
@@ -29,8 +25,7 @@ public final class Health {
         Each fault is the first of a cluster that has stood for 12 s, and comes at a random moment. The time runs from the fault
         until a client with a warm neighbour cache has an answer from the other nginx.""";
 
-    private static final String USAGE =
-            """
+    private static final String USAGE = """
         bin/bench health [RUNS]
           measures five faults of a service, 5 times each, beside keepalived, and writes them to docs/internals/benchmarks.md
           needs root, and Debian's keepalived, nginx, curl and iputils-ping
@@ -45,17 +40,14 @@ public final class Health {
     private Health() {}
 
     public static void main(String[] words) {
-        boolean equipped =
-                Hosts.whyNot().isEmpty()
-                        && Stream.of("sbin/keepalived", "sbin/nginx", "bin/curl", "bin/ping")
-                                .allMatch(it -> Files.isExecutable(Path.of("/usr", it)));
+        boolean equipped = Hosts.whyNot().isEmpty()
+                && Stream.of("sbin/keepalived", "sbin/nginx", "bin/curl", "bin/ping")
+                        .allMatch(it -> Files.isExecutable(Path.of("/usr", it)));
         if (!equipped || !String.join(" ", words).matches("([1-9]\\d?)?")) {
             System.err.print(USAGE);
             System.exit(List.of(words).contains("--help") ? 0 : 2);
         }
-        StringBuilder table =
-                new StringBuilder(
-                        """
+        StringBuilder table = new StringBuilder("""
         | fault | contender | n | best | median | worst | unit | flip / keepalived | of the worst |
         | --- | --- | --: | --: | --: | --: | --- | --: | --: |
         """);
@@ -85,10 +77,7 @@ public final class Health {
 
     private static Samples measure(Trouble trouble, boolean isFlip) {
         try (Laboratory lab =
-                        Laboratory.open(
-                                List.of("flip", "flip1", "flip2"),
-                                List.of(WebServers.ADDRESS),
-                                INTERVAL);
+                        Laboratory.open(List.of("flip", "flip1", "flip2"), List.of(WebServers.ADDRESS), INTERVAL);
                 Agents agents = Agents.of(lab, WebServers.file(lab.hosts(), INTERVAL));
                 Keepalived peer = new Keepalived(lab, "1").tracking(WebServers.FALL)) {
             WebServers web = new WebServers(lab);
@@ -99,15 +88,11 @@ public final class Health {
             }
             web.awaitAnswer(Contender.OWNER);
             BenchFixture.letPass(
-                    SETTLE_TIME.plusNanos(
-                            ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
+                    SETTLE_TIME.plusNanos(ThreadLocalRandom.current().nextLong(INTERVAL.toNanos())));
             long before = web.awaitAnswer(Contender.OWNER);
             web.cause(trouble, Contender.OWNER);
-            Samples figures =
-                    Samples.millis(
-                            trouble.toString(),
-                            isFlip ? "flip" : peer.name(),
-                            web.awaitAnswer(Contender.SUCCESSOR) - before);
+            Samples figures = Samples.millis(
+                    trouble.toString(), isFlip ? "flip" : peer.name(), web.awaitAnswer(Contender.SUCCESSOR) - before);
             System.err.println(figures.contender() + ": " + figures);
             return figures;
         }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Measures agents to which nothing happens. Every alarm is false, and what the program uses is what
- * it costs. The shorter timings are measured on busy processors.
+ * Measures agents to which nothing happens. Every alarm is false, and what the program uses is what it costs. The
+ * shorter timings are measured on busy processors.
  */
 record IdleBenchmark(Duration length) implements Benchmark {
     private static final Duration BUSY_BELOW = Duration.ofMillis(500);
@@ -32,8 +32,7 @@ record IdleBenchmark(Duration length) implements Benchmark {
         return """
         Nothing happens to flip's agents for %d s. So each view in which a server is down or out is a false
         alarm. What the agents use is what they cost on each server. The shorter timings run beside two busy
-        loops of normal priority."""
-                .formatted(length.toSeconds());
+        loops of normal priority.""".formatted(length.toSeconds());
     }
 
     @Override
@@ -50,13 +49,15 @@ record IdleBenchmark(Duration length) implements Benchmark {
             long start = System.nanoTime();
             long suspicions = contender.suspicions();
             long alarms = contender.alarms();
-            List<Footprint> before = contender.hosts().stream().map(contender::footprint).toList();
+            List<Footprint> before =
+                    contender.hosts().stream().map(contender::footprint).toList();
             BenchFixture.letPass(length);
             double moved = benchFixture.lab().timeline().since(start).size();
             double suspected = contender.suspicions() - suspicions;
             double falseAlarms = contender.alarms() - alarms;
             double seconds = (System.nanoTime() - start) / 1e9;
-            List<Footprint> after = contender.hosts().stream().map(contender::footprint).toList();
+            List<Footprint> after =
+                    contender.hosts().stream().map(contender::footprint).toList();
 
             loops.check();
 
@@ -66,8 +67,7 @@ record IdleBenchmark(Duration length) implements Benchmark {
                     new Samples("suspicions" + idling, name, "", List.of(suspected)),
                     new Samples("addresses moved" + idling, name, "", List.of(moved)),
                     new Samples("resident memory", name, "MB", megabytes(after)),
-                    new Samples(
-                            "processor, idle", name, "% of a core", cost(before, after, seconds)));
+                    new Samples("processor, idle", name, "% of a core", cost(before, after, seconds)));
         }
     }
 
@@ -75,17 +75,14 @@ record IdleBenchmark(Duration length) implements Benchmark {
         return footprints.stream().map(each -> each.residentBytes() / 1e6).toList();
     }
 
-    private static List<Double> cost(
-            List<Footprint> before, List<Footprint> after, double seconds) {
+    private static List<Double> cost(List<Footprint> before, List<Footprint> after, double seconds) {
         return IntStream.range(0, before.size())
-                .mapToObj(
-                        each ->
-                                after.get(each)
-                                                .processorTime()
-                                                .minus(before.get(each).processorTime())
-                                                .toMillis()
-                                        / 10.0
-                                        / seconds)
+                .mapToObj(each -> after.get(each)
+                                .processorTime()
+                                .minus(before.get(each).processorTime())
+                                .toMillis()
+                        / 10.0
+                        / seconds)
                 .toList();
     }
 }

@@ -10,9 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures an owner that is cut off from the other servers, and in every other run from the client,
- * too. The results are the time on two servers, and the time from the heal until the client reaches
- * the right one.
+ * Measures an owner that is cut off from the other servers, and in every other run from the client, too. The results
+ * are the time on two servers, and the time from the heal until the client reaches the right one.
  */
 record IsolationBenchmark(int runs) implements Benchmark {
     /** Length of the cut after the takeover. */
@@ -58,8 +57,7 @@ record IsolationBenchmark(int runs) implements Benchmark {
         long calm = System.nanoTime();
         Timeline timeline = benchFixture.lab().timeline();
         Duration doubled = timeline.onSeveral(Contender.ADDRESS, cut, calm);
-        List<ClientResponses.Answer> answers =
-                benchFixture.lab().answers().between(Contender.ADDRESS, healed, calm);
+        List<ClientResponses.Answer> answers = benchFixture.lab().answers().between(Contender.ADDRESS, healed, calm);
         Duration right = ClientConvergence.after(Contender.ADDRESS, healed, answers, timeline);
         benchFixture.awaitHome(healed);
         String name = benchFixture.contender().name();
@@ -83,26 +81,24 @@ record IsolationBenchmark(int runs) implements Benchmark {
             long from = System.nanoTime();
             boolean still = benchFixture.lab().timeline().staysAsItIs(CALM);
             long to = System.nanoTime();
-            boolean answered =
-                    benchFixture
-                                    .lab()
-                                    .answers()
-                                    .longestSilence(Contender.ADDRESS, from, to)
-                                    .compareTo(ClientConvergence.SILENCE)
-                            < 0;
+            boolean answered = benchFixture
+                            .lab()
+                            .answers()
+                            .longestSilence(Contender.ADDRESS, from, to)
+                            .compareTo(ClientConvergence.SILENCE)
+                    < 0;
             if (still
                     && answered
                     && benchFixture.lab().timeline().holders(Contender.ADDRESS).size() == 1) {
                 return;
             }
             if (to - healed > TIMEOUT.toNanos()) {
-                throw new IllegalStateException(
-                        benchFixture.contender().name()
-                                + ": the client does not reach one server within "
-                                + TIMEOUT
-                                + " of the heal\n"
-                                + benchFixture.lab().timeline().describe(healed)
-                                + benchFixture.contender().diagnostics());
+                throw new IllegalStateException(benchFixture.contender().name()
+                        + ": the client does not reach one server within "
+                        + TIMEOUT
+                        + " of the heal\n"
+                        + benchFixture.lab().timeline().describe(healed)
+                        + benchFixture.contender().diagnostics());
             }
         }
     }

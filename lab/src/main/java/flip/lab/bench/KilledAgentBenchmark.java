@@ -13,27 +13,20 @@ final class KilledAgentBenchmark {
 
     static List<Samples> run(BenchFixture fixture) {
         Daemon agent = fixture.contender().running(Contender.OWNER);
-        long bytes =
-                ProcessHandle.of(agent.pid())
-                        .orElseThrow()
-                        .descendants()
-                        .mapToLong(child -> Footprint.privateBytes(child.pid()))
-                        .sum();
+        long bytes = ProcessHandle.of(agent.pid())
+                .orElseThrow()
+                .descendants()
+                .mapToLong(child -> Footprint.privateBytes(child.pid()))
+                .sum();
         fixture.waitForRandomPhase();
         long killed = System.nanoTime();
         agent.signal(Netns.KILL);
         long answered = fixture.answerFrom(Contender.SUCCESSOR, killed).at();
-        Duration silence =
-                fixture.lab().answers().longestSilence(Contender.ADDRESS, killed, answered);
+        Duration silence = fixture.lab().answers().longestSilence(Contender.ADDRESS, killed, answered);
         String name = fixture.contender().name();
         return List.of(
-                Samples.millis(
-                        "agent killed: until the successor answers", name, answered - killed),
+                Samples.millis("agent killed: until the successor answers", name, answered - killed),
                 Samples.millis("agent killed: longest silence", name, silence.toNanos()),
-                new Samples(
-                        "private memory of the helpers",
-                        name,
-                        "MiB",
-                        List.of(bytes / 1024.0 / 1024)));
+                new Samples("private memory of the helpers", name, "MiB", List.of(bytes / 1024.0 / 1024)));
     }
 }

@@ -46,7 +46,8 @@ final class LargeCluster implements AutoCloseable {
     private final Agents agents;
 
     LargeCluster(int size, Timings timings) {
-        List<String> names = IntStream.rangeClosed(1, size).mapToObj("s%02d"::formatted).toList();
+        List<String> names =
+                IntStream.rangeClosed(1, size).mapToObj("s%02d"::formatted).toList();
         lab = Laboratory.open(names, List.of(Contender.ADDRESS), QUESTION_PERIOD);
         file = ClusterFile.bare(timings);
         for (Host host : lab.hosts().servers()) {
@@ -80,8 +81,7 @@ final class LargeCluster implements AutoCloseable {
         for (String voter : file.serverIds().stream().limit(VOTERS).toList()) {
             while (!isAllUp(voter)) {
                 if (since(begin).compareTo(TIMEOUT) > 0) {
-                    throw new IllegalStateException(
-                            "not all servers are up\n" + agents.diagnostics());
+                    throw new IllegalStateException("not all servers are up\n" + agents.diagnostics());
                 }
                 BenchFixture.letPass(POLL_PERIOD);
             }
@@ -90,8 +90,7 @@ final class LargeCluster implements AutoCloseable {
 
     private boolean isAllUp(String voter) {
         try {
-            JsonObject servers =
-                    AgentStatus.ask(agents.socket(voter)).json().getAsJsonObject("servers");
+            JsonObject servers = AgentStatus.ask(agents.socket(voter)).json().getAsJsonObject("servers");
             return servers.asMap().values().stream()
                     .map(JsonElement::getAsJsonObject)
                     .allMatch(each -> each.get("state").getAsString().equals("up"));
@@ -107,9 +106,7 @@ final class LargeCluster implements AutoCloseable {
         BenchFixture.letPass(length);
         double seconds = since(begin).toMillis() / 1e3;
         Map<String, Double> rates = new TreeMap<>();
-        sent().forEach(
-                        (host, count) ->
-                                rates.put(host, (count - before.getOrDefault(host, 0L)) / seconds));
+        sent().forEach((host, count) -> rates.put(host, (count - before.getOrDefault(host, 0L)) / seconds));
         rates.remove(owner());
         return rates;
     }
@@ -136,14 +133,14 @@ final class LargeCluster implements AutoCloseable {
     /** What {@code flip validate} says that a voter sends, and then any other server. */
     List<Integer> promisedPackets() {
         try {
-            Path written =
-                    Files.writeString(
-                            Files.createTempFile(agents.folder(), "all", ".json"),
-                            file.json().toString());
-            String said =
-                    Command.run(Repository.launcher().toString(), "validate", written.toString());
+            Path written = Files.writeString(
+                    Files.createTempFile(agents.folder(), "all", ".json"),
+                    file.json().toString());
+            String said = Command.run(Repository.launcher().toString(), "validate", written.toString());
             Matcher matcher = PROMISED.matcher(said);
-            return matcher.results().map(each -> Integer.parseInt(each.group(1))).toList();
+            return matcher.results()
+                    .map(each -> Integer.parseInt(each.group(1)))
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

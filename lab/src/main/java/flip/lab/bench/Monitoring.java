@@ -21,14 +21,9 @@ public final class Monitoring {
             `bin/bench monitoring` crashes the owner, with and without load on the agent of its successor.
             The load is %d scrapes a second and %d event streams, half of them never read.
             The crash comes at a random moment between two heartbeats. That alone spreads the times over a second.
-            Each crash is the first fault of a cluster that has stood for %d s. Memory is that of the successor's agent alone."""
-                    .formatted(
-                            MonitoringLoad.SCRAPES_PER_SECOND,
-                            MonitoringLoad.STREAMS,
-                            SETTLE_TIME.toSeconds());
+            Each crash is the first fault of a cluster that has stood for %d s. Memory is that of the successor's agent alone.""".formatted(MonitoringLoad.SCRAPES_PER_SECOND, MonitoringLoad.STREAMS, SETTLE_TIME.toSeconds());
 
-    private static final String USAGE =
-            """
+    private static final String USAGE = """
             bin/bench monitoring [RUNS]   measures a failover with and without heavy monitoring, 10 times each
                                           (as root), and writes them to docs/internals/benchmarks.md
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
@@ -55,11 +50,10 @@ public final class Monitoring {
     }
 
     private static List<Samples> measure(boolean monitored, int run) throws IOException {
-        try (Laboratory lab =
-                        Laboratory.open(
-                                List.of("flip", "flip1", "flip2"),
-                                List.of(Contender.ADDRESS, Contender.OTHER_ADDRESS),
-                                QUESTION_PERIOD);
+        try (Laboratory lab = Laboratory.open(
+                        List.of("flip", "flip1", "flip2"),
+                        List.of(Contender.ADDRESS, Contender.OTHER_ADDRESS),
+                        QUESTION_PERIOD);
                 FlipContender flip = new FlipContender(lab, Timings.DOCUMENTED);
                 MonitoringLoad load = new MonitoringLoad()) {
             BenchFixture fixture = new BenchFixture(lab, flip, new SplittableRandom());
@@ -70,8 +64,7 @@ public final class Monitoring {
             }
             BenchFixture.letPass(SETTLE_TIME);
             double moved = lab.timeline().since(start).size();
-            double mebibytes =
-                    flip.running(Contender.SUCCESSOR).footprint().residentBytes() / (1024.0 * 1024);
+            double mebibytes = flip.running(Contender.SUCCESSOR).footprint().residentBytes() / (1024.0 * 1024);
             Samples crash = new CrashBenchmark(1).run(fixture, run).get(0);
 
             String name = monitored ? "monitored" : "idle";

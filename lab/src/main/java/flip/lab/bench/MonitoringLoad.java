@@ -35,38 +35,26 @@ final class MonitoringLoad implements AutoCloseable {
     /** Starts the clients on the agent's own host. */
     void start(Host host) {
         // Threads inherit the namespace of the thread that makes them.
-        startedNanos =
-                host.namespace()
-                        .call(
-                                () -> {
-                                    for (int number = 0; number < STREAMS; number++) {
-                                        InputStream stream = openStream();
-                                        if (number % 2 == 0) {
-                                            clients.add(
-                                                    threads.submit(
-                                                            () ->
-                                                                    stream.transferTo(
-                                                                            OutputStream
-                                                                                    .nullOutputStream())));
-                                        }
-                                    }
-                                    clients.add(threads.submit(this::scrape));
-                                    return System.nanoTime();
-                                });
+        startedNanos = host.namespace().call(() -> {
+            for (int number = 0; number < STREAMS; number++) {
+                InputStream stream = openStream();
+                if (number % 2 == 0) {
+                    clients.add(threads.submit(() -> stream.transferTo(OutputStream.nullOutputStream())));
+                }
+            }
+            clients.add(threads.submit(this::scrape));
+            return System.nanoTime();
+        });
     }
 
     private InputStream openStream() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT);
         streams.add(socket);
         String request =
-                "GET /v1/events HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAccept: text/event-stream\r\n\r\n"
-                        .formatted(PORT);
+                "GET /v1/events HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAccept: text/event-stream\r\n\r\n".formatted(PORT);
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         String expected = "HTTP/1.1 200";
-        String status =
-                new String(
-                        socket.getInputStream().readNBytes(expected.length()),
-                        StandardCharsets.US_ASCII);
+        String status = new String(socket.getInputStream().readNBytes(expected.length()), StandardCharsets.US_ASCII);
         if (!status.equals(expected)) {
             throw new IOException("an event stream was refused: " + status);
         }
@@ -79,7 +67,8 @@ final class MonitoringLoad implements AutoCloseable {
         while (!Thread.currentThread().isInterrupted()) {
             rate.acquire();
             try {
-                HttpURLConnection connection = (HttpURLConnection) metrics.toURL().openConnection();
+                HttpURLConnection connection =
+                        (HttpURLConnection) metrics.toURL().openConnection();
                 connection.setReadTimeout(TIMEOUT_MILLIS);
                 // The JDK would reuse a connection for the next cluster, which has the same
                 // address.

@@ -32,13 +32,12 @@ final class ProgramOutput {
         while (!condition.getAsBoolean()) {
             long waited = System.nanoTime() - start;
             if (waited > TIMEOUT.toNanos()) {
-                throw new IllegalStateException(
-                        "timeout while waiting for "
-                                + what
-                                + ": "
-                                + programs.stream()
-                                        .map(each -> each.lines().stream().distinct().toList())
-                                        .toList());
+                throw new IllegalStateException("timeout while waiting for "
+                        + what
+                        + ": "
+                        + programs.stream()
+                                .map(each -> each.lines().stream().distinct().toList())
+                                .toList());
             }
             LockSupport.parkNanos(Math.max(MIN_POLL_PERIOD.toNanos(), (long) (waited * PRECISION)));
         }

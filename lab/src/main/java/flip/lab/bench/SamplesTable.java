@@ -9,17 +9,15 @@ import java.util.function.ToDoubleFunction;
 
 /** All figures of a part, as one Markdown table with flip's beside the other contender's. */
 final class SamplesTable {
-    private static final String HEAD =
-            """
+    private static final String HEAD = """
             | measure | contender | n | best | median | worst | unit | RATIO | of the worst |
             | --- | --- | --: | --: | --: | --: | --- | --: | --: |
             """;
 
     /** Pairs for the comparison: slow timings with slow ones, fast ones with fast ones. */
-    private static final Map<String, String> PAIRS =
-            Map.of(
-                    "flip 1000/1500/375", "keepalived advert_int 1",
-                    "flip 100/150/50", "keepalived advert_int 0.1");
+    private static final Map<String, String> PAIRS = Map.of(
+            "flip 1000/1500/375", "keepalived advert_int 1",
+            "flip 100/150/50", "keepalived advert_int 0.1");
 
     private final List<Samples> rows = new ArrayList<>();
     private final String ratioHeading;
@@ -55,10 +53,7 @@ final class SamplesTable {
         return rows.isEmpty();
     }
 
-    /**
-     * Table as Markdown. The rows of one measure stand together, in the order of the first
-     * measurement.
-     */
+    /** Table as Markdown. The rows of one measure stand together, in the order of the first measurement. */
     String markdown() {
         StringBuilder text = new StringBuilder(HEAD.replace("RATIO", ratioHeading));
         rows.stream()
@@ -81,10 +76,7 @@ final class SamplesTable {
                 .orElse("");
     }
 
-    /**
-     * Name of the contender for the comparison. Beyond program and timings, both names must be
-     * equal.
-     */
+    /** Name of the contender for the comparison. Beyond program and timings, both names must be equal. */
     private Optional<String> compared(String contender) {
         return pairs.entrySet().stream()
                 .filter(pair -> contender.startsWith(pair.getKey()))

@@ -20,16 +20,14 @@ import java.util.regex.Pattern;
 public final class Scale {
     static final String PART = "scale";
 
-    static final String ABOUT =
-            """
+    static final String ABOUT = """
             Clusters of several sizes, with all agents on one machine and five voters. *All up* is the time from the start. *Sends*
             is the most that a server sends, in IP packets a second, of what `flip validate` says. The ARP packets of the
             kernel come on top. *Crash* is how long the client waits
             when the owner of the address crashes. Then all agents stand still for 10 s. 10 s later they are measured again.
             Processor and memory are those of one agent with its driver and the address watch.""";
 
-    private static final String USAGE =
-            """
+    private static final String USAGE = """
             bin/bench scale [SERVERS]...
               measures clusters of these sizes (3 7 13 25 50) on network namespaces (as root), and writes
               them to docs/internals/benchmarks.md
@@ -72,8 +70,9 @@ public final class Scale {
             System.err.print(USAGE);
             return 2;
         }
-        List<Integer> sizes =
-                words.length == 0 ? SIZES : Arrays.stream(words).map(Integer::valueOf).toList();
+        List<Integer> sizes = words.length == 0
+                ? SIZES
+                : Arrays.stream(words).map(Integer::valueOf).toList();
         return measureAll(sizes);
     }
 
@@ -89,8 +88,7 @@ public final class Scale {
                 System.err.println(size + " servers failed: " + e.getMessage());
             }
         }
-        String head =
-                """
+        String head = """
                 | servers | timings | all up | a voter sends | another sends | crash | standstill: a voter sends | another sends | crash | processor | memory |
                 | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: |
                 """;
@@ -99,26 +97,20 @@ public final class Scale {
     }
 
     static void write(String part, String about, String table) {
-        String text =
-                "%s\n\nMeasured %s on %d cores.\n\n%s"
-                        .formatted(
-                                about,
-                                LocalDate.now(ZoneId.systemDefault()),
-                                Runtime.getRuntime().availableProcessors(),
-                                table);
-        new Page(
-                        Repository.root().resolve("docs/internals/benchmarks.md"),
-                        Failover.INTRODUCTION,
-                        Failover.SECTIONS)
+        String text = "%s\n\nMeasured %s on %d cores.\n\n%s"
+                .formatted(
+                        about,
+                        LocalDate.now(ZoneId.systemDefault()),
+                        Runtime.getRuntime().availableProcessors(),
+                        table);
+        new Page(Repository.root().resolve("docs/internals/benchmarks.md"), Failover.INTRODUCTION, Failover.SECTIONS)
                 .replace(part, text);
         System.out.println(text);
     }
 
     private static String row(int size) {
         Timings timings =
-                size > MAX_SERVERS_AT_ONE_SECOND
-                        ? Timings.DOCUMENTED.withHalfTheHeartbeats()
-                        : Timings.DOCUMENTED;
+                size > MAX_SERVERS_AT_ONE_SECOND ? Timings.DOCUMENTED.withHalfTheHeartbeats() : Timings.DOCUMENTED;
         try (LargeCluster largeCluster = new LargeCluster(size, timings)) {
             List<Integer> promised = largeCluster.promisedPackets();
             Duration formed = largeCluster.start();

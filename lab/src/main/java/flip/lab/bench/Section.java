@@ -12,17 +12,16 @@ record Section(Benchmark part, Duration settleTime, SamplesTable table, List<Str
 
     /** Text of the section, without its heading. */
     String markdown(LocalDate day, int processors) {
-        StringBuilder text =
-                new StringBuilder()
-                        .append(part.about())
-                        .append("\n\n")
-                        .append(runs())
-                        .append(" Measured ")
-                        .append(day)
-                        .append(" on ")
-                        .append(processors)
-                        .append(processors == 1 ? " core.\n\n" : " cores.\n\n")
-                        .append(table.markdown());
+        StringBuilder text = new StringBuilder()
+                .append(part.about())
+                .append("\n\n")
+                .append(runs())
+                .append(" Measured ")
+                .append(day)
+                .append(" on ")
+                .append(processors)
+                .append(processors == 1 ? " core.\n\n" : " cores.\n\n")
+                .append(table.markdown());
         if (!failures.isEmpty()) {
             text.append("\nNot measured, because they failed:\n\n");
             failures.forEach(each -> text.append("- ").append(each).append('\n'));

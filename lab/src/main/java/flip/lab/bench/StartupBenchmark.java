@@ -41,15 +41,13 @@ record StartupBenchmark(int runs) implements Benchmark {
             contender.start(Contender.OWNER);
             long answered = firstAnswer(benchFixture, sniffer);
             benchFixture.awaitHome(started);
-            return List.of(
-                    Samples.millis(
-                            "start to the first answer", contender.name(), answered - started));
+            return List.of(Samples.millis("start to the first answer", contender.name(), answered - started));
         }
     }
 
     /**
-     * Time of the first answer. Messages are sealed, but their senders are visible. So this is the
-     * first datagram of the owner to a server from which it has got one.
+     * Time of the first answer. Messages are sealed, but their senders are visible. So this is the first datagram of
+     * the owner to a server from which it has got one.
      */
     private static long firstAnswer(BenchFixture benchFixture, Sniffer sniffer) {
         String owner = benchFixture.owner().ip();

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I4: {@code alive} starts only with a lease, in a view where this incarnation of the server is up,
- * and after everybody released who may hold the datum.
+ * I4: {@code alive} starts only with a lease, in a view where this incarnation of the server is up, and after everybody
+ * released who may hold the datum.
  */
 final class AliveIsEntitled implements Invariant {
     private record Claim(ServerId server, String system, String lot) implements Comparable<Claim> {
@@ -41,18 +41,16 @@ final class AliveIsEntitled implements Invariant {
 
     @Override
     public void installed(ServerId server, NodeStatus status) {
-        for (Map.Entry<String, NodeStatus.SystemStatus> system : status.systems().entrySet()) {
-            system.getValue()
-                    .groups()
-                    .forEach(
-                            (lot, of) -> {
-                                Claim claim = new Claim(server, system.getKey(), lot);
-                                if (of.owners().contains(server)) {
-                                    since.putIfAbsent(claim, truth.elapsed());
-                                } else {
-                                    since.remove(claim);
-                                }
-                            });
+        for (Map.Entry<String, NodeStatus.SystemStatus> system :
+                status.systems().entrySet()) {
+            system.getValue().groups().forEach((lot, of) -> {
+                Claim claim = new Claim(server, system.getKey(), lot);
+                if (of.owners().contains(server)) {
+                    since.putIfAbsent(claim, truth.elapsed());
+                } else {
+                    since.remove(claim);
+                }
+            });
         }
     }
 
@@ -78,8 +76,7 @@ final class AliveIsEntitled implements Invariant {
             if (lot.getValue().owners().contains(server)
                     && lot.getValue().data().containsKey(run.datum())) {
                 given = true;
-                requireRelease(
-                        server, datum, status, new Claim(server, run.system(), lot.getKey()));
+                requireRelease(server, datum, status, new Claim(server, run.system(), lot.getKey()));
             }
         }
         require(given, server, datum, "the plan does not give it");
@@ -90,17 +87,16 @@ final class AliveIsEntitled implements Invariant {
         if (spec.kind() == SystemSpec.Kind.REPLICATE) {
             return;
         }
-        Duration waited =
-                truth.elapsed().minus(since.getOrDefault(claim, truth.elapsed())).multipliedBy(101);
-        boolean mayTake =
-                spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE
-                        && waited.compareTo(spec.handoverTimeout().multipliedBy(100)) >= 0;
+        Duration waited = truth.elapsed()
+                .minus(since.getOrDefault(claim, truth.elapsed()))
+                .multipliedBy(101);
+        boolean mayTake = spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE
+                && waited.compareTo(spec.handoverTimeout().multipliedBy(100)) >= 0;
         for (Hold other : truth.holds().of(datum)) {
             ServerState serverState = status.view().serverStates().get(other.server());
-            boolean isUp =
-                    serverState != null
-                            && serverState.isUp(other.incarnation())
-                            && !other.server().equals(server);
+            boolean isUp = serverState != null
+                    && serverState.isUp(other.incarnation())
+                    && !other.server().equals(server);
             require(!isUp || mayTake, server, datum, "not released: " + other);
         }
     }

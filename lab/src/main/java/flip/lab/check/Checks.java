@@ -34,35 +34,33 @@ public final class Checks {
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
         orders = new ConfirmedChangesSurvive(truth);
-        everywhere =
-                List.of(
-                        views,
-                        new EpochsGrow(truth),
-                        new OneOwner(truth),
-                        new AliveIsEntitled(truth),
-                        new StepsInOrder(truth),
-                        new OneJob(truth),
-                        noLoss,
-                        quorum,
-                        partition,
-                        stability,
-                        new LeaseIsOver(truth),
-                        new NoRevival(),
-                        new FitComesFirst(truth),
-                        new FenceComesFirst(truth),
-                        orders,
-                        new LeaseOutweighsRivals(truth));
+        everywhere = List.of(
+                views,
+                new EpochsGrow(truth),
+                new OneOwner(truth),
+                new AliveIsEntitled(truth),
+                new StepsInOrder(truth),
+                new OneJob(truth),
+                noLoss,
+                quorum,
+                partition,
+                stability,
+                new LeaseIsOver(truth),
+                new NoRevival(),
+                new FitComesFirst(truth),
+                new FenceComesFirst(truth),
+                orders,
+                new LeaseOutweighsRivals(truth));
     }
 
     /**
-     * Switches off the checks that count votes (I5) or look at the disks of a quorum. Then a
-     * control is caught only by the harm that it does.
+     * Switches off the checks that count votes (I5) or look at the disks of a quorum. Then a control is caught only by
+     * the harm that it does.
      */
     public void byHarmOnly() {
-        everywhere =
-                everywhere.stream()
-                        .filter(invariant -> invariant != quorum && invariant != orders)
-                        .toList();
+        everywhere = everywhere.stream()
+                .filter(invariant -> invariant != quorum && invariant != orders)
+                .toList();
         views.onlyCompared();
     }
 
@@ -85,9 +83,7 @@ public final class Checks {
     /** A persistent state has become durable on that server. */
     public void durable(ServerId server, PersistentState persistentState) {
         each(invariant -> invariant.durable(server, persistentState));
-        chosenViews
-                .durable(server, persistentState)
-                .ifPresent(choice -> each(invariant -> invariant.chosen(choice)));
+        chosenViews.durable(server, persistentState).ifPresent(choice -> each(invariant -> invariant.chosen(choice)));
     }
 
     /** The node asked for that run in its last step. A driver may begin it later. */

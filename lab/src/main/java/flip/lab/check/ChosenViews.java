@@ -16,14 +16,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * All views that were ever chosen, as the disks show it. A view is chosen as soon as a quorum of
- * voters has durably accepted it with one ballot (Paxos Made Simple, §2.2).
+ * All views that were ever chosen, as the disks show it. A view is chosen as soon as a quorum of voters has durably
+ * accepted it with one ballot (Paxos Made Simple, §2.2).
  */
 public final class ChosenViews {
     private static final Comparator<Round> ROUNDS =
-            comparingLong(Round::clusterId)
-                    .thenComparingLong(Round::generation)
-                    .thenComparing(Round::ballot);
+            comparingLong(Round::clusterId).thenComparingLong(Round::generation).thenComparing(Round::ballot);
 
     private record Term(long clusterId, long number) implements Comparable<Term> {
         private static final Comparator<Term> ORDER =
@@ -46,10 +44,7 @@ public final class ChosenViews {
     private Optional<View> highest = Optional.empty();
     private long count;
 
-    /**
-     * Takes in a persistent state that has become durable. Returns the choice that it completes, if
-     * any.
-     */
+    /** Takes in a persistent state that has become durable. Returns the choice that it completes, if any. */
     Optional<ChosenView> durable(ServerId server, PersistentState persistentState) {
         if (persistentState.acceptedBallot().equals(Ballot.ZERO)) {
             return Optional.empty();
@@ -59,11 +54,9 @@ public final class ChosenViews {
         // Before a cluster forms, a server with a new disk may use a ballot again for another one.
         long clusterId = known.isFormed() ? known.clusterId() : view.clusterId();
         Round round = new Round(clusterId, known.generation(), persistentState.acceptedBallot());
-        Proposal proposal =
-                open.computeIfAbsent(round, unknown -> new Proposal(view, new TreeSet<>()));
+        Proposal proposal = open.computeIfAbsent(round, unknown -> new Proposal(view, new TreeSet<>()));
         if (!proposal.view().equals(view)) {
-            throw new Violation(
-                    "I1", "two views with ballot " + round + ": " + proposal.view() + ", " + view);
+            throw new Violation("I1", "two views with ballot " + round + ": " + proposal.view() + ", " + view);
         }
         VoterSet electorate = electorate(round, view);
         if (!electorate.has(server, persistentState.identity())
@@ -78,8 +71,7 @@ public final class ChosenViews {
         Term epoch = new Term(view.clusterId(), view.epoch());
         View same = byEpoch.get(epoch);
         if (same != null && !same.equals(view)) {
-            throw new Violation(
-                    "I1", "two views chosen for epoch " + view.epoch() + ": " + same + ", " + view);
+            throw new Violation("I1", "two views chosen for epoch " + view.epoch() + ": " + same + ", " + view);
         }
         byEpoch.put(epoch, view);
         byGeneration.putIfAbsent(new Term(view.clusterId(), view.generation()), VoterSet.of(view));
@@ -90,16 +82,12 @@ public final class ChosenViews {
         while (open.size() > ROUNDS_KEPT) {
             open.pollFirstEntry();
         }
-        Optional<View> before =
-                Optional.ofNullable(byEpoch.get(new Term(view.clusterId(), view.epoch() - 1)));
+        Optional<View> before = Optional.ofNullable(byEpoch.get(new Term(view.clusterId(), view.epoch() - 1)));
         ended.chosen(view, before.orElse(View.NONE).serverStates());
         return new ChosenView(round, view, before, same == null);
     }
 
-    /**
-     * Returns whether a view is ahead: of two related clusters the successor, else the one that
-     * formed last.
-     */
+    /** Returns whether a view is ahead: of two related clusters the successor, else the one that formed last. */
     private static boolean isAhead(Round round, View view, View highest) {
         if (view.clusterId() == highest.clusterId()) {
             return view.epoch() > highest.epoch();
@@ -113,8 +101,7 @@ public final class ChosenViews {
         }
         VoterSet found = byGeneration.get(new Term(round.clusterId(), round.generation()));
         if (found == null) {
-            throw new Violation(
-                    "I5", "accepted in a generation that nobody chose: " + round + ", " + view);
+            throw new Violation("I5", "accepted in a generation that nobody chose: " + round + ", " + view);
         }
         return found;
     }
@@ -150,28 +137,17 @@ public final class ChosenViews {
     }
 
     /**
-     * Returns whether these servers, with their present identities, are a quorum of each generation
-     * since that one. Then they can find out what was chosen, and go on from there.
+     * Returns whether these servers, with their present identities, are a quorum of each generation since that one.
+     * Then they can find out what was chosen, and go on from there.
      */
     public boolean canGoOn(Map<ServerId, Long> identities, long clusterId, long fromGeneration) {
-        Collection<VoterSet> ahead =
-                byGeneration
-                        .subMap(
-                                new Term(clusterId, fromGeneration),
-                                true,
-                                new Term(clusterId, Long.MAX_VALUE),
-                                true)
-                        .values();
+        Collection<VoterSet> ahead = byGeneration
+                .subMap(new Term(clusterId, fromGeneration), true, new Term(clusterId, Long.MAX_VALUE), true)
+                .values();
         return ahead.stream()
-                .allMatch(
-                        electorate ->
-                                identities.entrySet().stream()
-                                                .filter(
-                                                        entry ->
-                                                                electorate.has(
-                                                                        entry.getKey(),
-                                                                        entry.getValue()))
-                                                .count()
-                                        >= electorate.quorum());
+                .allMatch(electorate -> identities.entrySet().stream()
+                                .filter(entry -> electorate.has(entry.getKey(), entry.getValue()))
+                                .count()
+                        >= electorate.quorum());
     }
 }

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * I14: a confirmed order is never lost. Its document was chosen, and is on the disks of a quorum.
- * Each later document was made from the one before it. No server acquires data against an order.
+ * I14: a confirmed order is never lost. Its document was chosen, and is on the disks of a quorum. Each later document
+ * was made from the one before it. No server acquires data against an order.
  */
 public final class ConfirmedChangesSurvive implements Invariant {
     private final GroundTruth truth;
@@ -58,44 +58,35 @@ public final class ConfirmedChangesSurvive implements Invariant {
         chosenWith.put(next, choice.view());
         ConfigVersion before = choice.before().map(View::configVersion).orElse(next);
         if (!before.equals(next) && !before.equals(bases.get(next))) {
-            throw new Violation(
-                    "I14", next + " replaces " + before + ", and was made from " + bases.get(next));
+            throw new Violation("I14", next + " replaces " + before + ", and was made from " + bases.get(next));
         }
     }
 
     @Override
     public void onNotice(ServerId server, Notice notice) {
-        if (notice instanceof Notice.ProposalEnded ended
-                && ended.outcome() == Notice.ProposalEnded.Outcome.CONFIRMED) {
+        if (notice instanceof Notice.ProposalEnded ended && ended.outcome() == Notice.ProposalEnded.Outcome.CONFIRMED) {
             confirmed++;
-            Set<Long> having = disks.get(truth.document(ended.proposed()).configuration().text());
+            Set<Long> having =
+                    disks.get(truth.document(ended.proposed()).configuration().text());
             if (chosenWith.get(ended.proposed()).stream()
-                    .noneMatch(
-                            view ->
-                                    view.isQuorum(
-                                            (voter, identity) -> having.contains(identity)))) {
-                throw new Violation(
-                        "I14", server + " confirms " + ended.proposed() + ", which no quorum has");
+                    .noneMatch(view -> view.isQuorum((voter, identity) -> having.contains(identity)))) {
+                throw new Violation("I14", server + " confirms " + ended.proposed() + ", which no quorum has");
             }
         }
     }
 
     @Override
     public void running(ServerId server, Run run, NodeStatus status) {
-        if (run.verb() != Verb.ALIVE
-                || status.view().configVersion().version() != status.configurationVersion()) {
+        if (run.verb() != Verb.ALIVE || status.view().configVersion().version() != status.configurationVersion()) {
             return;
         }
         ClusterSpec document = truth.document(status.view().configVersion());
         SystemSpec spec = document.systems().get(run.system());
         if (spec != null
                 && spec.groups().stream()
-                        .anyMatch(
-                                it ->
-                                        it.find(run.datum()).isPresent()
-                                                && it.blockingConstraint(server).isPresent())) {
-            throw new Violation(
-                    "I14", server + " starts alive of " + run.datum() + " against an order");
+                        .anyMatch(it -> it.find(run.datum()).isPresent()
+                                && it.blockingConstraint(server).isPresent())) {
+            throw new Violation("I14", server + " starts alive of " + run.datum() + " against an order");
         }
     }
 }

@@ -8,7 +8,8 @@ import flip.systems.catalog.Step;
 public record DatumStep(DatumName datum, Step step) implements Comparable<DatumStep> {
     /** Returns the step that a run acquires or releases. */
     public static DatumStep of(Run run) {
-        return new DatumStep(new DatumName(run.system(), run.datum()), run.resourceAgent().step());
+        return new DatumStep(
+                new DatumName(run.system(), run.datum()), run.resourceAgent().step());
     }
 
     @Override

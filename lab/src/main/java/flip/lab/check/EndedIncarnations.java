@@ -13,12 +13,10 @@ import java.util.TreeMap;
 
 /** Incarnations that are over, as the chosen views show. */
 final class EndedIncarnations {
-    private record Disk(long clusterId, ServerId server, long identity)
-            implements Comparable<Disk> {
-        private static final Comparator<Disk> ORDER =
-                comparingLong(Disk::clusterId)
-                        .thenComparing(comparing(Disk::server))
-                        .thenComparingLong(Disk::identity);
+    private record Disk(long clusterId, ServerId server, long identity) implements Comparable<Disk> {
+        private static final Comparator<Disk> ORDER = comparingLong(Disk::clusterId)
+                .thenComparing(comparing(Disk::server))
+                .thenComparingLong(Disk::identity);
 
         @Override
         public int compareTo(Disk other) {
@@ -30,17 +28,15 @@ final class EndedIncarnations {
 
     /** Takes in a chosen view. */
     void chosen(View view, Map<ServerId, ServerState> before) {
-        view.serverStates()
-                .forEach(
-                        (server, serverState) -> {
-                            boolean up = serverState.state() == ServerState.State.UP;
-                            long over = serverState.incarnation().number() - (up ? 1 : 0);
-                            end(view.clusterId(), server, serverState.identity(), over);
-                            ServerState former = before.get(server);
-                            if (former != null && former.identity() != serverState.identity()) {
-                                end(view.clusterId(), server, former.identity(), Long.MAX_VALUE);
-                            }
-                        });
+        view.serverStates().forEach((server, serverState) -> {
+            boolean up = serverState.state() == ServerState.State.UP;
+            long over = serverState.incarnation().number() - (up ? 1 : 0);
+            end(view.clusterId(), server, serverState.identity(), over);
+            ServerState former = before.get(server);
+            if (former != null && former.identity() != serverState.identity()) {
+                end(view.clusterId(), server, former.identity(), Long.MAX_VALUE);
+            }
+        });
     }
 
     private void end(long clusterId, ServerId server, long identity, long incarnation) {

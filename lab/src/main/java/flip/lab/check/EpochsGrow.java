@@ -11,16 +11,14 @@ import java.util.Comparator;
 import java.util.TreeMap;
 
 /**
- * I2: the epochs that a server acts on only grow within one cluster, across restarts too. Those of
- * a recovered cluster are above all that the clusters before it had chosen.
+ * I2: the epochs that a server acts on only grow within one cluster, across restarts too. Those of a recovered cluster
+ * are above all that the clusters before it had chosen.
  */
 final class EpochsGrow implements Invariant {
-    private record Memory(ServerId server, long identity, long clusterId)
-            implements Comparable<Memory> {
-        private static final Comparator<Memory> ORDER =
-                comparing(Memory::server)
-                        .thenComparingLong(Memory::identity)
-                        .thenComparing(comparingLong(Memory::clusterId));
+    private record Memory(ServerId server, long identity, long clusterId) implements Comparable<Memory> {
+        private static final Comparator<Memory> ORDER = comparing(Memory::server)
+                .thenComparingLong(Memory::identity)
+                .thenComparing(comparingLong(Memory::clusterId));
 
         @Override
         public int compareTo(Memory other) {
@@ -55,12 +53,8 @@ final class EpochsGrow implements Invariant {
     @Override
     public void durable(ServerId server, PersistentState persistentState) {
         // A view is durable before a server acts on it, so the state file is never behind.
-        Long before =
-                actedOn.get(
-                        new Memory(
-                                server,
-                                persistentState.identity(),
-                                persistentState.knownView().clusterId()));
+        Long before = actedOn.get(new Memory(
+                server, persistentState.identity(), persistentState.knownView().clusterId()));
         if (before != null && persistentState.knownView().epoch() < before) {
             throw new Violation(
                     "I2",
@@ -79,8 +73,7 @@ final class EpochsGrow implements Invariant {
         for (long former : view.recoveryHistory().formerClusterIds()) {
             long before = highestByCluster.getOrDefault(former, 0L);
             if (view.epoch() <= before) {
-                throw new Violation(
-                        "I2", "a recovery went from epoch " + before + " to " + view.epoch());
+                throw new Violation("I2", "a recovery went from epoch " + before + " to " + view.epoch());
             }
         }
     }
@@ -89,8 +82,7 @@ final class EpochsGrow implements Invariant {
         Memory memory = new Memory(server, identity, view.clusterId());
         Long before = actedOn.put(memory, view.epoch());
         if (before != null && (view.epoch() < before || (view.epoch() == before && !again))) {
-            throw new Violation(
-                    "I2", server + " acted on epoch " + before + ", and now on " + view.epoch());
+            throw new Violation("I2", server + " acted on epoch " + before + ", and now on " + view.epoch());
         }
     }
 }

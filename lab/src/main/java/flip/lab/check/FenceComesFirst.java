@@ -18,9 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * I16: under {@code stop}, nobody acquires data of a system while one of its servers is down and
- * not fenced. The wait also ends with {@code fence_timeout}, or with a newer incarnation of that
- * server.
+ * I16: under {@code stop}, nobody acquires data of a system while one of its servers is down and not fenced. The wait
+ * also ends with {@code fence_timeout}, or with a newer incarnation of that server.
  */
 final class FenceComesFirst implements Invariant {
     private final GroundTruth truth;
@@ -81,9 +80,7 @@ final class FenceComesFirst implements Invariant {
             ServerState state = view.stateOf(other).orElseThrow();
             if (state.state() == ServerState.State.DOWN
                     && isOpen(new Fence(spec.name(), other, state.incarnation()), spec)) {
-                throw new Violation(
-                        "I16",
-                        server + " acquires " + run.datum() + " before " + other + " is fenced");
+                throw new Violation("I16", server + " acquires " + run.datum() + " before " + other + " is fenced");
             }
         }
     }

@@ -9,9 +9,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Step of a datum that a server holds, from the start of {@code alive} until a {@code down} has
- * succeeded. It also knows whether there is an excuse for holding the thing too long. All times are
- * those of the simulation.
+ * Step of a datum that a server holds, from the start of {@code alive} until a {@code down} has succeeded. It also
+ * knows whether there is an excuse for holding the thing too long. All times are those of the simulation.
  */
 public final class Hold {
     /** Time after the end of every simulation. */
@@ -81,13 +80,11 @@ public final class Hold {
     }
 
     /**
-     * Whether there is an excuse for holding it now, although the lease of its server is over (I3,
-     * I10). There are two excuses. A {@code down} failed or was late after the lease had ended. Or
-     * nobody could run {@code down} when the lease ended, and the guard has not passed since that
-     * was possible again.
+     * Whether there is an excuse for holding it now, although the lease of its server is over (I3, I10). There are two
+     * excuses. A {@code down} failed or was late after the lease had ended. Or nobody could run {@code down} when the
+     * lease ended, and the guard has not passed since that was possible again.
      *
-     * <p>What happened under the lease is no excuse, because a new {@code down} starts when the
-     * lease ends.
+     * <p>What happened under the lease is no excuse, because a new {@code down} starts when the lease ends.
      */
     boolean isExcused(Duration now, LeaseEnd end, Duration guard) {
         if (now.compareTo(end.granted()) < 0) {
@@ -95,10 +92,8 @@ public final class Hold {
         }
         return failsAt.compareTo(end.held()) >= 0
                 || hinderedUntil.values().stream()
-                        .anyMatch(
-                                until ->
-                                        until.compareTo(end.granted()) > 0
-                                                && now.minus(guard).compareTo(until) < 0);
+                        .anyMatch(until -> until.compareTo(end.granted()) > 0
+                                && now.minus(guard).compareTo(until) < 0);
     }
 
     /** Notes that its server has begun a later incarnation. That stays true if the process ends. */

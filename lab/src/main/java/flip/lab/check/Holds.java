@@ -30,10 +30,7 @@ public final class Holds {
         }
     }
 
-    /**
-     * A {@code down} of that thing ends at that moment. It fails, or takes longer than the guard
-     * allows.
-     */
+    /** A {@code down} of that thing ends at that moment. It fails, or takes longer than the guard allows. */
     public void failsAt(ServerId server, DatumStep step, Duration moment) {
         of(server, step).ifPresent(hold -> hold.failsAt(moment));
     }
@@ -50,9 +47,7 @@ public final class Holds {
 
     /** From now on, nobody can run {@code down} for what scripts acquired on that server. */
     public void blockScripts(ServerId server, ReleaseBlocker why) {
-        byServer(server).stream()
-                .filter(hold -> !hold.isDriven())
-                .forEach(hold -> hold.hinder(why));
+        byServer(server).stream().filter(hold -> !hold.isDriven()).forEach(hold -> hold.hinder(why));
     }
 
     /** The reason is gone, for everything on that server. */
@@ -84,11 +79,7 @@ public final class Holds {
     /** All holds of all steps of a datum. */
     public List<Hold> of(DatumName datum) {
         return byThing
-                .subMap(
-                        new DatumStep(datum, Step.DRIVER),
-                        true,
-                        new DatumStep(datum, Step.JOB),
-                        true)
+                .subMap(new DatumStep(datum, Step.DRIVER), true, new DatumStep(datum, Step.JOB), true)
                 .values()
                 .stream()
                 .flatMap(holders -> holders.values().stream())
@@ -105,6 +96,8 @@ public final class Holds {
 
     /** All holds. */
     public List<Hold> all() {
-        return byThing.values().stream().flatMap(holders -> holders.values().stream()).toList();
+        return byThing.values().stream()
+                .flatMap(holders -> holders.values().stream())
+                .toList();
     }
 }

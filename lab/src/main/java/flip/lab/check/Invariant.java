@@ -12,8 +12,8 @@ import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 
 /**
- * Checker of one invariant of docs/internals/design.md. It hears of each event when that happens,
- * and throws a {@link Violation} as soon as the invariant is broken.
+ * Checker of one invariant of docs/internals/design.md. It hears of each event when that happens, and throws a
+ * {@link Violation} as soon as the invariant is broken.
  */
 public interface Invariant {
     /** A process starts on that server. */
@@ -43,10 +43,7 @@ public interface Invariant {
     /** The node installed a view in its last step. */
     default void installed(ServerId server, NodeStatus status) {}
 
-    /**
-     * The node heard that another host claims that thing. Its status is given before and after
-     * that.
-     */
+    /** The node heard that another host claims that thing. Its status is given before and after that. */
     default void contested(ServerId server, DatumName datum, NodeStatus before, NodeStatus after) {}
 
     /** A driver sends the last will of that server, which names that incarnation. */

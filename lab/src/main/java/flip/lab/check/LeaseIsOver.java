@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * I10: when a view with X down is chosen, that incarnation of X has no lease that a running agent
- * could use. Under {@code stop}, it holds nothing. The same is true when its last will is sent.
+ * I10: when a view with X down is chosen, that incarnation of X has no lease that a running agent could use. Under
+ * {@code stop}, it holds nothing. The same is true when its last will is sent.
  */
 final class LeaseIsOver implements Invariant {
     private record Disk(ServerId server, long identity) {}
@@ -32,20 +32,18 @@ final class LeaseIsOver implements Invariant {
     }
 
     /**
-     * A higher incarnation proves that all lower ones hold nothing. If a {@code down} failed, a
-     * view has ended the incarnation that acquired the datum, and says the same. The server may not
-     * know the latest view, in which a later incarnation is up (seed 167). But that acquired
-     * nothing, because a server acts only on views that it knows.
+     * A higher incarnation proves that all lower ones hold nothing. If a {@code down} failed, a view has ended the
+     * incarnation that acquired the datum, and says the same. The server may not know the latest view, in which a later
+     * incarnation is up (seed 167). But that acquired nothing, because a server acts only on views that it knows.
      */
     @Override
     public void onNotice(ServerId server, Notice notice) {
         if (notice instanceof Notice.IncarnationStarted) {
             for (Hold hold : truth.holds().byServer(server)) {
-                boolean isOver =
-                        latest.isFormed()
-                                && latest.stateOf(server)
-                                        .map(state -> state.hasEnded(hold.incarnation()))
-                                        .orElse(true);
+                boolean isOver = latest.isFormed()
+                        && latest.stateOf(server)
+                                .map(state -> state.hasEnded(hold.incarnation()))
+                                .orElse(true);
                 if (!isOver || !hold.hasFailed()) {
                     throw new Violation("I10", hold + " is held, and " + notice.sentence());
                 }
@@ -53,19 +51,14 @@ final class LeaseIsOver implements Invariant {
         }
     }
 
-    /**
-     * A last will proves the same for all incarnations below the one that it names, and for ever.
-     */
+    /** A last will proves the same for all incarnations below the one that it names, and for ever. */
     @Override
     public void onLastWill(ServerId server, Incarnation incarnation) {
         willed.merge(new Disk(server, incarnation.identity()), incarnation.number(), Math::max);
         for (Hold hold : truth.holds().byServer(server)) {
             if (incarnation.isAfter(hold.incarnation())) {
                 throw new Violation(
-                        "I10",
-                        hold
-                                + " is held, and a last will names incarnation "
-                                + incarnation.number());
+                        "I10", hold + " is held, and a last will names incarnation " + incarnation.number());
             }
         }
     }
@@ -85,8 +78,7 @@ final class LeaseIsOver implements Invariant {
     }
 
     private boolean isSaidOver(ServerId server, Incarnation incarnation) {
-        return willed.getOrDefault(new Disk(server, incarnation.identity()), 0L)
-                > incarnation.number();
+        return willed.getOrDefault(new Disk(server, incarnation.identity()), 0L) > incarnation.number();
     }
 
     @Override
@@ -135,16 +127,14 @@ final class LeaseIsOver implements Invariant {
                             + " ms");
         }
         for (Hold hold : truth.holds().byServer(server)) {
-            boolean stops =
-                    truth.system(hold.datum().system())
-                            .filter(it -> it.policy() == SystemSpec.NoQuorumPolicy.STOP)
-                            .isPresent();
+            boolean stops = truth.system(hold.datum().system())
+                    .filter(it -> it.policy() == SystemSpec.NoQuorumPolicy.STOP)
+                    .isPresent();
             if (stops
                     && hold.incarnation().identity() == over.identity()
                     && !hold.incarnation().isAfter(over.incarnation())
                     && !OneOwner.isExcused(truth, hold)) {
-                throw new Violation(
-                        "I10", hold + " is held, and its incarnation over in view " + view.epoch());
+                throw new Violation("I10", hold + " is held, and its incarnation over in view " + view.epoch());
             }
         }
     }

@@ -7,8 +7,8 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 
 /**
- * I12: what another host claims takes nothing from a server with a lease. Without a lease, under
- * {@code yield}, it ends the hold at once.
+ * I12: what another host claims takes nothing from a server with a lease. Without a lease, under {@code yield}, it ends
+ * the hold at once.
  */
 final class LeaseOutweighsRivals implements Invariant {
     private final GroundTruth truth;

@@ -34,11 +34,9 @@ import java.util.stream.Stream;
  * I6: within a bound after the last fault, everything is as it should be.
  *
  * <ul>
- *   <li>Every server that a quorum reaches both ways is up in its present incarnation, with a
- *       lease.
+ *   <li>Every server that a quorum reaches both ways is up in its present incarnation, with a lease.
  *   <li>Every other server is down.
- *   <li>Every datum that some server may have is alive: on exactly one server if sharded, on all if
- *       replicated.
+ *   <li>Every datum that some server may have is alive: on exactly one server if sharded, on all if replicated.
  *   <li>Its owner holds each of its steps, and runs the job of its group.
  *   <li>Nobody has yet to release anything.
  *   <li>Every constraint with {@code --for} has expired.
@@ -52,10 +50,7 @@ public final class NoLoss implements Invariant {
     private final GroundTruth truth;
     private final ChosenViews chosenViews;
 
-    /**
-     * New data that have failed on a server. Their group goes on without them, until an operator
-     * acts.
-     */
+    /** New data that have failed on a server. Their group goes on without them, until an operator acts. */
     private final SetMultimap<DatumName, ServerId> skipped = TreeMultimap.create();
 
     NoLoss(GroundTruth truth, ChosenViews chosenViews) {
@@ -65,8 +60,7 @@ public final class NoLoss implements Invariant {
 
     @Override
     public void onNotice(ServerId server, Notice notice) {
-        if (notice instanceof Notice.Told told
-                && told.sentence().contains("goes on without its new datum")) {
+        if (notice instanceof Notice.Told told && told.sentence().contains("goes on without its new datum")) {
             skipped.put(
                     new DatumName(
                             Objects.requireNonNull(told.fields().get("system")),
@@ -87,18 +81,12 @@ public final class NoLoss implements Invariant {
         return ImmutableSet.copyOf(skipped.keySet());
     }
 
-    /**
-     * Returns those owners that must hold the datum, because they have not reported that they skip
-     * it.
-     */
+    /** Returns those owners that must hold the datum, because they have not reported that they skip it. */
     public List<ServerId> withoutSkipping(DatumName datum, List<ServerId> owners) {
         return owners.stream().filter(it -> !skipped.containsEntry(datum, it)).toList();
     }
 
-    /**
-     * First thing that is still wrong, if these servers reach each other both ways; empty when all
-     * is well.
-     */
+    /** First thing that is still wrong, if these servers reach each other both ways; empty when all is well. */
     public Optional<String> missing(Collection<ServerId> connected) {
         Optional<View> highest = chosenViews.highest();
         if (highest.isEmpty()) {
@@ -113,9 +101,7 @@ public final class NoLoss implements Invariant {
         }
         for (ServerId server : truth.servers()) {
             Optional<String> lacks =
-                    connected.contains(server) && isNamed(server, view)
-                            ? inside(server, view)
-                            : outside(server, view);
+                    connected.contains(server) && isNamed(server, view) ? inside(server, view) : outside(server, view);
             if (lacks.isPresent()) {
                 return lacks.map(what -> server + " " + what);
             }
@@ -124,11 +110,9 @@ public final class NoLoss implements Invariant {
                 .filter(server -> isNamed(server, view))
                 .flatMap(server -> truth.status(server).stream())
                 .findFirst()
-                .flatMap(
-                        status ->
-                                needlessExclusion(view, status)
-                                        .or(() -> needlessCondition(view, status))
-                                        .or(() -> misplaced(status, connected)));
+                .flatMap(status -> needlessExclusion(view, status)
+                        .or(() -> needlessCondition(view, status))
+                        .or(() -> misplaced(status, connected)));
     }
 
     /** Whether the configuration in force names that server. A removed one must not be up. */
@@ -141,8 +125,8 @@ public final class NoLoss implements Invariant {
     }
 
     /**
-     * Whether another server has the group. Nobody would ever end the exclusion of a server that is
-     * out. A replicated group is on all servers, so another try takes it from nobody.
+     * Whether another server has the group. Nobody would ever end the exclusion of a server that is out. A replicated
+     * group is on all servers, so another try takes it from nobody.
      */
     private static boolean isServedElsewhere(
             ServerId server, String name, Predicate<String> groups, NodeStatus status) {
@@ -156,10 +140,7 @@ public final class NoLoss implements Invariant {
 
     private static Optional<String> needlessExclusion(View view, NodeStatus status) {
         return view.exclusions().stream()
-                .filter(
-                        it ->
-                                !isServedElsewhere(
-                                        it.server(), it.system(), it.group()::equals, status))
+                .filter(it -> !isServedElsewhere(it.server(), it.system(), it.group()::equals, status))
                 .map(it -> "still excluded: " + it)
                 .findFirst();
     }
@@ -167,15 +148,11 @@ public final class NoLoss implements Invariant {
     private Optional<String> needlessCondition(View view, NodeStatus status) {
         for (ServerId server : view.conditions().keySet()) {
             ServerConditions conditions = view.conditionsOf(server);
-            if (!conditions.failed().stream()
-                            .allMatch(it -> isServedElsewhere(server, it, group -> true, status))
+            if (!conditions.failed().stream().allMatch(it -> isServedElsewhere(server, it, group -> true, status))
                     || !conditions.health().keySet().stream()
-                            .allMatch(
-                                    it ->
-                                            waitsForOperator(view, server, it)
-                                                    || reportsOnlyItsRole(view, server, it)
-                                                    || failsOnlyWithPenalties(
-                                                            view.health(server, it)))) {
+                            .allMatch(it -> waitsForOperator(view, server, it)
+                                    || reportsOnlyItsRole(view, server, it)
+                                    || failsOnlyWithPenalties(view.health(server, it)))) {
                 return Optional.of(server + " still reports " + conditions);
             }
         }
@@ -204,19 +181,17 @@ public final class NoLoss implements Invariant {
 
     /** Throws if anything is wrong now. */
     public void require(Collection<ServerId> connected, String bound) {
-        missing(connected)
-                .ifPresent(
-                        what -> {
-                            throw new Violation(
-                                    "I6",
-                                    what
-                                            + ", "
-                                            + bound
-                                            + " after the last fault, with "
-                                            + connected
-                                            + " connected; "
-                                            + chosenViews.highest().map(View::toString).orElse(""));
-                        });
+        missing(connected).ifPresent(what -> {
+            throw new Violation(
+                    "I6",
+                    what
+                            + ", "
+                            + bound
+                            + " after the last fault, with "
+                            + connected
+                            + " connected; "
+                            + chosenViews.highest().map(View::toString).orElse(""));
+        });
     }
 
     private Optional<String> inside(ServerId server, View view) {
@@ -229,10 +204,9 @@ public final class NoLoss implements Invariant {
             return Optional.of("acts on view " + status.view().epoch() + " of " + view.epoch());
         }
         if (!view.isUp(server, status.incarnation())) {
-            return Optional.of(
-                    "is not up with incarnation "
-                            + status.incarnation().number()
-                            + status.waitingFor().map(it -> ": " + it).orElse(""));
+            return Optional.of("is not up with incarnation "
+                    + status.incarnation().number()
+                    + status.waitingFor().map(it -> ": " + it).orElse(""));
         }
         if (!status.leased()) {
             return Optional.of("has no lease");
@@ -253,16 +227,13 @@ public final class NoLoss implements Invariant {
     }
 
     private Optional<String> misplaced(NodeStatus status, Collection<ServerId> connected) {
-        for (Map.Entry<String, NodeStatus.SystemStatus> system : status.systems().entrySet()) {
+        for (Map.Entry<String, NodeStatus.SystemStatus> system :
+                status.systems().entrySet()) {
             boolean stops = system.getValue().policy() == SystemSpec.NoQuorumPolicy.STOP;
             for (NodeStatus.GroupStatus lot : system.getValue().groups().values()) {
                 for (String datum : lot.data().keySet()) {
                     Optional<String> wrong =
-                            misplaced(
-                                    new DatumName(system.getKey(), datum),
-                                    lot.owners(),
-                                    stops,
-                                    connected);
+                            misplaced(new DatumName(system.getKey(), datum), lot.owners(), stops, connected);
                     if (wrong.isPresent()) {
                         return wrong;
                     }
@@ -273,10 +244,7 @@ public final class NoLoss implements Invariant {
     }
 
     private Optional<String> misplaced(
-            DatumName datumName,
-            List<ServerId> intended,
-            boolean stops,
-            Collection<ServerId> connected) {
+            DatumName datumName, List<ServerId> intended, boolean stops, Collection<ServerId> connected) {
         TreeSet<ServerId> holders = new TreeSet<>();
         for (Hold hold : truth.holds().of(datumName)) {
             // Under freeze, a server that is cut off keeps its data.
@@ -285,8 +253,7 @@ public final class NoLoss implements Invariant {
             }
         }
         if (!holders.equals(new TreeSet<>(withoutSkipping(datumName, intended)))) {
-            return Optional.of(
-                    datumName + " is held by " + holders + ", and meant for " + intended);
+            return Optional.of(datumName + " is held by " + holders + ", and meant for " + intended);
         }
         for (ServerId holder : holders) {
             Optional<String> lacks = incomplete(holder, datumName);
@@ -306,21 +273,15 @@ public final class NoLoss implements Invariant {
         if (alive.get().outdated()) {
             return Optional.empty(); // It was rolled back to former steps.
         }
-        SystemSpec spec =
-                Objects.requireNonNull(
-                        truth.document(status.orElseThrow().view().configVersion())
-                                .systems()
-                                .get(datum.system()));
+        SystemSpec spec = Objects.requireNonNull(
+                truth.document(status.orElseThrow().view().configVersion())
+                        .systems()
+                        .get(datum.system()));
         Predicate<DatumName> inGroup = PlannedGroup.movesWith(status.orElseThrow(), datum);
-        List<Step> held =
-                truth.holds().byServer(server).stream()
-                        .filter(
-                                it ->
-                                        it.datum().equals(datum)
-                                                || (it.step() == Step.JOB
-                                                        && inGroup.test(it.datum())))
-                        .map(Hold::step)
-                        .toList();
+        List<Step> held = truth.holds().byServer(server).stream()
+                .filter(it -> it.datum().equals(datum) || (it.step() == Step.JOB && inGroup.test(it.datum())))
+                .map(Hold::step)
+                .toList();
         return spec.steps().stream()
                 .map(ResourceAgent::step)
                 .filter(step -> !held.contains(step))
@@ -328,8 +289,7 @@ public final class NoLoss implements Invariant {
                 .findFirst();
     }
 
-    private static Optional<NodeStatus.DatumStatus> findAlive(
-            NodeStatus status, DatumName datumName) {
+    private static Optional<NodeStatus.DatumStatus> findAlive(NodeStatus status, DatumName datumName) {
         return Stream.ofNullable(status.systems().get(datumName.system()))
                 .flatMap(system -> system.groups().values().stream())
                 .flatMap(lot -> Optional.ofNullable(lot.data().get(datumName.datum())).stream())
@@ -340,10 +300,9 @@ public final class NoLoss implements Invariant {
     private Optional<String> superfluous(NodeStatus status, Collection<ServerId> connected) {
         for (Hold hold : truth.holds().all()) {
             NodeStatus.SystemStatus system = status.systems().get(hold.datum().system());
-            boolean known =
-                    system != null
-                            && system.groups().values().stream()
-                                    .anyMatch(lot -> lot.data().containsKey(hold.datum().datum()));
+            boolean known = system != null
+                    && system.groups().values().stream()
+                            .anyMatch(lot -> lot.data().containsKey(hold.datum().datum()));
             if (!known && connected.contains(hold.server())) {
                 return Optional.of(hold + " is in no configuration any more");
             }

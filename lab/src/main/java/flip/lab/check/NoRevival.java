@@ -13,15 +13,12 @@ final class NoRevival implements Invariant {
             return;
         }
         View view = choice.view();
-        view.serverStates()
-                .forEach(
-                        (server, serverState) -> {
-                            if (serverState.state() == ServerState.State.UP
-                                    && ended.isOver(
-                                            view.clusterId(), server, serverState.incarnation())) {
-                                throw new Violation("I11", server + " lives again: " + serverState);
-                            }
-                        });
+        view.serverStates().forEach((server, serverState) -> {
+            if (serverState.state() == ServerState.State.UP
+                    && ended.isOver(view.clusterId(), server, serverState.incarnation())) {
+                throw new Violation("I11", server + " lives again: " + serverState);
+            }
+        });
         ended.chosen(view, choice.before().orElse(View.NONE).serverStates());
     }
 }

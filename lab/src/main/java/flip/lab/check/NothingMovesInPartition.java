@@ -9,8 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * I7: under {@code freeze}, a total partition starts no script. The one exception is {@code down}
- * for a group of which another host was heard to claim a datum.
+ * I7: under {@code freeze}, a total partition starts no script. The one exception is {@code down} for a group of which
+ * another host was heard to claim a datum.
  */
 public final class NothingMovesInPartition implements Invariant {
     private final GroundTruth truth;
@@ -36,8 +36,7 @@ public final class NothingMovesInPartition implements Invariant {
                 && truth.system(run.system())
                         .filter(system -> system.policy() == SystemSpec.NoQuorumPolicy.FREEZE)
                         .isPresent()) {
-            throw new Violation(
-                    "I7", server + " starts " + run.verb() + " of " + run.datum() + " all alone");
+            throw new Violation("I7", server + " starts " + run.verb() + " of " + run.datum() + " all alone");
         }
     }
 
@@ -47,6 +46,7 @@ public final class NothingMovesInPartition implements Invariant {
                 && claimed.stream()
                         .filter(hold -> hold.server().equals(server))
                         .map(Hold::datum)
-                        .anyMatch(PlannedGroup.movesWith(status, DatumStep.of(run).datum()));
+                        .anyMatch(
+                                PlannedGroup.movesWith(status, DatumStep.of(run).datum()));
     }
 }

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * I18: no server runs two jobs for one group. Where I3 promises one owner, the whole cluster runs
- * at most one, with the same excuses. I3 alone would miss two jobs that belong to different data of
- * the group.
+ * I18: no server runs two jobs for one group. Where I3 promises one owner, the whole cluster runs at most one, with the
+ * same excuses. I3 alone would miss two jobs that belong to different data of the group.
  */
 final class OneJob implements Invariant {
     private final GroundTruth truth;
@@ -31,8 +30,7 @@ final class OneJob implements Invariant {
     public void requested(ServerId server, Run run, NodeStatus status) {
         if (startsJob(run)) {
             DatumName datum = DatumStep.of(run).datum();
-            PlannedGroup.of(status, datum)
-                    .ifPresent(group -> groups.put(server, datum, group.name()));
+            PlannedGroup.of(status, datum).ifPresent(group -> groups.put(server, datum, group.name()));
         }
     }
 
@@ -43,19 +41,12 @@ final class OneJob implements Invariant {
         }
         DatumName datum = DatumStep.of(run).datum();
         DataGroupName group = groups.get(server, datum);
-        List<Hold> jobs =
-                truth.holds().all().stream()
-                        .filter(hold -> hold.step() == Step.JOB)
-                        .filter(
-                                hold ->
-                                        Objects.equals(
-                                                group, groups.get(hold.server(), hold.datum())))
-                        .filter(
-                                hold ->
-                                        hold.server().equals(server)
-                                                || OneOwner.isExclusive(truth, datum))
-                        .filter(hold -> !OneOwner.isExcused(truth, hold))
-                        .toList();
+        List<Hold> jobs = truth.holds().all().stream()
+                .filter(hold -> hold.step() == Step.JOB)
+                .filter(hold -> Objects.equals(group, groups.get(hold.server(), hold.datum())))
+                .filter(hold -> hold.server().equals(server) || OneOwner.isExclusive(truth, datum))
+                .filter(hold -> !OneOwner.isExcused(truth, hold))
+                .toList();
         if (jobs.size() > 1) {
             throw new Violation("I18", "a group has two jobs: " + jobs);
         }

@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * E1: at most one candidate of a path is selected. E2: each later leader has a higher token. Unlike
- * I3, these have no excuses: a paused program counts for as long as its clocks would select it.
+ * E1: at most one candidate of a path is selected. E2: each later leader has a higher token. Unlike I3, these have no
+ * excuses: a paused program counts for as long as its clocks would select it.
  */
 public final class OneLeader {
     /** Candidate, as its own program sees it. */
@@ -32,9 +32,7 @@ public final class OneLeader {
         Selection former = latest.put(path, next);
 
         count++;
-        if (former != null
-                && !former.equals(next)
-                && former.candidate().isSelectedWith(former.token())) {
+        if (former != null && !former.equals(next) && former.candidate().isSelectedWith(former.token())) {
             throw new Violation("E1", "two leaders: " + former + ", and " + next);
         }
         if (former != null && token <= former.token()) {
@@ -42,10 +40,7 @@ public final class OneLeader {
         }
     }
 
-    /**
-     * A leader has a new permit. Nobody else may have led meanwhile, even in a gap between its
-     * permits.
-     */
+    /** A leader has a new permit. Nobody else may have led meanwhile, even in a gap between its permits. */
     public void renewed(String path, Candidate candidate, long token) {
         if (!new Selection(candidate, token).equals(latest.get(path))) {
             selected(path, candidate, token);

@@ -9,10 +9,10 @@ import flip.systems.catalog.Verb;
 import java.util.List;
 
 /**
- * I3: under {@code stop}, at most one server holds a datum of a sharded system or a singleton.
- * There is an excuse if a server could not release it when the lease ended ({@link
- * Hold#isExcused}). For instance, its agent was paused or killed, and only that runs scripts. Each
- * step needs its own excuse: a slow script excuses neither the address nor the job.
+ * I3: under {@code stop}, at most one server holds a datum of a sharded system or a singleton. There is an excuse if a
+ * server could not release it when the lease ended ({@link Hold#isExcused}). For instance, its agent was paused or
+ * killed, and only that runs scripts. Each step needs its own excuse: a slow script excuses neither the address nor the
+ * job.
  */
 final class OneOwner implements Invariant {
     private final GroundTruth truth;
@@ -38,8 +38,9 @@ final class OneOwner implements Invariant {
         if (!isExclusive(truth, datum)) {
             return;
         }
-        List<Hold> holders =
-                truth.holds().of(datum).stream().filter(hold -> !isExcused(truth, hold)).toList();
+        List<Hold> holders = truth.holds().of(datum).stream()
+                .filter(hold -> !isExcused(truth, hold))
+                .toList();
         if (holders.stream().map(Hold::server).distinct().count() > 1) {
             throw new Violation("I3", datum + " has two owners: " + holders);
         }
@@ -53,9 +54,8 @@ final class OneOwner implements Invariant {
     }
 
     /**
-     * Whether the holder could not release it in time, for reasons outside the protocol. A server
-     * may begin a new incarnation, and have a lease again, while a {@code down} of the former one
-     * still fails.
+     * Whether the holder could not release it in time, for reasons outside the protocol. A server may begin a new
+     * incarnation, and have a lease again, while a {@code down} of the former one still fails.
      */
     static boolean isExcused(GroundTruth truth, Hold hold) {
         truth.status(hold.server())

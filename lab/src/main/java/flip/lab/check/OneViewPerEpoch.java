@@ -6,10 +6,7 @@ import flip.membership.protocol.View;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/**
- * I1: two servers never act on different views of one epoch. No server acts on a view that was not
- * chosen.
- */
+/** I1: two servers never act on different views of one epoch. No server acts on a view that was not chosen. */
 final class OneViewPerEpoch implements Invariant {
     private record Place(long clusterId, long epoch) {}
 
@@ -22,8 +19,7 @@ final class OneViewPerEpoch implements Invariant {
     }
 
     /**
-     * Switches off the check that the disks of a quorum have each view. Views are then only
-     * compared with each other.
+     * Switches off the check that the disks of a quorum have each view. Views are then only compared with each other.
      */
     void onlyCompared() {
         mustBeChosen = false;
@@ -35,8 +31,7 @@ final class OneViewPerEpoch implements Invariant {
             View view = installed.view();
             View other = actedOn.putIfAbsent(new Place(view.clusterId(), view.epoch()), view);
             if (other != null && !other.equals(view)) {
-                throw new Violation(
-                        "I1", server + " acts on " + view + ", another server on " + other);
+                throw new Violation("I1", server + " acts on " + view + ", another server on " + other);
             }
             if (mustBeChosen) {
                 requireChosen(server, view);
@@ -45,16 +40,9 @@ final class OneViewPerEpoch implements Invariant {
     }
 
     private void requireChosen(ServerId server, View view) {
-        View chosen =
-                chosenViews
-                        .chosen(view.clusterId(), view.epoch())
-                        .orElseThrow(
-                                () ->
-                                        new Violation(
-                                                "I1",
-                                                server
-                                                        + " acts on a view that was never chosen: "
-                                                        + view));
+        View chosen = chosenViews
+                .chosen(view.clusterId(), view.epoch())
+                .orElseThrow(() -> new Violation("I1", server + " acts on a view that was never chosen: " + view));
         if (!chosen.equals(view)) {
             throw new Violation("I1", server + " acts on " + view + ", but chosen was " + chosen);
         }

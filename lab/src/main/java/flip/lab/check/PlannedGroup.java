@@ -14,11 +14,9 @@ record PlannedGroup(DataGroupName name, Set<String> data) {
     static Optional<PlannedGroup> of(NodeStatus status, DatumName datum) {
         return Stream.ofNullable(status.systems().get(datum.system()))
                 .flatMap(system -> system.groups().entrySet().stream())
-                .map(
-                        it ->
-                                new PlannedGroup(
-                                        new DataGroupName(datum.system(), it.getKey()),
-                                        it.getValue().data().keySet()))
+                .map(it -> new PlannedGroup(
+                        new DataGroupName(datum.system(), it.getKey()),
+                        it.getValue().data().keySet()))
                 .filter(group -> group.contains(datum))
                 .findFirst();
     }

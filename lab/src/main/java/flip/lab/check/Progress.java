@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * I15: a group that its owner has released gets another owner, also while disks and links are slow
- * and other groups are stuck. The check reads no plan, so it also finds a view that never comes.
+ * I15: a group that its owner has released gets another owner, also while disks and links are slow and other groups are
+ * stuck. The check reads no plan, so it also finds a view that never comes.
  */
 public final class Progress {
     private final GroundTruth truth;
@@ -39,21 +39,16 @@ public final class Progress {
     /** Returns a datum that another server could hold, and none does. */
     public Optional<DatumName> findUnowned() {
         return spec.systems().values().stream()
-                .flatMap(
-                        system ->
-                                system.groups().stream()
-                                        .flatMap(group -> movableData(system, group)))
-                .filter(
-                        datum ->
-                                truth.holds().of(datum).stream()
-                                        .map(Hold::server)
-                                        .allMatch(former::equals))
+                .flatMap(system -> system.groups().stream().flatMap(group -> movableData(system, group)))
+                .filter(datum ->
+                        truth.holds().of(datum).stream().map(Hold::server).allMatch(former::equals))
                 .findFirst();
     }
 
     private Stream<DatumName> movableData(SystemSpec system, DataGroup group) {
-        List<DatumName> data =
-                group.data().stream().map(it -> new DatumName(system.name(), it.id())).toList();
+        List<DatumName> data = group.data().stream()
+                .map(it -> new DatumName(system.name(), it.id()))
+                .toList();
         return hasSuccessor(system, group, former) && Collections.disjoint(data, stuck)
                 ? data.stream()
                 : Stream.empty();
@@ -62,6 +57,7 @@ public final class Progress {
     /** Returns whether the document allows another server to hold the group. */
     public static boolean hasSuccessor(SystemSpec system, DataGroup group, ServerId former) {
         return system.servers().stream()
-                .anyMatch(it -> !it.equals(former) && group.blockingConstraint(it).isEmpty());
+                .anyMatch(
+                        it -> !it.equals(former) && group.blockingConstraint(it).isEmpty());
     }
 }

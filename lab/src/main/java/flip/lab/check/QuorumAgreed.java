@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * I5: Q voters of its generation agreed to each change, by the rules of docs/internals/design.md,
- * "Agreement". Q voters accepted each chosen view, and passed the check of R5 at that moment. Lease
- * grants are counted as the network saw them. So a voter that forgot its own is found out.
+ * I5: Q voters of its generation agreed to each change, by the rules of docs/internals/design.md, "Agreement". Q voters
+ * accepted each chosen view, and passed the check of R5 at that moment. Lease grants are counted as the network saw
+ * them. So a voter that forgot its own is found out.
  */
 final class QuorumAgreed implements Invariant {
     /** Most by which the rates of two clocks differ. */
@@ -95,14 +95,12 @@ final class QuorumAgreed implements Invariant {
     }
 
     private void voted(ServerId server, Notice.Voted voted) {
-        agreed.computeIfAbsent(
-                        new Question(voted.round(), voted.change()), unknown -> new TreeMap<>())
+        agreed.computeIfAbsent(new Question(voted.round(), voted.change()), unknown -> new TreeMap<>())
                 .put(server, truth.identity(server));
         if (agreed.size() > QUESTIONS_KEPT) {
             agreed.remove(agreed.keySet().iterator().next());
         }
-        if (voted.change() instanceof Change.Down down
-                && !isSucceeded(down.server(), down.incarnation())) {
+        if (voted.change() instanceof Change.Down down && !isSucceeded(down.server(), down.incarnation())) {
             requireGrantOver(server, down.server(), down.incarnation(), "agrees");
             requireOld(server);
             requireOldGeneration(server, voted.round());
@@ -118,10 +116,9 @@ final class QuorumAgreed implements Invariant {
     @Override
     public void chosen(ChosenView choice) {
         View view = choice.view();
-        boolean begins =
-                choice.before()
-                        .filter(before -> before.generation() == view.generation())
-                        .isEmpty();
+        boolean begins = choice.before()
+                .filter(before -> before.generation() == view.generation())
+                .isEmpty();
         if (begins && choice.anew()) {
             begunAt.put(new Term(view.clusterId(), view.generation()), truth.elapsed());
         }
@@ -133,10 +130,7 @@ final class QuorumAgreed implements Invariant {
         if (slowly(truth.shortestGrant()).compareTo(age) > 0) {
             throw new Violation(
                     "I5",
-                    voter
-                            + " agrees that somebody is down, in a generation that began "
-                            + age.toMillis()
-                            + " ms ago");
+                    voter + " agrees that somebody is down, in a generation that began " + age.toMillis() + " ms ago");
         }
     }
 
@@ -145,21 +139,14 @@ final class QuorumAgreed implements Invariant {
             ServerState serverState = entry.getValue();
             if (serverState.state() == ServerState.State.DOWN
                     && !isSucceeded(entry.getKey(), serverState.incarnation())
-                    && !chosenViews.isOver(
-                            view.clusterId(), entry.getKey(), serverState.incarnation())) {
+                    && !chosenViews.isOver(view.clusterId(), entry.getKey(), serverState.incarnation())) {
                 requireOld(server);
-                requireGrantOver(
-                        server,
-                        entry.getKey(),
-                        serverState.incarnation(),
-                        "accepts view " + view.epoch());
+                requireGrantOver(server, entry.getKey(), serverState.incarnation(), "accepts view " + view.epoch());
             }
         }
     }
 
-    /**
-     * Returns whether the server ever spoke as a higher incarnation, which may have ended since.
-     */
+    /** Returns whether the server ever spoke as a higher incarnation, which may have ended since. */
     private boolean isSucceeded(ServerId server, Incarnation incarnation) {
         return lived.getOrDefault(server, new TreeMap<>()).getOrDefault(incarnation.identity(), 0L)
                 > incarnation.number();
@@ -169,11 +156,7 @@ final class QuorumAgreed implements Invariant {
         Duration age = truth.elapsed().minus(startedAt.getOrDefault(voter, Duration.ZERO));
         if (slowly(truth.shortestGrant()).compareTo(age) > 0) {
             throw new Violation(
-                    "I5",
-                    voter
-                            + " agrees that somebody is down, and has run for "
-                            + age.toMillis()
-                            + " ms only");
+                    "I5", voter + " agrees that somebody is down, and has run for " + age.toMillis() + " ms only");
         }
     }
 
@@ -182,8 +165,7 @@ final class QuorumAgreed implements Invariant {
         return length.multipliedBy(100 - DRIFT_PERCENT).dividedBy(100);
     }
 
-    private void requireGrantOver(
-            ServerId voter, ServerId holder, Incarnation incarnation, String does) {
+    private void requireGrantOver(ServerId voter, ServerId holder, Incarnation incarnation, String does) {
         Granted granted = grants.get(new Pair(voter, holder));
         if (granted == null
                 || granted.incarnation().identity() != incarnation.identity()
@@ -191,9 +173,8 @@ final class QuorumAgreed implements Invariant {
                 || truth.identity(holder) != incarnation.identity()) {
             return;
         }
-        Duration left =
-                slowly(granted.length().plus(truth.guard()))
-                        .minus(truth.elapsed().minus(granted.at()));
+        Duration left = slowly(granted.length().plus(truth.guard()))
+                .minus(truth.elapsed().minus(granted.at()));
         if (left.compareTo(Duration.ZERO) > 0) {
             throw new Violation(
                     "I5",
@@ -213,33 +194,18 @@ final class QuorumAgreed implements Invariant {
     private void counted(ServerId server, Notice.Chosen chosen) {
         View view = chosen.view();
         if (chosenViews.chosen(view.clusterId(), view.epoch()).isEmpty()) {
-            throw new Violation(
-                    "I5",
-                    server + " counts view " + view.epoch() + " as chosen, without enough disks");
+            throw new Violation("I5", server + " counts view " + view.epoch() + " as chosen, without enough disks");
         }
         for (Change change : chosen.changes()) {
-            TreeMap<ServerId, Long> voters =
-                    agreed.getOrDefault(new Question(chosen.round(), change), new TreeMap<>());
-            long count =
-                    voters.entrySet().stream()
-                            .filter(
-                                    voter ->
-                                            chosenViews.isVoter(
-                                                    chosen.round(),
-                                                    view,
-                                                    voter.getKey(),
-                                                    voter.getValue()))
-                            .count();
+            TreeMap<ServerId, Long> voters = agreed.getOrDefault(new Question(chosen.round(), change), new TreeMap<>());
+            long count = voters.entrySet().stream()
+                    .filter(voter -> chosenViews.isVoter(chosen.round(), view, voter.getKey(), voter.getValue()))
+                    .count();
             int quorum = chosenViews.quorum(chosen.round(), view);
             if (count < quorum) {
                 throw new Violation(
                         "I5",
-                        change
-                                + " is made with "
-                                + voters.keySet()
-                                + " agreeing, fewer than "
-                                + quorum
-                                + " voters");
+                        change + " is made with " + voters.keySet() + " agreeing, fewer than " + quorum + " voters");
             }
         }
     }

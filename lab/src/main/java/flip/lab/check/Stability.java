@@ -10,8 +10,8 @@ import flip.systems.Run;
 import java.util.Collection;
 
 /**
- * I8: once a cluster has converged, nothing happens without faults. No server is voted down, no
- * view is chosen, and no script runs.
+ * I8: once a cluster has converged, nothing happens without faults. No server is voted down, no view is chosen, and no
+ * script runs.
  */
 public final class Stability implements Invariant {
     private ImmutableSet<ServerId> quiet = ImmutableSet.of();
@@ -53,8 +53,7 @@ public final class Stability implements Invariant {
     @Override
     public void running(ServerId server, Run run, NodeStatus status) {
         if (quiet.contains(server)) {
-            throw new Violation(
-                    "I8", server + " starts " + run.verb() + " of " + run.datum() + " in the calm");
+            throw new Violation("I8", server + " starts " + run.verb() + " of " + run.datum() + " in the calm");
         }
     }
 }

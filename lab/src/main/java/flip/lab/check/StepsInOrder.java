@@ -22,8 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * I17: the steps of a group are acquired in order. When the group moves under a lease, they are
- * released in reverse.
+ * I17: the steps of a group are acquired in order. When the group moves under a lease, they are released in reverse.
  *
  * <p>The check follows what a node asks for and is told, because a step may be lost at any time.
  */
@@ -40,10 +39,7 @@ final class StepsInOrder implements Invariant {
         /** Steps from the success of {@code alive} until the request for {@code down}. */
         final Set<DatumStep> acquired = new TreeSet<>();
 
-        /**
-         * Steps of all its configurations. Others may be left out, because new settings have
-         * failed.
-         */
+        /** Steps of all its configurations. Others may be left out, because new settings have failed. */
         final Set<DatumStep> required;
 
         History(Set<DatumStep> configured) {
@@ -90,17 +86,14 @@ final class StepsInOrder implements Invariant {
                 awaited = history.held.stream().filter(it -> it.step().compareTo(step.step()) > 0);
             }
         } else if (history.held.add(step)) { // A repair waits for nothing.
-            awaited =
-                    history.required.stream()
-                            .filter(it -> it.step().compareTo(step.step()) < 0)
-                            .filter(it -> !history.acquired.contains(it));
+            awaited = history.required.stream()
+                    .filter(it -> it.step().compareTo(step.step()) < 0)
+                    .filter(it -> !history.acquired.contains(it));
         }
         Predicate<DatumName> inGroup = PlannedGroup.movesWith(status, step.datum());
         List<DatumStep> passed = awaited.filter(it -> inGroup.test(it.datum())).toList();
         if (!passed.isEmpty()) {
-            throw new Violation(
-                    "I17",
-                    "%s starts %s of %s before %s".formatted(server, run.verb(), step, passed));
+            throw new Violation("I17", "%s starts %s of %s before %s".formatted(server, run.verb(), step, passed));
         }
     }
 
@@ -116,8 +109,7 @@ final class StepsInOrder implements Invariant {
         if (run.verb() == Verb.ALIVE && succeeded) {
             history.acquired.add(step);
         } else if (succeeded
-                || (end.runOutcome() instanceof RunOutcome.NotStarted
-                        && !history.acquired.contains(step))) {
+                || (end.runOutcome() instanceof RunOutcome.NotStarted && !history.acquired.contains(step))) {
             history.held.remove(step);
         }
     }

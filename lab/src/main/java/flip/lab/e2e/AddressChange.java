@@ -28,9 +28,8 @@ record AddressChange(boolean present, InetAddress address, int prefix, int inter
                 throw new IllegalStateException("a netlink message claims " + length + " bytes");
             }
             if (type == NEW_ADDRESS || type == DELETE_ADDRESS) {
-                ByteBuffer body =
-                        datagram.slice(start + HEADER_BYTES, length - HEADER_BYTES)
-                                .order(datagram.order());
+                ByteBuffer body = datagram.slice(start + HEADER_BYTES, length - HEADER_BYTES)
+                        .order(datagram.order());
                 readBody(type == NEW_ADDRESS, body).ifPresent(found::add);
             }
             datagram.position(Math.min(datagram.limit(), start + aligned(length)));

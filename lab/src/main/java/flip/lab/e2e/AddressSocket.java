@@ -8,9 +8,8 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 
 /**
- * Netlink socket that hears of address changes in all namespaces of a run. There is one queue for
- * all hosts, in the kernel's order. So an address that leaves one host before it comes to another
- * is never seen on both.
+ * Netlink socket that hears of address changes in all namespaces of a run. There is one queue for all hosts, in the
+ * kernel's order. So an address that leaves one host before it comes to another is never seen on both.
  */
 final class AddressSocket implements AutoCloseable {
     private static final int ROUTE_PROTOCOL = 0;
@@ -38,14 +37,12 @@ final class AddressSocket implements AutoCloseable {
 
     /** Opens the socket in the namespace of the calling thread. */
     static AddressSocket open() {
-        int descriptor =
-                Linux.socket(Linux.AF_NETLINK, Linux.SOCK_RAW | Linux.SOCK_CLOEXEC, ROUTE_PROTOCOL);
+        int descriptor = Linux.socket(Linux.AF_NETLINK, Linux.SOCK_RAW | Linux.SOCK_CLOEXEC, ROUTE_PROTOCOL);
         try (Memory number = new Memory(4);
                 Memory timeout = new Memory(16);
                 Memory address = new Memory(SOCKET_ADDRESS_BYTES)) {
             number.setInt(0, 1);
-            Linux.setsockopt(
-                    descriptor, Linux.SOL_NETLINK, Linux.NETLINK_LISTEN_ALL_NSID, number, 4);
+            Linux.setsockopt(descriptor, Linux.SOL_NETLINK, Linux.NETLINK_LISTEN_ALL_NSID, number, 4);
             number.setInt(0, MAX_QUEUE_BYTES);
             Linux.setsockopt(descriptor, Linux.SOL_SOCKET, Linux.SO_RCVBUFFORCE, number, 4);
             timeout.setLong(0, 0);
@@ -83,10 +80,9 @@ final class AddressSocket implements AutoCloseable {
 
     /** Number of the namespace, from the control message; 0 is the namespace of the socket. */
     private int namespace(long controlLength) {
-        boolean named =
-                controlLength >= 20
-                        && control.getInt(8) == Linux.SOL_NETLINK
-                        && control.getInt(12) == Linux.NETLINK_LISTEN_ALL_NSID;
+        boolean named = controlLength >= 20
+                && control.getInt(8) == Linux.SOL_NETLINK
+                && control.getInt(12) == Linux.NETLINK_LISTEN_ALL_NSID;
         return named ? control.getInt(16) : 0;
     }
 

@@ -57,12 +57,7 @@ public final class AddressWatch implements AutoCloseable {
         }
         for (AddressChange change : AddressChange.read(received.datagram())) {
             String address = change.address().getHostAddress();
-            Place place =
-                    new Place(
-                            received.namespace(),
-                            address,
-                            change.prefix(),
-                            change.interfaceIndex());
+            Place place = new Place(received.namespace(), address, change.prefix(), change.interfaceIndex());
             if (change.present()) {
                 places.add(place);
                 timeline.appeared(System.nanoTime(), host.get(), address);

@@ -15,8 +15,7 @@ import java.util.List;
 
 /** Status of an agent and its cluster, from its management socket. */
 public record AgentStatus(JsonObject json) {
-    private static final String REQUEST =
-            "GET /v1/status HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n";
+    private static final String REQUEST = "GET /v1/status HTTP/1.1\r\nHost: lab\r\nConnection: close\r\n\r\n";
 
     /** Asks the agent behind a socket. Throws if nobody answers. */
     public static AgentStatus ask(Path socket) throws IOException {
@@ -58,7 +57,10 @@ public record AgentStatus(JsonObject json) {
 
     /** State of a server in the agreed view: up, down, out or unknown. */
     public String stateOf(String server) {
-        return json.getAsJsonObject("servers").getAsJsonObject(server).get("state").getAsString();
+        return json.getAsJsonObject("servers")
+                .getAsJsonObject(server)
+                .get("state")
+                .getAsString();
     }
 
     /** State of a datum on this server: down, raising, alive or lowering. */
@@ -101,12 +103,16 @@ public record AgentStatus(JsonObject json) {
     private List<String> sentences(String kind) {
         return json.getAsJsonArray(kind).asList().stream()
                 .map(JsonElement::getAsJsonObject)
-                .map(it -> it.get("message").getAsString() + ". " + it.get("remedy").getAsString())
+                .map(it -> it.get("message").getAsString() + ". "
+                        + it.get("remedy").getAsString())
                 .toList();
     }
 
     /** Process id of a driver; 0 if it does not run. */
     public long driverPid(String driver) {
-        return json.getAsJsonObject("drivers").getAsJsonObject(driver).get("pid").getAsLong();
+        return json.getAsJsonObject("drivers")
+                .getAsJsonObject(driver)
+                .get("pid")
+                .getAsLong();
     }
 }

@@ -72,17 +72,14 @@ public final class Agents implements AutoCloseable {
 
     /** Runs shell commands that only affect the agent of a host, and then starts that agent. */
     public Daemon startAfter(String host, String shell) {
-        List<String> command =
-                new ArrayList<>(List.of("sh", "-c", shell + " && exec \"$@\"", "sh"));
+        List<String> command = new ArrayList<>(List.of("sh", "-c", shell + " && exec \"$@\"", "sh"));
         command.addAll(launch(write(host, host, file), host));
         return run(host, host, command);
     }
 
     /** Starts an agent that sees the same files as another program on its host. */
     Daemon startInside(Daemon machine, String host, String id, Path written) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of("nsenter", "--mount=/proc/" + machine.pid() + "/ns/mnt", "--"));
+        List<String> command = new ArrayList<>(List.of("nsenter", "--mount=/proc/" + machine.pid() + "/ns/mnt", "--"));
         command.addAll(launch(written, id));
         return run(host, id, command);
     }
@@ -93,8 +90,7 @@ public final class Agents implements AutoCloseable {
         command.addAll(List.of(launcher.toString(), "recover", "--lost"));
         command.addAll(List.of(lost));
         command.addAll(List.of("--yes", "-s", socket(host).toString()));
-        Daemon recover =
-                Daemon.start(lab.host(host), command, Map.of(), folder.resolve("recover.log"));
+        Daemon recover = Daemon.start(lab.host(host), command, Map.of(), folder.resolve("recover.log"));
         if (!recover.awaitEnd(RECOVER_TIMEOUT)) {
             recover.kill();
             throw new IllegalStateException("flip recover does not end: " + recover.lines());
@@ -102,20 +98,11 @@ public final class Agents implements AutoCloseable {
         return recover.exitCode();
     }
 
-    /**
-     * Runs {@code flip release} on a host, as a service manager does, and returns its exit code.
-     */
+    /** Runs {@code flip release} on a host, as a service manager does, and returns its exit code. */
     int release(String host) {
-        List<String> command =
-                List.of(
-                        launcher.toString(),
-                        "release",
-                        "-c",
-                        write(host, host, file).toString(),
-                        "-n",
-                        host);
-        Daemon release =
-                Daemon.start(lab.host(host), command, Map.of(), folder.resolve("release.log"));
+        List<String> command = List.of(
+                launcher.toString(), "release", "-c", write(host, host, file).toString(), "-n", host);
+        Daemon release = Daemon.start(lab.host(host), command, Map.of(), folder.resolve("release.log"));
         if (!release.awaitEnd(RELEASE_TIMEOUT)) {
             release.kill();
             throw new IllegalStateException("flip release does not end: " + release.lines());
@@ -125,20 +112,19 @@ public final class Agents implements AutoCloseable {
 
     /** Runs shell commands that only affect one command of flip, and then starts that. */
     Daemon look(String host, String shell, String command) {
-        List<String> words =
-                List.of(
-                        "unshare",
-                        "--mount",
-                        "sh",
-                        "-c",
-                        shell + " && exec \"$@\"",
-                        "sh",
-                        launcher.toString(),
-                        command,
-                        "-c",
-                        write(host, host, file).toString(),
-                        "-n",
-                        host);
+        List<String> words = List.of(
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                shell + " && exec \"$@\"",
+                "sh",
+                launcher.toString(),
+                command,
+                "-c",
+                write(host, host, file).toString(),
+                "-n",
+                host);
         return Daemon.start(lab.host(host), words, Map.of(), folder.resolve(command + ".log"));
     }
 
@@ -156,8 +142,7 @@ public final class Agents implements AutoCloseable {
     }
 
     private Daemon run(String host, String name, List<String> command) {
-        Daemon daemon =
-                Daemon.start(lab.host(host), command, Map.of(), folder.resolve(name + ".log"));
+        Daemon daemon = Daemon.start(lab.host(host), command, Map.of(), folder.resolve(name + ".log"));
         running.put(name, daemon);
         return daemon;
     }
@@ -166,8 +151,7 @@ public final class Agents implements AutoCloseable {
     public Daemon agent(String name) {
         Daemon daemon = running.get(name);
         if (daemon == null) {
-            throw new IllegalArgumentException(
-                    "no agent " + name + " was started: " + running.keySet());
+            throw new IllegalArgumentException("no agent " + name + " was started: " + running.keySet());
         }
         return daemon;
     }
@@ -201,18 +185,12 @@ public final class Agents implements AutoCloseable {
     /** Latest output of each agent, for the report of a failed test. */
     public String diagnostics() {
         StringBuilder text = new StringBuilder();
-        running.forEach(
-                (name, daemon) -> {
-                    List<String> lines = daemon.lines();
-                    List<String> last =
-                            lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size());
-                    text.append("--- ")
-                            .append(name)
-                            .append(" (")
-                            .append(lines.size())
-                            .append(" lines)\n");
-                    last.forEach(line -> text.append(line).append('\n'));
-                });
+        running.forEach((name, daemon) -> {
+            List<String> lines = daemon.lines();
+            List<String> last = lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size());
+            text.append("--- ").append(name).append(" (").append(lines.size()).append(" lines)\n");
+            last.forEach(line -> text.append(line).append('\n'));
+        });
         return text.toString();
     }
 

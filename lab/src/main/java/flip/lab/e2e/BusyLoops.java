@@ -20,9 +20,7 @@ public final class BusyLoops implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(started::end, "lab-busy-loops"));
         try {
             for (int each = 0; each < count; each++) {
-                started.loops.add(
-                        new ProcessBuilder("timeout", seconds, "sh", "-c", "while :; do :; done")
-                                .start());
+                started.loops.add(new ProcessBuilder("timeout", seconds, "sh", "-c", "while :; do :; done").start());
             }
         } catch (IOException e) {
             started.close();

@@ -34,8 +34,7 @@ public final class Client implements AutoCloseable {
     private volatile boolean closing;
     private final AtomicLong refused = new AtomicLong();
 
-    private Client(List<InetAddress> addresses, Duration period, DatagramChannel channel)
-            throws IOException {
+    private Client(List<InetAddress> addresses, Duration period, DatagramChannel channel) throws IOException {
         this.addresses = addresses;
         this.period = period;
         this.channel = channel;
@@ -48,15 +47,9 @@ public final class Client implements AutoCloseable {
     public static Client open(Hosts hosts, List<InetAddress> addresses, Duration period) {
         boolean six = addresses.get(0).getAddress().length > Integer.BYTES;
         try {
-            DatagramChannel channel =
-                    hosts.client()
-                            .namespace()
-                            .call(
-                                    () ->
-                                            DatagramChannel.open(
-                                                    six
-                                                            ? StandardProtocolFamily.INET6
-                                                            : StandardProtocolFamily.INET));
+            DatagramChannel channel = hosts.client()
+                    .namespace()
+                    .call(() -> DatagramChannel.open(six ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET));
             Client client = new Client(addresses, period, channel);
             client.thread.setDaemon(true);
             client.thread.start();

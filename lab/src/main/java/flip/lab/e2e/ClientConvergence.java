@@ -15,16 +15,13 @@ public final class ClientConvergence {
     private ClientConvergence() {}
 
     /**
-     * The time from a moment to the first of the answers that are all right, with no long silence
-     * among them. Zero when every answer since the moment was.
+     * The time from a moment to the first of the answers that are all right, with no long silence among them. Zero when
+     * every answer since the moment was.
      */
-    public static Duration after(
-            String address, long moment, List<ClientResponses.Answer> answers, Timeline timeline) {
-        Deque<Timeline.Change> changes =
-                new ArrayDeque<>(
-                        timeline.since(Long.MIN_VALUE).stream()
-                                .filter(change -> change.address().equals(address))
-                                .toList());
+    public static Duration after(String address, long moment, List<ClientResponses.Answer> answers, Timeline timeline) {
+        Deque<Timeline.Change> changes = new ArrayDeque<>(timeline.since(Long.MIN_VALUE).stream()
+                .filter(change -> change.address().equals(address))
+                .toList());
         Set<String> holders = new TreeSet<>();
         long last = moment;
         long right = moment;
@@ -37,8 +34,7 @@ public final class ClientConvergence {
                 continue;
             }
             boolean good =
-                    holders.equals(Set.of(answer.host()))
-                            || answeredBeforeTheMove(address, answer, holders, timeline);
+                    holders.equals(Set.of(answer.host())) || answeredBeforeTheMove(address, answer, holders, timeline);
             boolean silent = answer.at() - last > SILENCE.toNanos();
             if (good && (silent || !isRight)) {
                 right = answer.at();
@@ -54,12 +50,10 @@ public final class ClientConvergence {
             String address, ClientResponses.Answer answer, Set<String> holders, Timeline timeline) {
         return holders.size() <= 1
                 && timeline.since(answer.askedAt()).stream()
-                        .anyMatch(
-                                change ->
-                                        change.at() <= answer.at()
-                                                && !change.present()
-                                                && change.address().equals(address)
-                                                && change.host().equals(answer.host()));
+                        .anyMatch(change -> change.at() <= answer.at()
+                                && !change.present()
+                                && change.address().equals(address)
+                                && change.host().equals(answer.host()));
     }
 
     private static void apply(Timeline.Change change, Set<String> holders) {

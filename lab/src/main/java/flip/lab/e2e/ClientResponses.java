@@ -14,10 +14,7 @@ public final class ClientResponses {
     /** Most answers that are kept: a quarter of an hour at the highest rate. */
     private static final int MAX_RESPONSES = 1_000_000;
 
-    /**
-     * Answer from a host. Both times are on the client's clock: when the question left, and when
-     * the answer came.
-     */
+    /** Answer from a host. Both times are on the client's clock: when the question left, and when the answer came. */
     public record Answer(String host, long askedAt, long at) {}
 
     private final Map<String, Deque<Answer>> byAddress = new LinkedHashMap<>();
@@ -33,7 +30,9 @@ public final class ClientResponses {
 
     /** All answers from an address that came between two moments. */
     public synchronized List<Answer> between(String address, long from, long to) {
-        return of(address).stream().filter(each -> each.at() >= from && each.at() <= to).toList();
+        return of(address).stream()
+                .filter(each -> each.at() >= from && each.at() <= to)
+                .toList();
     }
 
     /** The longest time between two answers, or between an answer and either end. */
@@ -47,10 +46,7 @@ public final class ClientResponses {
         return Duration.ofNanos(Math.max(longest, to - last));
     }
 
-    /**
-     * Total time without answers between two moments. Gaps between two answers count only from that
-     * limit on.
-     */
+    /** Total time without answers between two moments. Gaps between two answers count only from that limit on. */
     public Duration silence(String address, long from, long to, Duration noticed) {
         long sum = 0;
         long last = from;
@@ -66,8 +62,7 @@ public final class ClientResponses {
     }
 
     /** Waits for the first answer that came after a moment and is as wanted; empty if none came. */
-    public synchronized Optional<Answer> await(
-            String address, long after, Predicate<Answer> wanted, Duration limit) {
+    public synchronized Optional<Answer> await(String address, long after, Predicate<Answer> wanted, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         while (true) {
             Optional<Answer> found = firstAfter(address, after, wanted);
@@ -89,10 +84,7 @@ public final class ClientResponses {
         return await(address, after, answer -> answer.host().equals(host), limit);
     }
 
-    /**
-     * Finds the first such answer. It looks at the newest ones first, because the answer has only
-     * just come.
-     */
+    /** Finds the first such answer. It looks at the newest ones first, because the answer has only just come. */
     private Optional<Answer> firstAfter(String address, long after, Predicate<Answer> wanted) {
         Optional<Answer> first = Optional.empty();
         var newestFirst = of(address).descendingIterator();

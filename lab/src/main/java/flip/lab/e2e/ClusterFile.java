@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The configuration of a laboratory's cluster: the documented one, with the hosts' addresses in
- * place of loopback. It can be changed before it is written.
+ * The configuration of a laboratory's cluster: the documented one, with the hosts' addresses in place of loopback. It
+ * can be changed before it is written.
  */
 public final class ClusterFile {
     /** The system that holds the addresses. */
@@ -163,17 +163,13 @@ public final class ClusterFile {
         if (policy != null) {
             return policy.getAsString();
         }
-        return new JsonPrimitive("ip_driver").equals(system(SYSTEM).get("driver"))
-                ? "stop"
-                : "freeze";
+        return new JsonPrimitive("ip_driver").equals(system(SYSTEM).get("driver")) ? "stop" : "freeze";
     }
 
     /** Makes the configuration so long that it travels over TCP. */
     void padBeyondADatagram() {
         system("padding", "up", "down"); // Only programs of the user may have unknown keys.
-        json.getAsJsonObject("cluster")
-                .getAsJsonObject("config")
-                .addProperty("padding", "long ".repeat(2000));
+        json.getAsJsonObject("cluster").getAsJsonObject("config").addProperty("padding", "long ".repeat(2000));
     }
 
     /** The ids of all servers. */
@@ -204,8 +200,7 @@ public final class ClusterFile {
         }
         try {
             Files.writeString(file, GSON.toJson(own) + "\n");
-            return Files.setPosixFilePermissions(
-                    file, PosixFilePermissions.fromString("rw-------"));
+            return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -217,11 +212,9 @@ public final class ClusterFile {
         for (String name : systems().keySet()) {
             Stream.of("alive", "down", "driver", "run", "check", "change", "fence")
                     .map(system(name)::get)
-                    .filter(
-                            tool ->
-                                    tool != null
-                                            && tool.isJsonPrimitive()
-                                            && tool.getAsString().startsWith("/"))
+                    .filter(tool -> tool != null
+                            && tool.isJsonPrimitive()
+                            && tool.getAsString().startsWith("/"))
                     .forEach(paths::add);
         }
         return paths;

@@ -34,18 +34,12 @@ public final class Command {
         Result result = attempt(input, TIMEOUT, words);
         if (result.exitCode() != 0) {
             throw new IllegalStateException(
-                    String.join(" ", words)
-                            + " ended with "
-                            + result.exitCode()
-                            + ": "
-                            + result.output());
+                    String.join(" ", words) + " ended with " + result.exitCode() + ": " + result.output());
         }
         return result.output();
     }
 
-    /**
-     * Runs a command that may fail. If it exceeds the limit, it is killed, and that is an error.
-     */
+    /** Runs a command that may fail. If it exceeds the limit, it is killed, and that is an error. */
     public static Result attempt(String input, Duration limit, String... words) {
         Process process = start(words);
         boolean ended = false;
@@ -59,8 +53,7 @@ public final class Command {
             ended = process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
             killer.interrupt();
             if (!ended) {
-                throw new IllegalStateException(
-                        String.join(" ", words) + " did not end in " + limit);
+                throw new IllegalStateException(String.join(" ", words) + " did not end in " + limit);
             }
             return new Result(process.exitValue(), output);
         } catch (IOException e) {
@@ -84,19 +77,18 @@ public final class Command {
     }
 
     private static Thread killAfter(Process process, Duration limit) {
-        Thread thread =
-                new Thread(
-                        () -> {
-                            try {
-                                if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                                    process.destroyForcibly();
-                                }
-                            } catch (InterruptedException e) {
-                                // The command has ended: nothing is left to kill.
-                                Thread.currentThread().interrupt();
-                            }
-                        },
-                        "lab-limit");
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                            process.destroyForcibly();
+                        }
+                    } catch (InterruptedException e) {
+                        // The command has ended: nothing is left to kill.
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                "lab-limit");
         thread.setDaemon(true);
         thread.start();
         return thread;

@@ -38,15 +38,13 @@ public final class Daemon {
     }
 
     /** Starts a program on a host; what it prints is appended to the file. */
-    public static Daemon start(
-            Host host, List<String> command, Map<String, String> environment, Path log) {
+    public static Daemon start(Host host, List<String> command, Map<String, String> environment, Path log) {
         List<String> words = new ArrayList<>(NEW_SESSION);
         words.addAll(host.namespace().inside(command));
-        ProcessBuilder builder =
-                new ProcessBuilder(words)
-                        .redirectErrorStream(true)
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        ProcessBuilder builder = new ProcessBuilder(words)
+                .redirectErrorStream(true)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(environment);
         try {
             long logStart = Files.exists(log) ? Files.size(log) : 0;
@@ -102,7 +100,9 @@ public final class Daemon {
     public List<String> lines() {
         try (var bytes = Files.newInputStream(log)) {
             bytes.skipNBytes(logStart);
-            return new String(bytes.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+            return new String(bytes.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

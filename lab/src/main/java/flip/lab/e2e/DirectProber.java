@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks each server directly under each address, past ARP, from a host that no cut affects. So it
- * finds a second server that answers, even if no client reaches that. For each server there is a
- * separate source address, which is routed to that server only.
+ * Asks each server directly under each address, past ARP, from a host that no cut affects. So it finds a second server
+ * that answers, even if no client reaches that. For each server there is a separate source address, which is routed to
+ * that server only.
  */
 public final class DirectProber implements AutoCloseable {
     private static final int VISITOR = 253;
@@ -36,10 +36,7 @@ public final class DirectProber implements AutoCloseable {
     private volatile boolean closing;
 
     private DirectProber(
-            List<InetAddress> addresses,
-            Duration period,
-            Map<DatagramChannel, String> servers,
-            Selector selector) {
+            List<InetAddress> addresses, Duration period, Map<DatagramChannel, String> servers, Selector selector) {
         this.addresses = addresses;
         this.period = period;
         this.servers = servers;
@@ -60,7 +57,8 @@ public final class DirectProber implements AutoCloseable {
                 channel.register(selector, SelectionKey.OP_READ);
                 servers.put(channel, server.name());
             }
-            List<InetAddress> parsed = addresses.stream().map(DirectProber::parsed).toList();
+            List<InetAddress> parsed =
+                    addresses.stream().map(DirectProber::parsed).toList();
             DirectProber directProber = new DirectProber(parsed, period, servers, selector);
             directProber.thread.setDaemon(true);
             directProber.thread.start();
@@ -82,32 +80,14 @@ public final class DirectProber implements AutoCloseable {
     private static DatagramChannel towards(Host server, Host visitor, int number) {
         String source = Hosts.NET + (FIRST_SOURCE + number);
         String table = Integer.toString(FIRST_TABLE + number);
-        String card = server.namespace().run("cat", "/sys/class/net/eth0/address").strip();
+        String card =
+                server.namespace().run("cat", "/sys/class/net/eth0/address").strip();
         Netns inside = visitor.namespace();
         inside.ip("address", "add", source + "/32", "dev", Host.INTERFACE);
-        inside.ip(
-                "neighbour",
-                "replace",
-                server.ip(),
-                "lladdr",
-                card,
-                "dev",
-                Host.INTERFACE,
-                "nud",
-                "permanent");
-        inside.ip(
-                "route",
-                "add",
-                Hosts.SERVICE_NET,
-                "via",
-                server.ip(),
-                "dev",
-                Host.INTERFACE,
-                "table",
-                table);
+        inside.ip("neighbour", "replace", server.ip(), "lladdr", card, "dev", Host.INTERFACE, "nud", "permanent");
+        inside.ip("route", "add", Hosts.SERVICE_NET, "via", server.ip(), "dev", Host.INTERFACE, "table", table);
         inside.ip("rule", "add", "from", source, "lookup", table);
-        return inside.call(
-                () -> DatagramChannel.open().bind(new InetSocketAddress(parsed(source), 0)));
+        return inside.call(() -> DatagramChannel.open().bind(new InetSocketAddress(parsed(source), 0)));
     }
 
     /** All answers so far. Throws if the inquiry itself failed. */

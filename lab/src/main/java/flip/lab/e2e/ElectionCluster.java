@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Cluster for programs that take part in elections. Each server holds one address through the
- * driver, so each has a last will. The first server is the coordinator while it is up.
+ * Cluster for programs that take part in elections. Each server holds one address through the driver, so each has a
+ * last will. The first server is the coordinator while it is up.
  */
 public final class ElectionCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -55,13 +55,10 @@ public final class ElectionCluster implements AutoCloseable {
 
     /** Waits until each server has an address and a last will. */
     private void awaitAllUp() {
-        await(
-                timeline -> hosts().servers().stream().allMatch(this::hasAddress),
-                "a server has no address");
+        await(timeline -> hosts().servers().stream().allMatch(this::hasAddress), "a server has no address");
         for (Host host : hosts().servers()) {
             if (!agents.agent(host.name()).awaitLine(HAS_LAST_WILL, TIMEOUT)) {
-                throw new IllegalStateException(
-                        host + " has no last will\n" + agents.diagnostics());
+                throw new IllegalStateException(host + " has no last will\n" + agents.diagnostics());
             }
         }
     }
@@ -76,28 +73,27 @@ public final class ElectionCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until the address that a host lost after {@code since} is on another host. Returns that
-     * moment. Both are moments of {@link System#nanoTime}.
+     * Waits until the address that a host lost after {@code since} is on another host. Returns that moment. Both are
+     * moments of {@link System#nanoTime}.
      */
     public long awaitFailover(Host from, long since) {
-        await(
-                timeline -> failover(from, since).isPresent(),
-                "the address of " + from + " has not moved");
+        await(timeline -> failover(from, since).isPresent(), "the address of " + from + " has not moved");
         return failover(from, since).orElseThrow().at();
     }
 
     /** How often an address has come to a host since a moment. */
     public long movesSince(long since) {
-        return lab.timeline().since(since).stream().filter(Timeline.Change::present).count();
+        return lab.timeline().since(since).stream()
+                .filter(Timeline.Change::present)
+                .count();
     }
 
     private Optional<Timeline.Change> failover(Host from, long since) {
         List<Timeline.Change> changes = lab.timeline().since(since);
-        List<String> lost =
-                changes.stream()
-                        .filter(change -> change.host().equals(from.name()))
-                        .map(Timeline.Change::address)
-                        .toList();
+        List<String> lost = changes.stream()
+                .filter(change -> change.host().equals(from.name()))
+                .map(Timeline.Change::address)
+                .toList();
         return changes.stream()
                 .filter(change -> change.present() && !change.host().equals(from.name()))
                 .filter(change -> lost.contains(change.address()))
@@ -120,7 +116,9 @@ public final class ElectionCluster implements AutoCloseable {
     }
 
     private static List<String> numbered(String prefix, int count) {
-        return IntStream.rangeClosed(1, count).mapToObj(number -> prefix + number).toList();
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(number -> prefix + number)
+                .toList();
     }
 
     @Override

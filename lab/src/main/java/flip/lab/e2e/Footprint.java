@@ -19,9 +19,7 @@ public record Footprint(long residentBytes, Duration processorTime) {
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
             long ticks = Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
 
-            return new Footprint(
-                    sumBytes(folder.resolve("status"), "VmRSS:"),
-                    Duration.ofMillis(ticks * TICK_MILLIS));
+            return new Footprint(sumBytes(folder.resolve("status"), "VmRSS:"), Duration.ofMillis(ticks * TICK_MILLIS));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -44,7 +42,6 @@ public record Footprint(long residentBytes, Duration processorTime) {
     }
 
     public Footprint plus(Footprint other) {
-        return new Footprint(
-                residentBytes + other.residentBytes, processorTime.plus(other.processorTime));
+        return new Footprint(residentBytes + other.residentBytes, processorTime.plus(other.processorTime));
     }
 }

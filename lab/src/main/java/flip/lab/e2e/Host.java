@@ -62,9 +62,9 @@ public final class Host {
     }
 
     /**
-     * Crashes the host at one moment. First its link goes, so that nobody sees what it still does.
-     * Then its addresses go, so that they do not count while its processes are killed. At the end,
-     * addresses go that the processes put back meanwhile.
+     * Crashes the host at one moment. First its link goes, so that nobody sees what it still does. Then its addresses
+     * go, so that they do not count while its processes are killed. At the end, addresses go that the processes put
+     * back meanwhile.
      */
     public void crash() {
         segment.pullCable(this);

@@ -11,10 +11,7 @@ public final class Hosts implements AutoCloseable {
     /** Network of the servers and the client. The last number belongs to the host. */
     public static final String NET = "10.90.0.";
 
-    /**
-     * Network of the addresses that move. It is on the same segment, so ARP decides who gets
-     * packets.
-     */
+    /** Network of the addresses that move. It is on the same segment, so ARP decides who gets packets. */
     public static final String SERVICE_NET = "192.168.0.0/24";
 
     static final String SERVICE_NET6 = "fd00:90::/64";
@@ -40,8 +37,7 @@ public final class Hosts implements AutoCloseable {
         }
         for (String tool : List.of("ip", "nft", "setsid")) {
             if (!Command.exists(tool)) {
-                return Optional.of(
-                        "the command " + tool + " is missing (Debian: iproute2, nftables)");
+                return Optional.of("the command " + tool + " is missing (Debian: iproute2, nftables)");
             }
         }
         return Optional.empty();

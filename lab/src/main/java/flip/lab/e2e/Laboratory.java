@@ -5,10 +5,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * Hosts with everything that watches them: the messages of the kernel about addresses, and a
- * client.
- */
+/** Hosts with everything that watches them: the messages of the kernel about addresses, and a client. */
 public final class Laboratory implements AutoCloseable {
     private final Hosts hosts;
     private final AddressWatch watch;

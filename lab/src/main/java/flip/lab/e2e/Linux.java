@@ -45,21 +45,17 @@ final class Linux {
 
     static native int connect(int descriptor, byte[] address, int length) throws LastErrorException;
 
-    static native int setsockopt(
-            int descriptor, int level, int option, Pointer value, int valueLength)
+    static native int setsockopt(int descriptor, int level, int option, Pointer value, int valueLength)
             throws LastErrorException;
 
-    static native NativeLong recvmsg(int descriptor, Pointer header, int flags)
-            throws LastErrorException;
+    static native NativeLong recvmsg(int descriptor, Pointer header, int flags) throws LastErrorException;
 
     static native NativeLong send(int descriptor, Pointer bytes, NativeLong length, int flags)
             throws LastErrorException;
 
-    static native NativeLong send(int descriptor, byte[] bytes, NativeLong length, int flags)
-            throws LastErrorException;
+    static native NativeLong send(int descriptor, byte[] bytes, NativeLong length, int flags) throws LastErrorException;
 
-    static native NativeLong recv(int descriptor, byte[] bytes, NativeLong length, int flags)
-            throws LastErrorException;
+    static native NativeLong recv(int descriptor, byte[] bytes, NativeLong length, int flags) throws LastErrorException;
 
     static native int if_nametoindex(String name) throws LastErrorException;
 

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Process that made a namespace, as the name of the namespace says. The name has its id and its
- * start time, because another process may have got the same id since.
+ * Process that made a namespace, as the name of the namespace says. The name has its id and its start time, because
+ * another process may have got the same id since.
  */
 record NamespaceOwner(long process, long startedTicks) {
     private static final String PREFIX = "fliplab";
@@ -37,9 +37,7 @@ record NamespaceOwner(long process, long startedTicks) {
     static Optional<NamespaceOwner> of(Netns namespace) {
         Matcher matcher = NAME.matcher(namespace.name());
         return matcher.matches()
-                ? Optional.of(
-                        new NamespaceOwner(
-                                Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2))))
+                ? Optional.of(new NamespaceOwner(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2))))
                 : Optional.empty();
     }
 

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Network namespaces of one run. They are removed at the end, and after Ctrl-C. The next run
- * removes what a killed run left.
+ * Network namespaces of one run. They are removed at the end, and after Ctrl-C. The next run removes what a killed run
+ * left.
  */
 final class Namespaces implements AutoCloseable {
     private final List<Netns> namespaces = new ArrayList<>();

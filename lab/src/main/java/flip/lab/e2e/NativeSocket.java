@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * Socket of a kind that Java does not offer, to forge packets. It belongs to the namespace of the
- * thread that opens it. A failed call throws {@link LastErrorException}.
+ * Socket of a kind that Java does not offer, to forge packets. It belongs to the namespace of the thread that opens it.
+ * A failed call throws {@link LastErrorException}.
  */
 public final class NativeSocket implements AutoCloseable {
     // From linux/socket.h, linux/in.h and linux/udp.h.
@@ -38,9 +38,7 @@ public final class NativeSocket implements AutoCloseable {
         return socket;
     }
 
-    /**
-     * Sends datagrams with the caller's UDP header. Receives all datagrams, with their IP header.
-     */
+    /** Sends datagrams with the caller's UDP header. Receives all datagrams, with their IP header. */
     public static NativeSocket rawUdp() {
         return new NativeSocket(AF_INET, Linux.SOCK_RAW, IPPROTO_UDP);
     }

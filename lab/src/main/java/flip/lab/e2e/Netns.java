@@ -67,16 +67,14 @@ public record Netns(String name) {
     }
 
     /**
-     * Calls an action on a thread of its own that has entered this namespace. A socket opened there
-     * stays in the namespace for good, whichever thread uses it afterwards.
+     * Calls an action on a thread of its own that has entered this namespace. A socket opened there stays in the
+     * namespace for good, whichever thread uses it afterwards.
      */
     public <T> T call(Callable<T> action) {
-        FutureTask<T> task =
-                new FutureTask<>(
-                        () -> {
-                            enter();
-                            return action.call();
-                        });
+        FutureTask<T> task = new FutureTask<>(() -> {
+            enter();
+            return action.call();
+        });
         Thread thread = new Thread(task, "lab-" + name);
         thread.setDaemon(true);
         thread.start();
@@ -91,8 +89,7 @@ public record Netns(String name) {
     }
 
     private void enter() {
-        int descriptor =
-                Linux.open(FOLDER.resolve(name).toString(), Linux.O_RDONLY | Linux.O_CLOEXEC);
+        int descriptor = Linux.open(FOLDER.resolve(name).toString(), Linux.O_RDONLY | Linux.O_CLOEXEC);
         try {
             Linux.setns(descriptor, Linux.CLONE_NEWNET);
         } finally {
@@ -135,8 +132,7 @@ public record Netns(String name) {
         for (List<Integer> left = processes(); !left.isEmpty(); left = processes()) {
             left.forEach(process -> signal(process, KILL));
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException(
-                        "in " + name + " these survive being killed: " + left);
+                throw new IllegalStateException("in " + name + " these survive being killed: " + left);
             }
         }
     }

@@ -9,10 +9,7 @@ import java.nio.file.Path;
 public final class Repository {
     private Repository() {}
 
-    /**
-     * Folder of the project: the one that the build names, or else the nearest one above that has a
-     * launcher.
-     */
+    /** Folder of the project: the one that the build names, or else the nearest one above that has a launcher. */
     public static Path root() {
         String told = System.getProperty("flip.repository", "");
         if (!told.isEmpty()) {

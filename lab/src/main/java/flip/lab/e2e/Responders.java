@@ -17,15 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Services that answer the client with the name of their server. Each server has one for each
- * address that may come to it. It listens before the address is there, so only the address decides
- * who answers.
+ * Services that answer the client with the name of their server. Each server has one for each address that may come to
+ * it. It listens before the address is there, so only the address decides who answers.
  */
 public final class Responders implements AutoCloseable {
     private static final List<Path> ALLOW_ABSENT_ADDRESS =
-            List.of(
-                    Path.of("/proc/sys/net/ipv4/ip_nonlocal_bind"),
-                    Path.of("/proc/sys/net/ipv6/ip_nonlocal_bind"));
+            List.of(Path.of("/proc/sys/net/ipv4/ip_nonlocal_bind"), Path.of("/proc/sys/net/ipv6/ip_nonlocal_bind"));
 
     private final Selector selector;
     private final BackgroundFailure alarm = new BackgroundFailure("the responders");
@@ -55,8 +52,8 @@ public final class Responders implements AutoCloseable {
     }
 
     /**
-     * Binds the sockets to addresses that are not there yet. That is permitted only for a moment,
-     * so that no other program profits.
+     * Binds the sockets to addresses that are not there yet. That is permitted only for a moment, so that no other
+     * program profits.
      */
     private static List<DatagramChannel> bindAll(List<InetAddress> addresses) throws IOException {
         for (Path allow : ALLOW_ABSENT_ADDRESS) {
@@ -66,8 +63,7 @@ public final class Responders implements AutoCloseable {
         for (InetAddress address : addresses) {
             boolean six = address.getAddress().length > Integer.BYTES;
             DatagramChannel channel =
-                    DatagramChannel.open(
-                            six ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET);
+                    DatagramChannel.open(six ? StandardProtocolFamily.INET6 : StandardProtocolFamily.INET);
             channels.add(channel.bind(new InetSocketAddress(address, Client.PORT)));
         }
         for (Path allow : ALLOW_ABSENT_ADDRESS) {
@@ -91,8 +87,7 @@ public final class Responders implements AutoCloseable {
         }
     }
 
-    private static void answerAll(DatagramChannel channel, byte[] name, ByteBuffer buffer)
-            throws IOException {
+    private static void answerAll(DatagramChannel channel, byte[] name, ByteBuffer buffer) throws IOException {
         buffer.clear();
         SocketAddress from = channel.receive(buffer);
         while (from != null) {

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Record of which servers answered for which address, and when. Each server was asked directly,
- * even those that no client would find. A server answered at some moment between question and
- * answer. So spans contain only what is certain, and are up to two periods too short.
+ * Record of which servers answered for which address, and when. Each server was asked directly, even those that no
+ * client would find. A server answered at some moment between question and answer. So spans contain only what is
+ * certain, and are up to two periods too short.
  */
 public final class ResponseHistory {
     /** A time in which a server answered, without a noticeable gap. */
@@ -29,9 +29,8 @@ public final class ResponseHistory {
 
     /** A server that was asked answered; answers of one server come in the order of their time. */
     public synchronized void answered(String address, String host, long askedAt, long at) {
-        List<Span> of =
-                spans.computeIfAbsent(address, each -> new TreeMap<>())
-                        .computeIfAbsent(host, each -> new ArrayList<>());
+        List<Span> of = spans.computeIfAbsent(address, each -> new TreeMap<>())
+                .computeIfAbsent(host, each -> new ArrayList<>());
         if (!of.isEmpty() && askedAt - of.get(of.size() - 1).to() <= gap.toNanos()) {
             Span last = of.remove(of.size() - 1);
             of.add(new Span(last.from(), Math.max(last.to(), askedAt)));

@@ -10,12 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Network segment of all hosts: a bridge in a namespace of its own. Each direction between two
- * hosts can be cut. A cut stops ARP, too, like a broken cable or switch.
+ * Network segment of all hosts: a bridge in a namespace of its own. Each direction between two hosts can be cut. A cut
+ * stops ARP, too, like a broken cable or switch.
  */
 public final class Segment {
-    private static final String RULES =
-            """
+    private static final String RULES = """
       table bridge lab {
         set cuts { type ifname . ifname; }
         set spared { type ifname; }
@@ -68,9 +67,7 @@ public final class Segment {
         return namespace;
     }
 
-    /**
-     * Joins a namespace to the wire; its end is called eth0. Returns the number the watch knows.
-     */
+    /** Joins a namespace to the wire; its end is called eth0. Returns the number the watch knows. */
     int attach(Netns host, String hostName) {
         int number = ++attached;
         namespace.ip("netns", "set", host.name(), Integer.toString(number));
@@ -101,12 +98,11 @@ public final class Segment {
         List<String> addresses = new ArrayList<>();
         for (Host host : hosts) {
             String address = "10.91.0." + host.number();
-            namespace.ip(
-                    ("link add q-"
-                                    + host
-                                    + " up master br1 type veth peer eth1 netns "
-                                    + host.namespace().name())
-                            .split(" ", -1));
+            namespace.ip(("link add q-"
+                            + host
+                            + " up master br1 type veth peer eth1 netns "
+                            + host.namespace().name())
+                    .split(" ", -1));
             host.namespace().ip("link", "set", "dev", "eth1", "up");
             host.namespace().ip("address", "add", address + "/24", "dev", "eth1");
             addresses.add(address);
@@ -166,10 +162,7 @@ public final class Segment {
         String script = "flush chain bridge lab loss\n";
         if (percent > 0) {
             String chance = percent < 100 ? "numgen random mod 100 < " + percent : "";
-            script +=
-                    "add rule bridge lab loss iifname != @spared oifname != @spared "
-                            + chance
-                            + " drop\n";
+            script += "add rule bridge lab loss iifname != @spared oifname != @spared " + chance + " drop\n";
         }
         Command.feed(script, nft(namespace, "-f", "-"));
     }
@@ -181,22 +174,18 @@ public final class Segment {
     }
 
     /**
-     * Drops UDP of that port between the two groups, like a wrong rule of a packet filter.
-     * Everything else passes, ARP included.
+     * Drops UDP of that port between the two groups, like a wrong rule of a packet filter. Everything else passes, ARP
+     * included.
      */
     public synchronized void filterUdp(Collection<Host> one, Collection<Host> other, int port) {
         String from = "{ " + ports(one) + " }";
         String to = "{ " + ports(other) + " }";
         String rule = "add rule bridge lab filters iifname %s oifname %s udp dport %d drop%n";
-        Command.feed(
-                rule.formatted(from, to, port) + rule.formatted(to, from, port),
-                nft(namespace, "-f", "-"));
+        Command.feed(rule.formatted(from, to, port) + rule.formatted(to, from, port), nft(namespace, "-f", "-"));
     }
 
     private static String ports(Collection<Host> hosts) {
-        return hosts.stream()
-                .map(host -> "\"" + port(host.name()) + "\"")
-                .collect(Collectors.joining(", "));
+        return hosts.stream().map(host -> "\"" + port(host.name()) + "\"").collect(Collectors.joining(", "));
     }
 
     /** Pulls the cable of a host, at once. */
@@ -221,12 +210,9 @@ public final class Segment {
     private void applyCuts() {
         String script = "flush set bridge lab cuts\n";
         if (!cuts.isEmpty()) {
-            script +=
-                    cuts.stream()
-                            .map(cut -> "\"" + cut.from() + "\" . \"" + cut.to() + "\"")
-                            .collect(
-                                    Collectors.joining(
-                                            ", ", "add element bridge lab cuts { ", " }\n"));
+            script += cuts.stream()
+                    .map(cut -> "\"" + cut.from() + "\" . \"" + cut.to() + "\"")
+                    .collect(Collectors.joining(", ", "add element bridge lab cuts { ", " }\n"));
         }
         Command.feed(script, nft(namespace, "-f", "-"));
     }

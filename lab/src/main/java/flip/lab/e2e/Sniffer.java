@@ -65,8 +65,7 @@ public final class Sniffer implements AutoCloseable {
         /** Whether it announces to everybody that the address is at that hardware address. */
         public boolean announces(InetAddress address, String hardware) {
             byte[] wanted = address.getAddress();
-            return isFrom(hardware)
-                    && (wanted.length == 4 ? isArpOf(wanted) : isAdvertisementOf(wanted));
+            return isFrom(hardware) && (wanted.length == 4 ? isArpOf(wanted) : isAdvertisementOf(wanted));
         }
 
         /** Counts the request only: a reply with the same content follows it. */
@@ -108,8 +107,7 @@ public final class Sniffer implements AutoCloseable {
         }
 
         public byte[] payload() {
-            return Arrays.copyOfRange(
-                    bytes, udpStart() + 8, udpStart() + unsignedShort(udpStart() + 4));
+            return Arrays.copyOfRange(bytes, udpStart() + 8, udpStart() + unsignedShort(udpStart() + 4));
         }
 
         private int udpStart() {

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Record of which host had which address, and when. All statements about owners are checked against
- * it. Moments are those of {@link System#nanoTime}.
+ * Record of which host had which address, and when. All statements about owners are checked against it. Moments are
+ * those of {@link System#nanoTime}.
  */
 public final class Timeline {
     /** An address came to a host, or left it. */
@@ -40,8 +40,8 @@ public final class Timeline {
     }
 
     /**
-     * A host is without power from this moment on, and has no address. Its kernel may still say
-     * otherwise while the laboratory takes it apart.
+     * A host is without power from this moment on, and has no address. Its kernel may still say otherwise while the
+     * laboratory takes it apart.
      */
     public synchronized void wentOff(long at, String host) {
         off.add(host);
@@ -82,8 +82,7 @@ public final class Timeline {
         return lengthOf(address, from, to, count -> count == 0);
     }
 
-    private synchronized Duration lengthOf(
-            String address, long from, long to, Predicate<Integer> counts) {
+    private synchronized Duration lengthOf(String address, long from, long to, Predicate<Integer> counts) {
         long sum = 0;
         long last = from;
         int count = 0;
@@ -129,13 +128,9 @@ public final class Timeline {
     public String describe(long since) {
         StringBuilder text = new StringBuilder();
         for (Change change : since(since)) {
-            text.append(
-                    String.format(
-                            "%9.1f ms  %s %s %s%n",
-                            (change.at() - since) / 1e6,
-                            change.address(),
-                            change.present() ? "is on" : "left",
-                            change.host()));
+            text.append(String.format(
+                    "%9.1f ms  %s %s %s%n",
+                    (change.at() - since) / 1e6, change.address(), change.present() ? "is on" : "left", change.host()));
         }
         return text.toString();
     }

@@ -20,15 +20,10 @@ public record Timings(Duration gossipInterval, Duration pingTimeout, Duration gu
     public static final Timings TOLERANT = of(250, 1500, 500);
 
     private static Timings of(long gossipInterval, long pingTimeout, long guard) {
-        return new Timings(
-                Duration.ofMillis(gossipInterval),
-                Duration.ofMillis(pingTimeout),
-                Duration.ofMillis(guard));
+        return new Timings(Duration.ofMillis(gossipInterval), Duration.ofMillis(pingTimeout), Duration.ofMillis(guard));
     }
 
-    /**
-     * Timings with half as many heartbeats. An answer, and a release, have as much time as before.
-     */
+    /** Timings with half as many heartbeats. An answer, and a release, have as much time as before. */
     public Timings withHalfTheHeartbeats() {
         return new Timings(gossipInterval.multipliedBy(2), pingTimeout.plus(gossipInterval), guard);
     }

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Debian's nginx on the hosts flip1 and flip, and a client that asks the address in front of them.
- * The client is also their gateway.
+ * Debian's nginx on the hosts flip1 and flip, and a client that asks the address in front of them. The client is also
+ * their gateway.
  */
 public final class WebServers {
     public static final String ADDRESS = "192.168.0.1";
@@ -63,30 +63,25 @@ public final class WebServers {
     /** Configuration of flip for these hosts. The agents talk over a second network. */
     public static ClusterFile file(Hosts hosts, Duration interval) {
         ClusterFile file = ClusterFile.documented(hosts, Timings.DOCUMENTED);
-        Iterator<String> addresses = hosts.segment().secondNetwork(hosts.servers()).iterator();
-        hosts.servers()
-                .forEach(host -> file.server(host.name()).addProperty("ip", addresses.next()));
+        Iterator<String> addresses =
+                hosts.segment().secondNetwork(hosts.servers()).iterator();
+        hosts.servers().forEach(host -> file.server(host.name()).addProperty("ip", addresses.next()));
         file.addresses(ADDRESS);
-        String keys =
-                """
+        String keys = """
                 {'kernel_lease': true, 'health': [
                 {'http': 'http://127.0.0.1/', 'interval': %1$d, 'fall': %2$d},
                 {'ping': '%3$s', 'interval': %1$d, 'fall': %2$d, 'timeout': 200}]}
-                """
-                        .formatted(interval.toMillis(), FALL, hosts.client().ip());
+                """.formatted(interval.toMillis(), FALL, hosts.client().ip());
         return file.driver("ip_driver").policy("stop").with(ClusterFile.SYSTEM, keys);
     }
 
     private void start(String host) {
         Path file = folder.resolve(host + ".conf");
         try {
-            Files.writeString(
-                    file,
-                    """
+            Files.writeString(file, """
         daemon off; master_process off; pid %s.pid; events {}
         http { access_log off; server { listen 80; return 200 "from %s."; } }
-        """
-                            .formatted(file, host));
+        """.formatted(file, host));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -120,37 +115,31 @@ public final class WebServers {
     }
 
     private void gateway(String verb, String host) {
-        lab.hosts().client().namespace().ip("route", verb, "blackhole", lab.host(host).ip());
+        lab.hosts()
+                .client()
+                .namespace()
+                .ip("route", verb, "blackhole", lab.host(host).ip());
     }
 
     /** Asks until the nginx of a host answers, and returns that moment. */
     public long awaitAnswer(String host) {
         long end = System.nanoTime() + TIMEOUT.toNanos();
-        return lab.hosts()
-                .client()
-                .namespace()
-                .call(
-                        () -> {
-                            for (String answer = ask();
-                                    !answer.endsWith("from " + host + ".");
-                                    answer = ask()) {
-                                if (System.nanoTime() > end) {
-                                    throw new IllegalStateException(
-                                            host + " does not answer: " + answer);
-                                }
-                                LockSupport.parkNanos(PAUSE.toNanos());
-                            }
-                            return System.nanoTime();
-                        });
+        return lab.hosts().client().namespace().call(() -> {
+            for (String answer = ask(); !answer.endsWith("from " + host + "."); answer = ask()) {
+                if (System.nanoTime() > end) {
+                    throw new IllegalStateException(host + " does not answer: " + answer);
+                }
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+            return System.nanoTime();
+        });
     }
 
     private static String ask() {
         try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(InetAddresses.forString(ADDRESS), 80), TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(InetAddresses.forString(ADDRESS), 80), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream()
-                    .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return e.toString();

@@ -11,10 +11,7 @@ enum AllowedOverlap {
             "Nobody is left to remove the addresses, so they stay plumbed until the agent runs"
                     + " again. But the kernel lease silences them."),
 
-    /**
-     * Both servers are on one segment, so the former owner hears that another one claims the
-     * address.
-     */
+    /** Both servers are on one segment, so the former owner hears that another one claims the address. */
     UNTIL_YIELD(
             50,
             50,

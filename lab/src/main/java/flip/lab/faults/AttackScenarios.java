@@ -42,9 +42,7 @@ final class AttackScenarios {
                                 "idle connections",
                                 "For 14 s, two strangers keep 40 idle connections each to the owner. Meanwhile the configuration changes, and is too long for a datagram.")
                         .faults(run -> attack(testbed -> idleDuringAChange(testbed, run))),
-                scenario(
-                                "unread dumps",
-                                "Root asks the owner for 4,000 dumps, and reads none for 10 s.")
+                scenario("unread dumps", "Root asks the owner for 4,000 dumps, and reads none for 10 s.")
                         .fault(attack(AttackScenarios::dumps)));
     }
 
@@ -60,8 +58,7 @@ final class AttackScenarios {
 
     /** Fault that lasts as long as the attacker runs. */
     private static Injection attack(Function<Testbed, Daemon> start) {
-        return new Injection(
-                testbed -> {}, testbed -> awaitEnd(start.apply(testbed)), testbed -> {});
+        return new Injection(testbed -> {}, testbed -> awaitEnd(start.apply(testbed)), testbed -> {});
     }
 
     private static Daemon flood(Testbed testbed, int rate, List<String> senders) {
@@ -81,15 +78,8 @@ final class AttackScenarios {
 
     private static Daemon idleDuringAChange(Testbed testbed, int version) {
         List<String> from = strangers(testbed);
-        Daemon attacker =
-                start(
-                        testbed,
-                        testbed.client(),
-                        "idle",
-                        IDLE_SECONDS,
-                        testbed.owner().ip(),
-                        from.get(0),
-                        from.get(1));
+        Daemon attacker = start(
+                testbed, testbed.client(), "idle", IDLE_SECONDS, testbed.owner().ip(), from.get(0), from.get(1));
         if (attacker.awaitLine(Pattern.compile("connected"), TIMEOUT)) {
             ClusterFile next = testbed.flip().file().copy();
             next.json().addProperty("version", version);
@@ -127,8 +117,7 @@ final class AttackScenarios {
 
     private static Daemon start(Testbed testbed, Host on, Object... arguments) {
         // Each session has a priority of its own, where the kernel groups by sessions.
-        String humbly =
-                "[ ! -w /proc/self/autogroup ] || echo 5 >/proc/self/autogroup; exec nice -n 5 \"$0\" \"$@\"";
+        String humbly = "[ ! -w /proc/self/autogroup ] || echo 5 >/proc/self/autogroup; exec nice -n 5 \"$0\" \"$@\"";
         List<String> command = new ArrayList<>(List.of("sh", "-c", humbly));
         command.addAll(JavaCommand.of(Attacker.class, arguments));
         return Daemon.start(

@@ -21,8 +21,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * The attacks of {@link AttackScenarios}, in the laboratory's own network. Each is a process, so
- * that it can have a lower priority. Its end closes the sockets.
+ * The attacks of {@link AttackScenarios}, in the laboratory's own network. Each is a process, so that it can have a
+ * lower priority. Its end closes the sockets.
  */
 @Command
 final class Attacker {
@@ -52,17 +52,15 @@ final class Attacker {
     }
 
     /**
-     * Sends a recorded datagram by turns as it is, with another salt, and padded. Fails if it falls
-     * a tenth short of the rate.
+     * Sends a recorded datagram by turns as it is, with another salt, and padded. Fails if it falls a tenth short of
+     * the rate.
      */
     @Command(name = "flood")
-    void flood(int seconds, String victim, int perSecond, String hex, String[] senders)
-            throws InterruptedException {
+    void flood(int seconds, String victim, int perSecond, String hex, String[] senders) throws InterruptedException {
         byte[] recorded = HexFormat.of().parseHex(hex);
-        List<NativeSocket> sockets =
-                Arrays.stream(senders)
-                        .map(it -> NativeSocket.udpFrom(it, ClusterFile.PORT))
-                        .toList();
+        List<NativeSocket> sockets = Arrays.stream(senders)
+                .map(it -> NativeSocket.udpFrom(it, ClusterFile.PORT))
+                .toList();
         sockets.forEach(socket -> socket.connect(victim, ClusterFile.PORT));
         int bursts = 0;
         Stopwatch watch = Stopwatch.createStarted();
@@ -71,15 +69,14 @@ final class Attacker {
                 Thread.sleep(2);
                 continue;
             }
-            byte[] datagram =
-                    switch (bursts % 3) {
-                        case 0 -> recorded;
-                        case 1 ->
-                                ByteBuffer.wrap(recorded.clone())
-                                        .putInt(SALT_OFFSET, bursts)
-                                        .array();
-                        default -> Arrays.copyOf(recorded, MAX_DATAGRAM_BYTES);
-                    };
+            byte[] datagram = switch (bursts % 3) {
+                case 0 -> recorded;
+                case 1 ->
+                    ByteBuffer.wrap(recorded.clone())
+                            .putInt(SALT_OFFSET, bursts)
+                            .array();
+                default -> Arrays.copyOf(recorded, MAX_DATAGRAM_BYTES);
+            };
             sockets.get(bursts % sockets.size()).sendCopies(datagram, BURST_SIZE);
             bursts++;
         }
@@ -89,8 +86,7 @@ final class Attacker {
 
     /** Keeps idle connections open from each address. One that is closed is opened again. */
     @Command(name = "idle")
-    void idle(int seconds, String victim, String[] senders)
-            throws IOException, InterruptedException {
+    void idle(int seconds, String victim, String[] senders) throws IOException, InterruptedException {
         Stopwatch watch = Stopwatch.createStarted();
         Selector closed = Selector.open();
         for (int each = 0; each < CONNECTIONS_PER_SENDER * senders.length; each++) {

@@ -10,10 +10,7 @@ import java.util.List;
 
 /** Cells in which a host or a process ends. */
 final class CrashScenarios {
-    /**
-     * Time beyond L + g for a takeover: two round trips, the acquisition, and the next question of
-     * the client.
-     */
+    /** Time beyond L + g for a takeover: two round trips, the acquisition, and the next question of the client. */
     private static final double TAKING_MILLIS = 150;
 
     /** The same with scripts, which start two more programs on a busy machine. */
@@ -39,26 +36,23 @@ final class CrashScenarios {
     }
 
     private static FaultScenario crash(Scale scale) {
-        FaultScenario.Builder scenario =
-                FaultScenario.named(
-                                "crash",
-                                "The owner's host crashes. Its link, its processes and its"
-                                        + " addresses are gone at once. It boots again when"
-                                        + " others have taken over.")
-                        .timings(scale.timings())
-                        .alone()
-                        .runs(20)
-                        .besideKeepalived()
-                        .settling(SettleLimit.RESTART);
+        FaultScenario.Builder scenario = FaultScenario.named(
+                        "crash",
+                        "The owner's host crashes. Its link, its processes and its"
+                                + " addresses are gone at once. It boots again when"
+                                + " others have taken over.")
+                .timings(scale.timings())
+                .alone()
+                .runs(20)
+                .besideKeepalived()
+                .settling(SettleLimit.RESTART);
         return replacedInTime(scenario, scale)
-                .fault(
-                        Injection.untilReplaced(
-                                testbed -> testbed.crash(List.of(testbed.owner())),
-                                testbed -> testbed.boot(List.of(testbed.owner()))));
+                .fault(Injection.untilReplaced(
+                        testbed -> testbed.crash(List.of(testbed.owner())),
+                        testbed -> testbed.boot(List.of(testbed.owner()))));
     }
 
-    private static FaultScenario.Builder replacedInTime(
-            FaultScenario.Builder scenario, Scale scale) {
+    private static FaultScenario.Builder replacedInTime(FaultScenario.Builder scenario, Scale scale) {
         double most = scale.detectionMillis();
         for (Setup setup : Setup.values()) {
             if (setup.isFlip()) {
@@ -70,27 +64,25 @@ final class CrashScenarios {
     }
 
     private static FaultScenario agentKilled(Scale scale) {
-        FaultScenario.Builder scenario =
-                FaultScenario.named(
-                                "agent killed",
-                                "The owner's agent is killed (`kill -9`). Its host lives on, and"
-                                        + " nothing runs `flip release`. The agent starts again"
-                                        + " when others have taken over.")
-                        .timings(scale.timings())
-                        .alone()
-                        .runs(20)
-                        .besideKeepalived()
-                        .settling(SettleLimit.RESTART)
-                        .allowing(CrashScenarios::unlessDriven);
+        FaultScenario.Builder scenario = FaultScenario.named(
+                        "agent killed",
+                        "The owner's agent is killed (`kill -9`). Its host lives on, and"
+                                + " nothing runs `flip release`. The agent starts again"
+                                + " when others have taken over.")
+                .timings(scale.timings())
+                .alone()
+                .runs(20)
+                .besideKeepalived()
+                .settling(SettleLimit.RESTART)
+                .allowing(CrashScenarios::unlessDriven);
         for (Setup setup : List.of(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)) {
             scenario.wanting(setup, Requirement.worst(Metric.GIVEN_UP, 20))
                     .wanting(setup, Requirement.median(Metric.REPLACED, 60))
                     .wanting(setup, Requirement.worst(Metric.REPLACED, 150));
         }
-        return scenario.fault(
-                Injection.untilReplaced(
-                        testbed -> testbed.kill(AGENT),
-                        testbed -> testbed.subject().start(testbed.owner().name())));
+        return scenario.fault(Injection.untilReplaced(
+                testbed -> testbed.kill(AGENT),
+                testbed -> testbed.subject().start(testbed.owner().name())));
     }
 
     /** Allowance for a dead or paused agent. What its scripts acquired stays. */
@@ -99,24 +91,21 @@ final class CrashScenarios {
     }
 
     private static FaultScenario bothKilled(Scale scale) {
-        FaultScenario.Builder scenario =
-                FaultScenario.named(
-                                "agent and driver killed",
-                                "The owner's driver is killed, and right after it the agent. So"
-                                        + " nobody is left to release anything. The agent starts"
-                                        + " again when others have taken over.")
-                        .timings(scale.timings())
-                        .alone()
-                        .runs(20)
-                        .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)
-                        .settling(SettleLimit.RESTART)
-                        .allowing(setup -> AllowedOverlap.FENCED);
-        scenario.wanting(
-                Requirement.worst(Metric.REPLACED, scale.detectionMillis() + TAKING_MILLIS));
-        return scenario.fault(
-                Injection.untilReplaced(
-                        testbed -> testbed.kill(AGENT_AND_DRIVER),
-                        testbed -> testbed.subject().start(testbed.owner().name())));
+        FaultScenario.Builder scenario = FaultScenario.named(
+                        "agent and driver killed",
+                        "The owner's driver is killed, and right after it the agent. So"
+                                + " nobody is left to release anything. The agent starts"
+                                + " again when others have taken over.")
+                .timings(scale.timings())
+                .alone()
+                .runs(20)
+                .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)
+                .settling(SettleLimit.RESTART)
+                .allowing(setup -> AllowedOverlap.FENCED);
+        scenario.wanting(Requirement.worst(Metric.REPLACED, scale.detectionMillis() + TAKING_MILLIS));
+        return scenario.fault(Injection.untilReplaced(
+                testbed -> testbed.kill(AGENT_AND_DRIVER),
+                testbed -> testbed.subject().start(testbed.owner().name())));
     }
 
     private static FaultScenario driverKilled(Scale scale) {
@@ -131,22 +120,19 @@ final class CrashScenarios {
     }
 
     private static FaultScenario terminated(Scale scale) {
-        FaultScenario.Builder scenario =
-                FaultScenario.named(
-                                "terminated",
-                                "The owner's agent gets a SIGTERM. It starts again when others"
-                                        + " have taken over.")
-                        .timings(scale.timings())
-                        .alone()
-                        .besideKeepalived()
-                        .settling(SettleLimit.RESTART);
+        FaultScenario.Builder scenario = FaultScenario.named(
+                        "terminated",
+                        "The owner's agent gets a SIGTERM. It starts again when others" + " have taken over.")
+                .timings(scale.timings())
+                .alone()
+                .besideKeepalived()
+                .settling(SettleLimit.RESTART);
         for (Setup setup : List.of(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)) {
             scenario.wanting(setup, Requirement.worst(Metric.REPLACED, TAKING_MILLIS));
         }
-        return scenario.fault(
-                Injection.untilReplaced(
-                        testbed -> testbed.subject().stop(testbed.owner().name()),
-                        testbed -> testbed.subject().start(testbed.owner().name())));
+        return scenario.fault(Injection.untilReplaced(
+                testbed -> testbed.subject().stop(testbed.owner().name()),
+                testbed -> testbed.subject().start(testbed.owner().name())));
     }
 
     private static FaultScenario allCrash(Scale scale) {
@@ -159,11 +145,10 @@ final class CrashScenarios {
                 .besideKeepalived()
                 .settling(SettleLimit.RESTART)
                 .taking(scale.noticed())
-                .fault(
-                        Injection.lasting(
-                                scale.noticed(),
-                                testbed -> testbed.crash(testbed.servers()),
-                                testbed -> testbed.boot(testbed.servers())));
+                .fault(Injection.lasting(
+                        scale.noticed(),
+                        testbed -> testbed.crash(testbed.servers()),
+                        testbed -> testbed.boot(testbed.servers())));
     }
 
     private static FaultScenario allRestarted(Scale scale) {
@@ -195,15 +180,14 @@ final class CrashScenarios {
                 .besideKeepalived()
                 .settling(SettleLimit.RESTART)
                 .taking(Duration.ofSeconds(6))
-                .fault(
-                        new Injection(
-                                testbed -> testbed.makeBusy(BUSY),
-                                testbed -> testbed.subject().stop(testbed.owner().name()),
-                                testbed -> {
-                                    testbed.subject().start(testbed.owner().name());
-                                    testbed.passDetections(2);
-                                    testbed.endLoad();
-                                }));
+                .fault(new Injection(
+                        testbed -> testbed.makeBusy(BUSY),
+                        testbed -> testbed.subject().stop(testbed.owner().name()),
+                        testbed -> {
+                            testbed.subject().start(testbed.owner().name());
+                            testbed.passDetections(2);
+                            testbed.endLoad();
+                        }));
     }
 
     private static FaultScenario diskLost(Scale scale) {
@@ -214,13 +198,10 @@ final class CrashScenarios {
                 .timings(scale.timings())
                 .settling(SettleLimit.LOST_DISK)
                 .taking(scale.timings().pingTimeout().multipliedBy(4))
-                .fault(
-                        Injection.untilReplaced(
-                                testbed -> testbed.crash(List.of(testbed.owner())),
-                                testbed -> {
-                                    Host owner = testbed.owner();
-                                    testbed.flip().agents().wipeDisk(owner.name());
-                                    testbed.boot(List.of(owner));
-                                }));
+                .fault(Injection.untilReplaced(testbed -> testbed.crash(List.of(testbed.owner())), testbed -> {
+                    Host owner = testbed.owner();
+                    testbed.flip().agents().wipeDisk(owner.name());
+                    testbed.boot(List.of(owner));
+                }));
     }
 }

@@ -11,9 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
- * Clock for the owner's agent alone. The agent gets its time of day from libfaketime, which reads
- * it from a file. Monotonic clocks stay as they are. The kernel cannot do that, because a time
- * namespace has no wall clock.
+ * Clock for the owner's agent alone. The agent gets its time of day from libfaketime, which reads it from a file.
+ * Monotonic clocks stay as they are. The kernel cannot do that, because a time namespace has no wall clock.
  */
 record FakeClock() implements Preparation {
     private static final Path LIBRARIES = Path.of("/usr/lib");
@@ -21,9 +20,7 @@ record FakeClock() implements Preparation {
 
     @Override
     public Optional<String> whyNot() {
-        return library().isPresent()
-                ? Optional.empty()
-                : Optional.of("libfaketime is missing (Debian: libfaketime)");
+        return library().isPresent() ? Optional.empty() : Optional.of("libfaketime is missing (Debian: libfaketime)");
     }
 
     /** Path of the library. Debian has it in a folder with the name of the architecture. */
@@ -47,8 +44,8 @@ record FakeClock() implements Preparation {
     }
 
     /**
-     * Exports of a shell, so that programs read the time of day from that file. The "monotonic fix"
-     * is for old C libraries. With it, every timed wait of a Java program would end at once.
+     * Exports of a shell, so that programs read the time of day from that file. The "monotonic fix" is for old C
+     * libraries. With it, every timed wait of a Java program would end at once.
      */
     static String environment(Path file) {
         step(file, "+0");

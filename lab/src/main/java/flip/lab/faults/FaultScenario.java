@@ -29,8 +29,8 @@ import java.util.function.IntFunction;
  * @param noticed shortest silence of the client that counts
  * @param length approximate length of a run
  * @param moreStableThanOthers whether flip must have less than a tenth of the moves of keepalived
- * @param alone whether no other cell may be measured at the same time, because the limits are tens
- *     of milliseconds, or because the cell keeps the machine busy
+ * @param alone whether no other cell may be measured at the same time, because the limits are tens of milliseconds, or
+ *     because the cell keeps the machine busy
  */
 record FaultScenario(
         String name,
@@ -73,9 +73,7 @@ record FaultScenario(
     Duration estimate(Set<Setup> measured, int times) {
         int all = times * variants;
         long programs = setups.stream().filter(measured::contains).count();
-        Duration starts =
-                Duration.ofSeconds(6)
-                        .multipliedBy((all + ScenarioRunner.RUNS - 1) / ScenarioRunner.RUNS);
+        Duration starts = Duration.ofSeconds(6).multipliedBy((all + ScenarioRunner.RUNS - 1) / ScenarioRunner.RUNS);
         return length.multipliedBy(all).plus(starts).multipliedBy(programs);
     }
 
@@ -190,13 +188,12 @@ record FaultScenario(
         }
 
         FaultScenario faults(IntFunction<Injection> fault) {
-            Duration length =
-                    timings.pingTimeout()
-                            .plus(timings.guard())
-                            .multipliedBy(2)
-                            .plus(timings.gossipInterval().multipliedBy(4))
-                            .plus(Duration.ofSeconds(2))
-                            .plus(extra);
+            Duration length = timings.pingTimeout()
+                    .plus(timings.guard())
+                    .multipliedBy(2)
+                    .plus(timings.gossipInterval().multipliedBy(4))
+                    .plus(Duration.ofSeconds(2))
+                    .plus(extra);
             return new FaultScenario(
                     name,
                     about,

@@ -15,9 +15,7 @@ record FaultyScripts() implements Preparation {
     enum Trouble {
         SLOW("sleep 0.2", "each script takes 0.2 s longer"),
         FAILING("rm -f \"$trouble\"; exit 1", "the first run of each script fails"),
-        HANGING(
-                "rm -f \"$trouble\"; sleep 1000",
-                "the first run of each script hangs until it is ended after 2 s");
+        HANGING("rm -f \"$trouble\"; sleep 1000", "the first run of each script hangs until it is ended after 2 s");
 
         private final String shell;
         private final String words;
@@ -34,8 +32,7 @@ record FaultyScripts() implements Preparation {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private static final String TEXT =
-            """
+    private static final String TEXT = """
             #!/bin/sh
             # What a fault has a script do first is in a file of the server's and the event's name.
             trouble="%s/trouble-$FLIP_SERVER-$FLIP_EVENT"
@@ -56,11 +53,8 @@ record FaultyScripts() implements Preparation {
     private static Path write(Path folder, String name) {
         Path shipped = Repository.root().resolve("scripts").resolve(name);
         try {
-            Path script =
-                    Files.writeString(
-                            folder.resolve("troubled-" + name), TEXT.formatted(folder, shipped));
-            return Files.setPosixFilePermissions(
-                    script, PosixFilePermissions.fromString("rwxr-xr-x"));
+            Path script = Files.writeString(folder.resolve("troubled-" + name), TEXT.formatted(folder, shipped));
+            return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

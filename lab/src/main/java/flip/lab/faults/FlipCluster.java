@@ -45,8 +45,8 @@ final class FlipCluster implements SystemUnderTest {
     }
 
     /**
-     * Configuration of the cluster: the documented one if that has the right size. Otherwise each
-     * server carries the addresses.
+     * Configuration of the cluster: the documented one if that has the right size. Otherwise each server carries the
+     * addresses.
      */
     private static ClusterFile file(Laboratory lab, FaultScenario scenario) {
         if (scenario.size().isDocumented()) {
@@ -76,8 +76,7 @@ final class FlipCluster implements SystemUnderTest {
     @Override
     public void start(String server) {
         String shell = preparation.shell(agents, server);
-        running.put(
-                server, shell.isEmpty() ? agents.start(server) : agents.startAfter(server, shell));
+        running.put(server, shell.isEmpty() ? agents.start(server) : agents.startAfter(server, shell));
     }
 
     @Override
@@ -141,7 +140,8 @@ final class FlipCluster implements SystemUnderTest {
     private boolean saysThatAllAreUp(String server) {
         return says(
                 server,
-                status -> servers().stream().allMatch(each -> status.stateOf(each).equals("up")));
+                status ->
+                        servers().stream().allMatch(each -> status.stateOf(each).equals("up")));
     }
 
     boolean says(String server, Predicate<AgentStatus> what) {
@@ -155,11 +155,10 @@ final class FlipCluster implements SystemUnderTest {
     @Override
     public String diagnostics() {
         StringBuilder text = new StringBuilder();
-        running.forEach(
-                (server, agent) -> {
-                    text.append("--- ").append(server).append('\n');
-                    agent.lines().forEach(line -> text.append(line).append('\n'));
-                });
+        running.forEach((server, agent) -> {
+            text.append("--- ").append(server).append('\n');
+            agent.lines().forEach(line -> text.append(line).append('\n'));
+        });
         return text.toString();
     }
 

@@ -39,13 +39,12 @@ final class HostFaultScenarios {
                 .prepared(new SmallDisk())
                 .settling(SettleLimit.RESTART)
                 .wanting(Requirement.sum(Metric.MOVES, 0))
-                .fault(
-                        Injection.ofNoConsequence(
-                                        testbed -> SmallDisk.fill(testbed, Contender.OWNER),
-                                        testbed -> SmallDisk.free(testbed, Contender.OWNER))
-                                .with(
-                                        testbed -> testbed.crash(List.of(arbiter(testbed))),
-                                        testbed -> testbed.boot(List.of(arbiter(testbed)))));
+                .fault(Injection.ofNoConsequence(
+                                testbed -> SmallDisk.fill(testbed, Contender.OWNER),
+                                testbed -> SmallDisk.free(testbed, Contender.OWNER))
+                        .with(
+                                testbed -> testbed.crash(List.of(arbiter(testbed))),
+                                testbed -> testbed.boot(List.of(arbiter(testbed)))));
     }
 
     private static Host arbiter(Testbed testbed) {
@@ -62,13 +61,12 @@ final class HostFaultScenarios {
                 .timings(scale.timings())
                 .prepared(new SmallDisk())
                 .settling(SettleLimit.RESTART)
-                .fault(
-                        Injection.untilReplaced(
-                                        testbed -> testbed.crash(List.of(testbed.owner())),
-                                        testbed -> testbed.boot(List.of(testbed.owner())))
-                                .with(
-                                        testbed -> SmallDisk.fill(testbed, other(testbed)),
-                                        testbed -> SmallDisk.free(testbed, other(testbed))));
+                .fault(Injection.untilReplaced(
+                                testbed -> testbed.crash(List.of(testbed.owner())),
+                                testbed -> testbed.boot(List.of(testbed.owner())))
+                        .with(
+                                testbed -> SmallDisk.fill(testbed, other(testbed)),
+                                testbed -> SmallDisk.free(testbed, other(testbed))));
     }
 
     private static FaultScenario fullAndTerminated(Scale scale) {
@@ -80,13 +78,12 @@ final class HostFaultScenarios {
                 .prepared(new SmallDisk())
                 .settling(SettleLimit.LOST_DISK)
                 .wanting(Requirement.worst(Metric.REPLACED, scale.detectionMillis()))
-                .fault(
-                        Injection.untilReplaced(
-                                        testbed -> testbed.subject().stop(testbed.owner().name()),
-                                        testbed -> testbed.subject().start(testbed.owner().name()))
-                                .with(
-                                        testbed -> SmallDisk.fill(testbed, Contender.OWNER),
-                                        testbed -> {}));
+                .fault(Injection.untilReplaced(
+                                testbed ->
+                                        testbed.subject().stop(testbed.owner().name()),
+                                testbed ->
+                                        testbed.subject().start(testbed.owner().name()))
+                        .with(testbed -> SmallDisk.fill(testbed, Contender.OWNER), testbed -> {}));
     }
 
     private static String other(Testbed testbed) {
@@ -104,11 +101,10 @@ final class HostFaultScenarios {
                 .wanting(Requirement.sum(Metric.MOVES, 0))
                 .taking(Duration.ofSeconds(5))
                 .settling(SettleLimit.RESTART)
-                .fault(
-                        new Injection(
-                                testbed -> testbed.crash(List.of(arbiter(testbed))),
-                                SlowDisk::stall,
-                                testbed -> testbed.boot(List.of(arbiter(testbed)))));
+                .fault(new Injection(
+                        testbed -> testbed.crash(List.of(arbiter(testbed))),
+                        SlowDisk::stall,
+                        testbed -> testbed.boot(List.of(arbiter(testbed)))));
     }
 
     private static FaultScenario stepped(Scale scale, String by, String words) {
@@ -119,10 +115,8 @@ final class HostFaultScenarios {
                                 + " by a day, and back after 3 (L + g).")
                 .timings(scale.timings())
                 .prepared(new FakeClock())
-                .fault(
-                        Injection.ofNoConsequence(
-                                testbed -> FakeClock.step(testbed, by),
-                                testbed -> FakeClock.step(testbed, "+0")));
+                .fault(Injection.ofNoConsequence(
+                        testbed -> FakeClock.step(testbed, by), testbed -> FakeClock.step(testbed, "+0")));
     }
 
     /** Cells with one kind of trouble of scripts, during the faults that start most scripts. */
@@ -131,62 +125,38 @@ final class HostFaultScenarios {
         return List.of(
                 troubled(scale, name + "crash", "The owner's host crashes", trouble)
                         .settling(SettleLimit.SCRIPTS)
-                        .fault(
-                                with(
-                                        trouble,
-                                        Injection.untilReplaced(
-                                                testbed -> testbed.crash(List.of(testbed.owner())),
-                                                testbed ->
-                                                        testbed.boot(List.of(testbed.owner()))))),
+                        .fault(with(
+                                trouble,
+                                Injection.untilReplaced(
+                                        testbed -> testbed.crash(List.of(testbed.owner())),
+                                        testbed -> testbed.boot(List.of(testbed.owner()))))),
                 troubled(scale, name + "terminated", "The owner's agent gets a SIGTERM", trouble)
                         .settling(SettleLimit.SCRIPTS)
-                        .fault(
-                                with(
-                                        trouble,
-                                        Injection.untilReplaced(
-                                                testbed ->
-                                                        testbed.subject()
-                                                                .stop(testbed.owner().name()),
-                                                testbed ->
-                                                        testbed.subject()
-                                                                .start(testbed.owner().name())))),
-                troubled(
-                                scale,
-                                name + "isolated",
-                                "The owner is cut off from the other servers",
-                                trouble)
+                        .fault(with(
+                                trouble,
+                                Injection.untilReplaced(
+                                        testbed -> testbed.subject()
+                                                .stop(testbed.owner().name()),
+                                        testbed -> testbed.subject()
+                                                .start(testbed.owner().name())))),
+                troubled(scale, name + "isolated", "The owner is cut off from the other servers", trouble)
                         .settling(SettleLimit.SCRIPTS)
-                        .allowing(
-                                setup ->
-                                        setup.isStop()
-                                                ? whenCutOff(scale, trouble)
-                                                : AllowedOverlap.WHILE_CUT_OFF)
-                        .fault(
-                                with(
-                                        trouble,
-                                        Injection.untilReplaced(
-                                                testbed ->
-                                                        testbed.segment()
-                                                                .cut(
-                                                                        List.of(testbed.owner()),
-                                                                        testbed.others(
-                                                                                testbed.owner())),
-                                                testbed -> testbed.segment().heal()))));
+                        .allowing(setup -> setup.isStop() ? whenCutOff(scale, trouble) : AllowedOverlap.WHILE_CUT_OFF)
+                        .fault(with(
+                                trouble,
+                                Injection.untilReplaced(
+                                        testbed -> testbed.segment()
+                                                .cut(List.of(testbed.owner()), testbed.others(testbed.owner())),
+                                        testbed -> testbed.segment().heal()))));
     }
 
-    /**
-     * Allowance for an owner that is cut off. A slow {@code down} is no excuse if it still fits
-     * into the guard.
-     */
+    /** Allowance for an owner that is cut off. A slow {@code down} is no excuse if it still fits into the guard. */
     private static AllowedOverlap whenCutOff(Scale scale, Trouble trouble) {
         boolean fits = scale.timings().guard().compareTo(SLOW_DOWN) > 0;
-        return trouble == Trouble.SLOW && fits
-                ? AllowedOverlap.NOTHING
-                : AllowedOverlap.UNTIL_LOWERED;
+        return trouble == Trouble.SLOW && fits ? AllowedOverlap.NOTHING : AllowedOverlap.UNTIL_LOWERED;
     }
 
-    private static FaultScenario.Builder troubled(
-            Scale scale, String name, String about, Trouble trouble) {
+    private static FaultScenario.Builder troubled(Scale scale, String name, String about, Trouble trouble) {
         return FaultScenario.named(name, about + ", and " + trouble.words() + ".")
                 .timings(scale.timings())
                 .only(Setup.FREEZE_SCRIPTS, Setup.STOP_SCRIPTS)

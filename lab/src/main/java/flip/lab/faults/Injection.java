@@ -9,19 +9,15 @@ import java.util.function.Consumer;
  *
  * @param begin begins the fault, at one moment
  * @param last waits until the fault is to end
- * @param end ends the fault. From then on everything is as before, or will be when the started
- *     programs are there
+ * @param end ends the fault. From then on everything is as before, or will be when the started programs are there
  */
 record Injection(Consumer<Testbed> begin, Consumer<Testbed> last, Consumer<Testbed> end) {
     /** Fault that lasts until others have the addresses of the owner. */
     static Injection untilReplaced(Consumer<Testbed> begin, Consumer<Testbed> end) {
-        return new Injection(
-                begin, testbed -> testbed.passUntilReplaced(List.of(testbed.owner())), end);
+        return new Injection(begin, testbed -> testbed.passUntilReplaced(List.of(testbed.owner())), end);
     }
 
-    /**
-     * Fault after which nothing should move. It lasts three times as long as a takeover would need.
-     */
+    /** Fault after which nothing should move. It lasts three times as long as a takeover would need. */
     static Injection ofNoConsequence(Consumer<Testbed> begin, Consumer<Testbed> end) {
         return new Injection(begin, testbed -> testbed.passDetections(3), end);
     }

@@ -2,8 +2,7 @@ package flip.lab.faults;
 
 /** Text above the sections of the page: what the numbers mean, and what they do not cover. */
 final class Introduction {
-    static final String TEXT =
-            """
+    static final String TEXT = """
             # The fault matrix
 
             `bin/faults` does each of these faults to real clusters, and measures what happens. The command writes this page, one

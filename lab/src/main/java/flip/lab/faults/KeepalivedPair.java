@@ -28,9 +28,7 @@ final class KeepalivedPair implements SystemUnderTest {
         return keepalived.period();
     }
 
-    /**
-     * Longest master-down interval of VRRP: three periods, and the skew, which is less than one.
-     */
+    /** Longest master-down interval of VRRP: three periods, and the skew, which is less than one. */
     @Override
     public Duration detection() {
         return keepalived.period().multipliedBy(4);
@@ -61,12 +59,12 @@ final class KeepalivedPair implements SystemUnderTest {
             case DRIVER -> List.of();
             case ALL -> lab.host(server).namespace().processes();
             case AGENT, AGENT_AND_DRIVER ->
-                    Stream.concat(
-                                    Stream.of(daemon.pid()),
-                                    ProcessHandle.of(daemon.pid()).stream()
-                                            .flatMap(ProcessHandle::descendants)
-                                            .map(child -> Math.toIntExact(child.pid())))
-                            .toList();
+                Stream.concat(
+                                Stream.of(daemon.pid()),
+                                ProcessHandle.of(daemon.pid()).stream()
+                                        .flatMap(ProcessHandle::descendants)
+                                        .map(child -> Math.toIntExact(child.pid())))
+                        .toList();
         };
     }
 

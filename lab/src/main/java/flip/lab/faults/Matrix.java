@@ -69,7 +69,9 @@ public final class Matrix {
     }
 
     private List<FaultScenario> scenarios() {
-        return FaultScenarios.all(options.scale()).stream().filter(options::wants).toList();
+        return FaultScenarios.all(options.scale()).stream()
+                .filter(options::wants)
+                .toList();
     }
 
     private void list() {
@@ -82,7 +84,9 @@ public final class Matrix {
                     "%-34s %3d runs of %d setups, about %s%n",
                     scenario.name(),
                     runs * scenario.variants(),
-                    scenario.setups().stream().filter(options.setups()::contains).count(),
+                    scenario.setups().stream()
+                            .filter(options.setups()::contains)
+                            .count(),
                     minutes(length));
         }
         out.println("all: about " + minutes(all));
@@ -101,13 +105,13 @@ public final class Matrix {
     private int measureAll() {
         progress.println("phases of the faults grow from seed " + seed);
         List<FaultScenario> all = FaultScenarios.all(options.scale());
-        Page page =
-                new Page(
-                        options.out(),
-                        Introduction.TEXT,
-                        all.stream().map(FaultScenario::name).toList());
+        Page page = new Page(
+                options.out(),
+                Introduction.TEXT,
+                all.stream().map(FaultScenario::name).toList());
         Set<Setup> setups = setups();
-        List<FaultScenario> wanted = scenarios().stream().filter(this::isToMeasure).toList();
+        List<FaultScenario> wanted =
+                scenarios().stream().filter(this::isToMeasure).toList();
         measure(wanted, setups, page);
         out.println(wanted.size() + " cells, " + violations.size() + " violations");
         violations.forEach(each -> out.println("- " + each));
@@ -123,20 +127,16 @@ public final class Matrix {
     }
 
     private void measure(List<FaultScenario> scenarios, Set<Setup> setups, Page page) {
-        scenarios.stream()
-                .filter(FaultScenario::alone)
-                .forEach(scenario -> measure(scenario, setups, page));
+        scenarios.stream().filter(FaultScenario::alone).forEach(scenario -> measure(scenario, setups, page));
         measureBesideEachOther(
                 scenarios.stream().filter(scenario -> !scenario.alone()).toList(), setups, page);
     }
 
-    private void measureBesideEachOther(
-            List<FaultScenario> scenarios, Set<Setup> setups, Page page) {
+    private void measureBesideEachOther(List<FaultScenario> scenarios, Set<Setup> setups, Page page) {
         ExecutorService workers = Executors.newFixedThreadPool(options.atATime());
         try {
             List<Future<?>> all = new ArrayList<>();
-            scenarios.forEach(
-                    scenario -> all.add(workers.submit(() -> measure(scenario, setups, page))));
+            scenarios.forEach(scenario -> all.add(workers.submit(() -> measure(scenario, setups, page))));
             for (Future<?> each : all) {
                 each.get();
             }
@@ -176,14 +176,9 @@ public final class Matrix {
     }
 
     private void measure(FaultScenario scenario, Set<Setup> setups, Page page) {
-        ScenarioSection section =
-                new ScenarioRunner(
-                                scenario,
-                                setups,
-                                seed,
-                                Repository.root().resolve("lab/target/faults"),
-                                progress)
-                        .measure(options.runsOf(scenario));
+        ScenarioSection section = new ScenarioRunner(
+                        scenario, setups, seed, Repository.root().resolve("lab/target/faults"), progress)
+                .measure(options.runsOf(scenario));
         write(scenario, section, page);
     }
 
@@ -195,9 +190,7 @@ public final class Matrix {
             return;
         }
         LocalDate today = LocalDate.now(ZoneId.systemDefault());
-        String text =
-                section.markdown(
-                        today, Runtime.getRuntime().availableProcessors(), atATime(scenario));
+        String text = section.markdown(today, Runtime.getRuntime().availableProcessors(), atATime(scenario));
         page.replace(scenario.name(), text);
         out.println("## " + scenario.name() + "\n\n" + text);
     }

@@ -30,25 +30,19 @@ final class MatrixOptions {
     private static final int MAX_RUNS = 1000;
     private static final int MAX_PARALLEL_CELLS = 16;
 
-    @Option(
-            names = "--list",
-            description = "Lists the selected cells, and about how long each takes.")
+    @Option(names = "--list", description = "Lists the selected cells, and about how long each takes.")
     private boolean list;
 
     @Option(names = "--cell", paramLabel = "NAME", description = "A cell to measure. Default: all.")
     private List<String> scenarios = new ArrayList<>();
 
-    @Option(
-            names = "--runs",
-            paramLabel = "N",
-            description = "Runs of each cell. Default: 20 or 5.")
+    @Option(names = "--runs", paramLabel = "N", description = "Runs of each cell. Default: 20 or 5.")
     private Optional<Integer> runs = Optional.empty();
 
     @Option(
             names = "--only",
             paramLabel = "SETUP",
-            description =
-                    "flip, keepalived, freeze-scripts, freeze-driver, stop-scripts or stop-driver.")
+            description = "flip, keepalived, freeze-scripts, freeze-driver, stop-scripts or stop-driver.")
     private List<String> setupNames = new ArrayList<>();
 
     @Option(names = "--quick", description = "Runs each cell once, at short timings.")
@@ -125,12 +119,7 @@ final class MatrixOptions {
     }
 
     private static void checkRange(String option, int value, int max) {
-        checkArgument(
-                value >= 1 && value <= max,
-                "%s needs a number from 1 to %s, not %s",
-                option,
-                max,
-                value);
+        checkArgument(value >= 1 && value <= max, "%s needs a number from 1 to %s, not %s", option, max, value);
     }
 
     boolean help() {
@@ -154,9 +143,7 @@ final class MatrixOptions {
     }
 
     Set<Setup> setups() {
-        return Arrays.stream(Setup.values())
-                .filter(this::isSelected)
-                .collect(Sets.toImmutableEnumSet());
+        return Arrays.stream(Setup.values()).filter(this::isSelected).collect(Sets.toImmutableEnumSet());
     }
 
     private boolean isSelected(Setup setup) {

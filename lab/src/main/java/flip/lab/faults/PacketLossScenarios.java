@@ -11,9 +11,7 @@ final class PacketLossScenarios {
     /** Shortest silence that counts. With 30 % loss each way, shorter ones happen by chance. */
     private static final Duration MIN_OUTAGE = Duration.ofMillis(200);
 
-    /**
-     * Shortest silence that counts with 20 addresses and five servers, which are asked every 25 ms.
-     */
+    /** Shortest silence that counts with 20 addresses and five servers, which are asked every 25 ms. */
     private static final Duration MIN_OUTAGE_OF_MANY = Duration.ofMillis(60);
 
     private static final int MAX_PERCENT = 30;
@@ -24,25 +22,23 @@ final class PacketLossScenarios {
         List<FaultScenario> scenarios = new ArrayList<>();
         scenarios.add(twoOfFive(scale));
         for (int percent = 10; percent <= MAX_PERCENT; percent += 10) {
-            FaultScenario.Builder scenario =
-                    loss(percent + " % loss", percent, scale)
-                            .timings(scale.timings())
-                            .only(Setup.FREEZE_SCRIPTS, Setup.STOP_DRIVER)
-                            .besideKeepalived();
+            FaultScenario.Builder scenario = loss(percent + " % loss", percent, scale)
+                    .timings(scale.timings())
+                    .only(Setup.FREEZE_SCRIPTS, Setup.STOP_DRIVER)
+                    .besideKeepalived();
             if (scale.equals(Scale.WHOLE)) {
                 scenario.wanting(Requirement.sum(Metric.MOVES, percent == MAX_PERCENT ? 1 : 0));
             }
             scenarios.add(scenario.fault(lossy(percent, scale)));
         }
         for (int percent = 10; percent <= MAX_PERCENT; percent += 10) {
-            scenarios.add(
-                    loss(percent + " % loss, shortest timings", percent, scale)
-                            .timings(Timings.SHORTEST)
-                            .only(Setup.STOP_DRIVER)
-                            .besideKeepalived()
-                            .alone()
-                            .moreStableThanOthers()
-                            .fault(lossy(percent, scale)));
+            scenarios.add(loss(percent + " % loss, shortest timings", percent, scale)
+                    .timings(Timings.SHORTEST)
+                    .only(Setup.STOP_DRIVER)
+                    .besideKeepalived()
+                    .alone()
+                    .moreStableThanOthers()
+                    .fault(lossy(percent, scale)));
         }
         return scenarios;
     }
@@ -57,11 +53,7 @@ final class PacketLossScenarios {
                                 + " s in each run. Silences of the client count from "
                                 + MIN_OUTAGE.toMillis()
                                 + " ms on.")
-                .allowing(
-                        setup ->
-                                setup.isStop()
-                                        ? AllowedOverlap.NOTHING
-                                        : AllowedOverlap.WHILE_CUT_OFF)
+                .allowing(setup -> setup.isStop() ? AllowedOverlap.NOTHING : AllowedOverlap.WHILE_CUT_OFF)
                 .noticing(MIN_OUTAGE)
                 .taking(scale.lossLength());
     }
@@ -90,11 +82,10 @@ final class PacketLossScenarios {
                 .noticing(MIN_OUTAGE_OF_MANY)
                 .wanting(Setup.FREEZE_DRIVER, replacedInTime(scale))
                 .wanting(Setup.STOP_DRIVER, replacedInTime(scale))
-                .fault(
-                        new Injection(
-                                testbed -> testbed.crash(two(testbed)),
-                                testbed -> testbed.passUntilReplaced(two(testbed)),
-                                testbed -> testbed.boot(two(testbed))));
+                .fault(new Injection(
+                        testbed -> testbed.crash(two(testbed)),
+                        testbed -> testbed.passUntilReplaced(two(testbed)),
+                        testbed -> testbed.boot(two(testbed))));
     }
 
     private static Requirement replacedInTime(Scale scale) {

@@ -26,19 +26,13 @@ final class PartitionScenarios {
                 replaced(
                                 scale,
                                 "isolated",
-                                "The owner is cut off from all servers and from the client. Its"
-                                        + " link stays up.")
+                                "The owner is cut off from all servers and from the client. Its" + " link stays up.")
                         .runs(20)
-                        .fault(
-                                cutOff(
-                                        testbed ->
-                                                testbed.withClient(
-                                                        testbed.others(testbed.owner())))),
+                        .fault(cutOff(testbed -> testbed.withClient(testbed.others(testbed.owner())))),
                 replaced(
                                 scale,
                                 "isolated from the servers",
-                                "The owner is cut off from the other servers. The client reaches"
-                                        + " all of them.")
+                                "The owner is cut off from the other servers. The client reaches" + " all of them.")
                         .runs(20)
                         .fault(cutOff(testbed -> testbed.others(testbed.owner()))),
                 filtered(scale));
@@ -49,11 +43,7 @@ final class PartitionScenarios {
         return FaultScenario.named(name, about + " The cut heals when others have taken over.")
                 .timings(scale.timings())
                 .besideKeepalived()
-                .allowing(
-                        setup ->
-                                setup.isStop()
-                                        ? AllowedOverlap.NOTHING
-                                        : AllowedOverlap.WHILE_CUT_OFF)
+                .allowing(setup -> setup.isStop() ? AllowedOverlap.NOTHING : AllowedOverlap.WHILE_CUT_OFF)
                 .wanting(RIGHT);
     }
 
@@ -74,15 +64,10 @@ final class PartitionScenarios {
                 .runs(20)
                 .allowing(PartitionScenarios::untilYield)
                 .wanting(RIGHT)
-                .fault(
-                        Injection.untilReplaced(
-                                testbed ->
-                                        testbed.segment()
-                                                .filterUdp(
-                                                        List.of(testbed.owner()),
-                                                        testbed.others(testbed.owner()),
-                                                        AGENTS_PORT),
-                                PartitionScenarios::heal));
+                .fault(Injection.untilReplaced(
+                        testbed -> testbed.segment()
+                                .filterUdp(List.of(testbed.owner()), testbed.others(testbed.owner()), AGENTS_PORT),
+                        PartitionScenarios::heal));
     }
 
     /** Allowance for an owner that can still hear the announcements of its successor. */
@@ -92,50 +77,28 @@ final class PartitionScenarios {
 
     static List<FaultScenario> more(Scale scale) {
         List<FaultScenario> scenarios = new ArrayList<>();
-        scenarios.add(
-                replaced(
-                                scale,
-                                "cable pulled",
-                                "The owner's cable is pulled. The owner sees that its link is"
-                                        + " down.")
-                        .fault(
-                                Injection.untilReplaced(
-                                        testbed -> testbed.segment().pullCable(testbed.owner()),
-                                        testbed -> testbed.segment().plugCable(testbed.owner()))));
-        scenarios.add(
-                replaced(
-                                scale,
-                                "only heard",
-                                "The other servers hear the owner, but it hears none of them. (A"
-                                        + " backup of keepalived takes nothing while it hears its"
-                                        + " master, so there is nothing to measure.)")
-                        .only(
-                                Setup.FREEZE_SCRIPTS,
-                                Setup.FREEZE_DRIVER,
-                                Setup.STOP_SCRIPTS,
-                                Setup.STOP_DRIVER)
-                        .fault(
-                                Injection.untilReplaced(
-                                        testbed ->
-                                                testbed.segment()
-                                                        .onlyHeard(
-                                                                testbed.owner(),
-                                                                testbed.others(testbed.owner())),
-                                        PartitionScenarios::heal)));
-        scenarios.add(
-                replaced(
-                                scale,
-                                "only hearing",
-                                "The owner hears the other servers, but none of them hears it.")
-                        .allowing(PartitionScenarios::untilYield)
-                        .fault(
-                                Injection.untilReplaced(
-                                        testbed ->
-                                                testbed.segment()
-                                                        .onlyHearing(
-                                                                testbed.owner(),
-                                                                testbed.others(testbed.owner())),
-                                        PartitionScenarios::heal)));
+        scenarios.add(replaced(
+                        scale,
+                        "cable pulled",
+                        "The owner's cable is pulled. The owner sees that its link is" + " down.")
+                .fault(Injection.untilReplaced(
+                        testbed -> testbed.segment().pullCable(testbed.owner()),
+                        testbed -> testbed.segment().plugCable(testbed.owner()))));
+        scenarios.add(replaced(
+                        scale,
+                        "only heard",
+                        "The other servers hear the owner, but it hears none of them. (A"
+                                + " backup of keepalived takes nothing while it hears its"
+                                + " master, so there is nothing to measure.)")
+                .only(Setup.FREEZE_SCRIPTS, Setup.FREEZE_DRIVER, Setup.STOP_SCRIPTS, Setup.STOP_DRIVER)
+                .fault(Injection.untilReplaced(
+                        testbed -> testbed.segment().onlyHeard(testbed.owner(), testbed.others(testbed.owner())),
+                        PartitionScenarios::heal)));
+        scenarios.add(replaced(scale, "only hearing", "The owner hears the other servers, but none of them hears it.")
+                .allowing(PartitionScenarios::untilYield)
+                .fault(Injection.untilReplaced(
+                        testbed -> testbed.segment().onlyHearing(testbed.owner(), testbed.others(testbed.owner())),
+                        PartitionScenarios::heal)));
         scenarios.add(half(scale));
         scenarios.add(minority(scale));
         scenarios.add(total(scale));
@@ -155,15 +118,12 @@ final class PartitionScenarios {
                 .size(5, 5)
                 .timings(scale.timings())
                 .wanting(Requirement.sum(Metric.MOVES, 0))
-                .fault(
-                        Injection.ofNoConsequence(
-                                testbed ->
-                                        testbed.segment()
-                                                .cut(
-                                                        List.of(testbed.owner()),
-                                                        testbed.others(testbed.owner())
-                                                                .subList(0, 2)),
-                                PartitionScenarios::heal));
+                .fault(Injection.ofNoConsequence(
+                        testbed -> testbed.segment()
+                                .cut(
+                                        List.of(testbed.owner()),
+                                        testbed.others(testbed.owner()).subList(0, 2)),
+                        PartitionScenarios::heal));
     }
 
     private static FaultScenario minority(Scale scale) {
@@ -173,27 +133,17 @@ final class PartitionScenarios {
                                 + " cut heals when others have taken over.")
                 .size(5, 5)
                 .timings(scale.timings())
-                .allowing(
-                        setup ->
-                                setup.isStop()
-                                        ? AllowedOverlap.NOTHING
-                                        : AllowedOverlap.WHILE_CUT_OFF)
+                .allowing(setup -> setup.isStop() ? AllowedOverlap.NOTHING : AllowedOverlap.WHILE_CUT_OFF)
                 .wanting(RIGHT)
-                .fault(
-                        new Injection(
-                                testbed -> {
-                                    List<Host> others = testbed.others(testbed.owner());
-                                    testbed.segment()
-                                            .cut(
-                                                    List.of(testbed.owner(), others.get(0)),
-                                                    others.subList(1, others.size()));
-                                },
-                                testbed ->
-                                        testbed.passUntilReplaced(
-                                                List.of(
-                                                        testbed.owner(),
-                                                        testbed.others(testbed.owner()).get(0))),
-                                PartitionScenarios::heal));
+                .fault(new Injection(
+                        testbed -> {
+                            List<Host> others = testbed.others(testbed.owner());
+                            testbed.segment()
+                                    .cut(List.of(testbed.owner(), others.get(0)), others.subList(1, others.size()));
+                        },
+                        testbed -> testbed.passUntilReplaced(List.of(
+                                testbed.owner(), testbed.others(testbed.owner()).get(0))),
+                        PartitionScenarios::heal));
     }
 
     private static FaultScenario total(Scale scale) {
@@ -211,11 +161,8 @@ final class PartitionScenarios {
                 .wanting(Setup.FREEZE_SCRIPTS, Requirement.sum(Metric.MOVES, 0))
                 .wanting(Setup.FREEZE_DRIVER, Requirement.sum(Metric.MOVES, 0))
                 .wanting(RIGHT)
-                .fault(
-                        Injection.lasting(
-                                length,
-                                testbed -> testbed.segment().partition(testbed.servers()),
-                                PartitionScenarios::heal));
+                .fault(Injection.lasting(
+                        length, testbed -> testbed.segment().partition(testbed.servers()), PartitionScenarios::heal));
     }
 
     private static FaultScenario flapping(Scale scale) {
@@ -229,11 +176,7 @@ final class PartitionScenarios {
                                 + " ms.")
                 .timings(scale.timings())
                 .besideKeepalived()
-                .allowing(
-                        setup ->
-                                setup.isStop()
-                                        ? AllowedOverlap.NOTHING
-                                        : AllowedOverlap.WHILE_CUT_OFF)
+                .allowing(setup -> setup.isStop() ? AllowedOverlap.NOTHING : AllowedOverlap.WHILE_CUT_OFF)
                 .taking(FLAP_DOWN.plus(FLAP_UP).multipliedBy(FLAPS))
                 .fault(new Injection(testbed -> {}, PartitionScenarios::flap, testbed -> {}));
     }
@@ -251,37 +194,27 @@ final class PartitionScenarios {
         }
     }
 
-    /**
-     * Cell that cuts each link of a cluster alone. Messages still arrive through the other servers.
-     */
+    /** Cell that cuts each link of a cluster alone. Messages still arrive through the other servers. */
     private static FaultScenario links(Scale scale, int servers, boolean bothWays) {
         int ordered = servers * (servers - 1);
-        FaultScenario.Builder scenario =
-                FaultScenario.named(
-                                "link cut "
-                                        + (bothWays ? "both ways" : "one way")
-                                        + ", "
-                                        + servers
-                                        + " servers",
-                                "Each link between two of "
-                                        + servers
-                                        + " servers is cut "
-                                        + (bothWays ? "both ways" : "in each direction")
-                                        + ", one at a time, for 3 (L + g). Nothing should move."
-                                        + " Timings are short, because there are many links.")
-                        .size(servers, servers == 3 ? 2 : servers)
-                        .timings(scale.linkTimings())
-                        .variants(bothWays ? ordered / 2 : ordered)
-                        .wanting(Requirement.sum(Metric.MOVES, 0));
+        FaultScenario.Builder scenario = FaultScenario.named(
+                        "link cut " + (bothWays ? "both ways" : "one way") + ", " + servers + " servers",
+                        "Each link between two of "
+                                + servers
+                                + " servers is cut "
+                                + (bothWays ? "both ways" : "in each direction")
+                                + ", one at a time, for 3 (L + g). Nothing should move."
+                                + " Timings are short, because there are many links.")
+                .size(servers, servers == 3 ? 2 : servers)
+                .timings(scale.linkTimings())
+                .variants(bothWays ? ordered / 2 : ordered)
+                .wanting(Requirement.sum(Metric.MOVES, 0));
         if (servers > 3) {
             // A dozen agents that start at the same time would be a fault of their own.
             scenario.alone();
         }
         return scenario.faults(
-                run ->
-                        Injection.ofNoConsequence(
-                                testbed -> cutLink(testbed, run, bothWays),
-                                PartitionScenarios::heal));
+                run -> Injection.ofNoConsequence(testbed -> cutLink(testbed, run, bothWays), PartitionScenarios::heal));
     }
 
     private static void cutLink(Testbed testbed, int run, boolean bothWays) {

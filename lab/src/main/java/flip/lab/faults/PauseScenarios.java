@@ -20,32 +20,25 @@ final class PauseScenarios {
 
     static List<FaultScenario> all(Scale scale) {
         List<FaultScenario> scenarios = new ArrayList<>();
-        scenarios.add(
-                FaultScenario.named(
-                                "agent stopped",
-                                "The owner's agent is paused (SIGSTOP) until others have taken"
-                                        + " over.")
-                        .timings(scale.timings())
-                        .besideKeepalived()
-                        .allowing(CrashScenarios::unlessDriven)
-                        .fault(untilReplaced(AGENT)));
+        scenarios.add(FaultScenario.named(
+                        "agent stopped", "The owner's agent is paused (SIGSTOP) until others have taken" + " over.")
+                .timings(scale.timings())
+                .besideKeepalived()
+                .allowing(CrashScenarios::unlessDriven)
+                .fault(untilReplaced(AGENT)));
         scenarios.add(driverStopped(scale));
-        scenarios.add(
-                FaultScenario.named(
-                                "agent and driver stopped",
-                                "The owner's agent and its driver are paused until others have"
-                                        + " taken over.")
-                        .timings(scale.timings())
-                        .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)
-                        .allowing(setup -> AllowedOverlap.FENCED)
-                        .fault(untilReplaced(AGENT_AND_DRIVER)));
+        scenarios.add(FaultScenario.named(
+                        "agent and driver stopped",
+                        "The owner's agent and its driver are paused until others have" + " taken over.")
+                .timings(scale.timings())
+                .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)
+                .allowing(setup -> AllowedOverlap.FENCED)
+                .fault(untilReplaced(AGENT_AND_DRIVER)));
         for (Duration length : List.of(SHORT, LONG)) {
-            scenarios.add(
-                    pause(scale, "server", "All of the owner's processes", length)
-                            .fault(paused(length, testbed -> List.of(testbed.owner()))));
-            scenarios.add(
-                    pause(scale, "all servers", "All processes of all servers", length)
-                            .fault(paused(length, Testbed::servers)));
+            scenarios.add(pause(scale, "server", "All of the owner's processes", length)
+                    .fault(paused(length, testbed -> List.of(testbed.owner()))));
+            scenarios.add(pause(scale, "all servers", "All processes of all servers", length)
+                    .fault(paused(length, Testbed::servers)));
         }
         return scenarios;
     }
@@ -66,15 +59,13 @@ final class PauseScenarios {
                 .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)
                 .allowing(setup -> AllowedOverlap.FENCED)
                 .taking(LONG)
-                .fault(
-                        Injection.lasting(
-                                LONG,
-                                testbed -> testbed.pause(List.of(testbed.owner()), DRIVER),
-                                testbed -> testbed.resume(List.of(testbed.owner()), DRIVER)));
+                .fault(Injection.lasting(
+                        LONG,
+                        testbed -> testbed.pause(List.of(testbed.owner()), DRIVER),
+                        testbed -> testbed.resume(List.of(testbed.owner()), DRIVER)));
     }
 
-    private static FaultScenario.Builder pause(
-            Scale scale, String who, String what, Duration length) {
+    private static FaultScenario.Builder pause(Scale scale, String who, String what, Duration length) {
         return FaultScenario.named(
                         who + " paused for " + length.toMillis() + " ms",
                         what
@@ -83,11 +74,7 @@ final class PauseScenarios {
                                 + " ms. The kernel goes on answering until a kernel lease ends.")
                 .timings(scale.timings())
                 .besideKeepalived()
-                .allowing(
-                        setup ->
-                                setup.isDriven()
-                                        ? AllowedOverlap.FENCED
-                                        : AllowedOverlap.UNTIL_IT_RUNS)
+                .allowing(setup -> setup.isDriven() ? AllowedOverlap.FENCED : AllowedOverlap.UNTIL_IT_RUNS)
                 .taking(length);
     }
 

@@ -15,9 +15,7 @@ interface Preparation {
         return Optional.empty();
     }
 
-    /**
-     * Changes the configuration of the cluster. Files that it names may be written to the folder.
-     */
+    /** Changes the configuration of the cluster. Files that it names may be written to the folder. */
     default void change(ClusterFile file, Path folder) {}
 
     /** Shell commands before the agent of that server starts. Only that agent sees their effect. */

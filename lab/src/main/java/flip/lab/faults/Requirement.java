@@ -43,12 +43,11 @@ record Requirement(Metric measure, Of of, double limit) {
 
     /** Sentence that says how the limit was broken. */
     String violation(Values values) {
-        String what =
-                switch (of) {
-                    case WORST -> "";
-                    case MEDIAN -> "median of ";
-                    case SUM -> "sum of ";
-                };
+        String what = switch (of) {
+            case WORST -> "";
+            case MEDIAN -> "median of ";
+            case SUM -> "sum of ";
+        };
         return String.format(
                 Locale.ROOT,
                 "%s\"%s\" is %s, more than %s %s",

@@ -29,31 +29,20 @@ record RunMetrics(Map<Metric, Double> values) {
         Timeline timeline = testbed.timeline();
         ClientResponses answers = testbed.answers();
         Map<Metric, Double> values = new EnumMap<>(Metric.class);
-        values.put(
-                Metric.OUTAGE,
-                worst(testbed, address -> answers.silence(address, began, calm, noticed)));
-        values.put(
-                Metric.PLUMBED,
-                worst(testbed, address -> timeline.onSeveral(address, began, calm)));
-        values.put(
-                Metric.ANSWERING,
-                worst(testbed, address -> testbed.serving().onSeveral(address, began, calm)));
+        values.put(Metric.OUTAGE, worst(testbed, address -> answers.silence(address, began, calm, noticed)));
+        values.put(Metric.PLUMBED, worst(testbed, address -> timeline.onSeveral(address, began, calm)));
+        values.put(Metric.ANSWERING, worst(testbed, address -> testbed.serving().onSeveral(address, began, calm)));
         values.put(
                 Metric.RIGHT,
                 worst(
                         testbed,
-                        address ->
-                                ClientConvergence.after(
-                                        address,
-                                        ended,
-                                        answers.between(address, ended, calm),
-                                        timeline)));
-        long last =
-                timeline.since(ended).stream()
-                        .filter(change -> testbed.home().containsKey(change.address()))
-                        .mapToLong(Timeline.Change::at)
-                        .max()
-                        .orElse(ended);
+                        address -> ClientConvergence.after(
+                                address, ended, answers.between(address, ended, calm), timeline)));
+        long last = timeline.since(ended).stream()
+                .filter(change -> testbed.home().containsKey(change.address()))
+                .mapToLong(Timeline.Change::at)
+                .max()
+                .orElse(ended);
         values.put(Metric.SETTLED, (last - ended) / 1e6);
         values.put(Metric.MOVES, (double) moves(testbed.home(), timeline.since(began)));
         givenUp(testbed, began).ifPresent(value -> values.put(Metric.GIVEN_UP, value));
@@ -69,7 +58,11 @@ record RunMetrics(Map<Metric, Double> values) {
     }
 
     private static double worst(Testbed testbed, Function<String, Duration> of) {
-        return testbed.addresses().stream().map(of).mapToLong(Duration::toNanos).max().orElseThrow()
+        return testbed.addresses().stream()
+                        .map(of)
+                        .mapToLong(Duration::toNanos)
+                        .max()
+                        .orElseThrow()
                 / 1e6;
     }
 
@@ -87,26 +80,17 @@ record RunMetrics(Map<Metric, Double> values) {
         return moves;
     }
 
-    /**
-     * Time until other hosts had answered for all addresses that others had to take over; empty if
-     * some were not.
-     */
+    /** Time until other hosts had answered for all addresses that others had to take over; empty if some were not. */
     private static Optional<Double> replaced(Testbed testbed, long began, long calm) {
         List<String> former = testbed.replaced();
-        List<Optional<Long>> first =
-                testbed.homeAddresses(former).stream()
-                        .map(
-                                address ->
-                                        testbed.answers().between(address, began, calm).stream()
-                                                .filter(answer -> !former.contains(answer.host()))
-                                                .map(ClientResponses.Answer::at)
-                                                .min(Long::compare))
-                        .toList();
+        List<Optional<Long>> first = testbed.homeAddresses(former).stream()
+                .map(address -> testbed.answers().between(address, began, calm).stream()
+                        .filter(answer -> !former.contains(answer.host()))
+                        .map(ClientResponses.Answer::at)
+                        .min(Long::compare))
+                .toList();
         return first.stream().allMatch(Optional::isPresent)
-                ? first.stream()
-                        .flatMap(Optional::stream)
-                        .max(Long::compare)
-                        .map(at -> (at - began) / 1e6)
+                ? first.stream().flatMap(Optional::stream).max(Long::compare).map(at -> (at - began) / 1e6)
                 : Optional.empty();
     }
 
@@ -115,12 +99,9 @@ record RunMetrics(Map<Metric, Double> values) {
         String owner = testbed.owner().name();
         Predicate<Timeline.Change> isLoss =
                 change -> !change.present() && change.host().equals(owner);
-        Map<String, Long> lost =
-                testbed.timeline().since(began).stream()
-                        .filter(isLoss)
-                        .collect(
-                                Collectors.toMap(
-                                        Timeline.Change::address, Timeline.Change::at, Math::min));
+        Map<String, Long> lost = testbed.timeline().since(began).stream()
+                .filter(isLoss)
+                .collect(Collectors.toMap(Timeline.Change::address, Timeline.Change::at, Math::min));
         Collection<String> owned = testbed.homeAddresses(List.of(owner));
         return lost.keySet().containsAll(owned)
                 ? owned.stream().map(lost::get).max(Long::compare).map(at -> (at - began) / 1e6)

@@ -13,15 +13,10 @@ import java.util.SplittableRandom;
  */
 record ScenarioRun(Duration phase, RunMetrics measured, Optional<String> evidence) {
     /**
-     * Does the run, and leaves the testbed as it was. If that fails, it throws an exception with
-     * everything that was seen.
+     * Does the run, and leaves the testbed as it was. If that fails, it throws an exception with everything that was
+     * seen.
      */
-    static ScenarioRun of(
-            Testbed testbed,
-            FaultScenario scenario,
-            Setup setup,
-            int number,
-            SplittableRandom random) {
+    static ScenarioRun of(Testbed testbed, FaultScenario scenario, Setup setup, int number, SplittableRandom random) {
         Injection fault = scenario.fault().apply(number);
         Duration phase = testbed.passPhase(random);
         long began = System.nanoTime();
@@ -35,9 +30,7 @@ record ScenarioRun(Duration phase, RunMetrics measured, Optional<String> evidenc
             RunMetrics measured = RunMetrics.of(testbed, scenario.noticed(), began, ended, calm);
             boolean broken = scenario.requirements(setup).stream().anyMatch(measured::breaks);
             return new ScenarioRun(
-                    phase,
-                    measured,
-                    broken ? Optional.of(testbed.diagnostics(began)) : Optional.empty());
+                    phase, measured, broken ? Optional.of(testbed.diagnostics(began)) : Optional.empty());
         } catch (RuntimeException e) {
             throw new IllegalStateException(e.getMessage() + "\n" + testbed.diagnostics(began), e);
         }

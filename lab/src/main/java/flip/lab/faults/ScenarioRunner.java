@@ -11,13 +11,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Measures one cell. All setups take turns, so that other load of the machine affects them alike.
- * Only one of them runs at a time.
+ * Measures one cell. All setups take turns, so that other load of the machine affects them alike. Only one of them runs
+ * at a time.
  */
 final class ScenarioRunner {
-    /**
-     * Runs in one turn: enough to be worth a start of all servers, and few enough for short turns.
-     */
+    /** Runs in one turn: enough to be worth a start of all servers, and few enough for short turns. */
     static final int RUNS = 5;
 
     private final FaultScenario scenario;
@@ -27,12 +25,7 @@ final class ScenarioRunner {
     private final PrintStream progress;
     private final ScenarioSection outcome;
 
-    ScenarioRunner(
-            FaultScenario scenario,
-            Set<Setup> setups,
-            long seed,
-            Path evidence,
-            PrintStream progress) {
+    ScenarioRunner(FaultScenario scenario, Set<Setup> setups, long seed, Path evidence, PrintStream progress) {
         this.scenario = scenario;
         this.setups = setups;
         this.seed = seed;
@@ -44,11 +37,10 @@ final class ScenarioRunner {
     /** Measures the cell, with that many runs of each variant. */
     ScenarioSection measure(int runs) {
         int all = runs * scenario.variants();
-        List<Setup> order =
-                List.of(Setup.values()).stream()
-                        .filter(scenario.setups()::contains)
-                        .filter(setups::contains)
-                        .toList();
+        List<Setup> order = List.of(Setup.values()).stream()
+                .filter(scenario.setups()::contains)
+                .filter(setups::contains)
+                .toList();
         for (int first = 1; first <= all; first += RUNS) {
             for (Setup setup : order) {
                 turn(setup, first, Math.min(all, first + RUNS - 1));
@@ -57,15 +49,12 @@ final class ScenarioRunner {
         return outcome;
     }
 
-    /**
-     * Does one turn. A failure ends it, and the next turn begins afresh. The section tells of both.
-     */
+    /** Does one turn. A failure ends it, and the next turn begins afresh. The section tells of both. */
     private void turn(Setup setup, int first, int last) {
         int number = first;
         try (Testbed testbed = Testbed.open(scenario, setup)) {
             for (; number <= last; number++) {
-                ScenarioRun run =
-                        ScenarioRun.of(testbed, scenario, setup, number, random(setup, number));
+                ScenarioRun run = ScenarioRun.of(testbed, scenario, setup, number, random(setup, number));
                 outcome.add(setup, run.measured());
                 progress.println(place(setup, number) + ": " + words(run));
                 int ofRun = number;
@@ -80,9 +69,7 @@ final class ScenarioRunner {
         }
     }
 
-    /**
-     * Random numbers of one run. They are the same for the same seed, whatever else is measured.
-     */
+    /** Random numbers of one run. They are the same for the same seed, whatever else is measured. */
     private SplittableRandom random(Setup setup, int number) {
         return new SplittableRandom(
                 seed + 31L * (scenario.name().hashCode() + 31L * setup.name().hashCode()) + number);
@@ -97,12 +84,8 @@ final class ScenarioRunner {
         text.append(String.format(Locale.ROOT, "phase %.1f ms", run.phase().toNanos() / 1e6));
         run.measured()
                 .values()
-                .forEach(
-                        (measure, value) ->
-                                text.append("; ")
-                                        .append(measure.words())
-                                        .append(' ')
-                                        .append(Values.number(value)));
+                .forEach((measure, value) ->
+                        text.append("; ").append(measure.words()).append(' ').append(Values.number(value)));
         return text.toString();
     }
 

@@ -26,9 +26,8 @@ final class ScenarioSection {
         runs.merge(setup, 1, Integer::sum);
         Map<Metric, Values> of = values.computeIfAbsent(setup, each -> new EnumMap<>(Metric.class));
         measured.values()
-                .forEach(
-                        (measure, value) ->
-                                of.computeIfAbsent(measure, each -> new Values()).add(value));
+                .forEach((measure, value) ->
+                        of.computeIfAbsent(measure, each -> new Values()).add(value));
     }
 
     void failed(Setup setup, int run, String why) {
@@ -42,21 +41,11 @@ final class ScenarioSection {
     /** All broken requirements and failed runs. For other programs than flip, only failed runs. */
     List<String> violations() {
         List<String> violations = new ArrayList<>(failures);
-        values.forEach(
-                (setup, of) ->
-                        scenario.requirements(setup).stream()
-                                .filter(requirement -> of.containsKey(requirement.measure()))
-                                .filter(
-                                        requirement ->
-                                                !requirement.isMetBy(
-                                                        found(of, requirement.measure())))
-                                .map(
-                                        requirement ->
-                                                setup.words()
-                                                        + ": "
-                                                        + requirement.violation(
-                                                                found(of, requirement.measure())))
-                                .forEach(violations::add));
+        values.forEach((setup, of) -> scenario.requirements(setup).stream()
+                .filter(requirement -> of.containsKey(requirement.measure()))
+                .filter(requirement -> !requirement.isMetBy(found(of, requirement.measure())))
+                .map(requirement -> setup.words() + ": " + requirement.violation(found(of, requirement.measure())))
+                .forEach(violations::add));
         if (scenario.moreStableThanOthers() && values.containsKey(Setup.KEEPALIVED)) {
             double most = movesARun(Setup.KEEPALIVED) * A_TENTH;
             values.keySet().stream()
@@ -120,33 +109,32 @@ final class ScenarioSection {
             line.append(" --: |");
         }
         text.append('\n').append(line).append('\n');
-        values.forEach(
-                (setup, of) -> {
-                    text.append("| ").append(setup.words());
-                    text.append(" | ").append(runs.get(setup)).append(" |");
-                    for (Metric measure : Metric.values()) {
-                        Values found = found(of, measure);
-                        text.append(' ').append(found.words()).append(" |");
-                    }
-                    text.append('\n');
-                });
+        values.forEach((setup, of) -> {
+            text.append("| ").append(setup.words());
+            text.append(" | ").append(runs.get(setup)).append(" |");
+            for (Metric measure : Metric.values()) {
+                Values found = found(of, measure);
+                text.append(' ').append(found.words()).append(" |");
+            }
+            text.append('\n');
+        });
         return text.toString();
     }
 
     /** Reasons for addresses on two servers, where that is allowed. */
     private Set<String> explanations() {
         Set<String> explanations = new LinkedHashSet<>();
-        values.forEach(
-                (setup, of) -> {
-                    if (setup.isFlip() && isOnTwo(of)) {
-                        explanations.add(scenario.allowed().apply(setup).why());
-                    }
-                });
+        values.forEach((setup, of) -> {
+            if (setup.isFlip() && isOnTwo(of)) {
+                explanations.add(scenario.allowed().apply(setup).why());
+            }
+        });
         explanations.remove("");
         return explanations;
     }
 
     private static boolean isOnTwo(Map<Metric, Values> of) {
-        return found(of, Metric.PLUMBED).sum() > 0 || found(of, Metric.ANSWERING).sum() > 0;
+        return found(of, Metric.PLUMBED).sum() > 0
+                || found(of, Metric.ANSWERING).sum() > 0;
     }
 }

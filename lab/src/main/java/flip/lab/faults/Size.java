@@ -17,11 +17,15 @@ record Size(int servers, int addresses) {
     List<String> serverList() {
         return isDocumented()
                 ? List.of(Contender.SUCCESSOR, Contender.OWNER, "flip2")
-                : IntStream.rangeClosed(1, servers).mapToObj(each -> "flip" + each).toList();
+                : IntStream.rangeClosed(1, servers)
+                        .mapToObj(each -> "flip" + each)
+                        .toList();
     }
 
     List<String> addressList() {
-        return IntStream.rangeClosed(1, addresses).mapToObj(each -> "192.168.0." + each).toList();
+        return IntStream.rangeClosed(1, addresses)
+                .mapToObj(each -> "192.168.0." + each)
+                .toList();
     }
 
     @Override

@@ -35,8 +35,8 @@ record SlowDisk() implements Preparation {
     }
 
     /**
-     * Lets the disk hang for five seconds. If this process ends, the disk goes on at once, because
-     * an agent on a hanging disk cannot be killed.
+     * Lets the disk hang for five seconds. If this process ends, the disk goes on at once, because an agent on a
+     * hanging disk cannot be killed.
      */
     static void stall(Testbed testbed) {
         Thread thaw = new Thread(() -> thaw(testbed), "lab-thaw");

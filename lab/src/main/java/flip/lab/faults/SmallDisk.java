@@ -13,8 +13,7 @@ record SmallDisk() implements Preparation {
     /** Fills the disk of a server to the last byte. */
     static void fill(Testbed testbed, String server) {
         String filler = filler(testbed, server);
-        testbed.insideFilesOf(
-                server, "cat /dev/zero > " + filler + " 2>/dev/null || test -s " + filler);
+        testbed.insideFilesOf(server, "cat /dev/zero > " + filler + " 2>/dev/null || test -s " + filler);
     }
 
     static void free(Testbed testbed, String server) {

@@ -26,10 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/**
- * Testbed: a program on its servers, everything that watches it, and the steps of which faults
- * consist.
- */
+/** Testbed: a program on its servers, everything that watches it, and the steps of which faults consist. */
 final class Testbed implements AutoCloseable {
     /** Time between two questions of the client, if there are few addresses. */
     private static final Duration QUESTION_PERIOD = Duration.ofMillis(5);
@@ -59,24 +56,19 @@ final class Testbed implements AutoCloseable {
         this.size = size;
     }
 
-    /**
-     * Creates hosts, starts the program on all its servers, and waits until each address is in its
-     * place.
-     */
+    /** Creates hosts, starts the program on all its servers, and waits until each address is in its place. */
     static Testbed open(FaultScenario scenario, Setup setup) {
         Size size = scenario.size();
         List<String> addresses = size.addressList();
         Laboratory lab = Laboratory.open(size.serverList(), addresses, period(addresses.size()));
         try {
             DirectProber directProber =
-                    DirectProber.open(
-                            lab.hosts(), addresses, period(addresses.size() * size.servers()));
+                    DirectProber.open(lab.hosts(), addresses, period(addresses.size() * size.servers()));
             Testbed testbed = new Testbed(lab, directProber, subject(lab, scenario, setup), size);
             try {
                 testbed.startAll();
             } catch (RuntimeException e) {
-                IllegalStateException told =
-                        new IllegalStateException("does not start\n" + testbed.diagnostics(0), e);
+                IllegalStateException told = new IllegalStateException("does not start\n" + testbed.diagnostics(0), e);
                 testbed.closeSubjectAndInquiry();
                 throw told;
             }
@@ -110,7 +102,8 @@ final class Testbed implements AutoCloseable {
     }
 
     private boolean eachAddressIsOnOne(Timeline timeline) {
-        return size.addressList().stream().allMatch(each -> timeline.holders(each).size() == 1);
+        return size.addressList().stream()
+                .allMatch(each -> timeline.holders(each).size() == 1);
     }
 
     SystemUnderTest subject() {
@@ -182,10 +175,7 @@ final class Testbed implements AutoCloseable {
 
     // The verbs.
 
-    /**
-     * Crashes these hosts. Their cables are pulled first, so that nobody sees what their processes
-     * still do.
-     */
+    /** Crashes these hosts. Their cables are pulled first, so that nobody sees what their processes still do. */
     void crash(Collection<Host> hosts) {
         segment().pullCables(hosts);
         long now = System.nanoTime();
@@ -257,8 +247,8 @@ final class Testbed implements AutoCloseable {
     }
 
     /**
-     * Waits until others have the addresses of these hosts and answer the client, unless the client
-     * is cut off itself. Then it waits a little longer, to see addresses on two servers.
+     * Waits until others have the addresses of these hosts and answer the client, unless the client is cut off itself.
+     * Then it waits a little longer, to see addresses on two servers.
      */
     void passUntilReplaced(Collection<Host> gone) {
         List<String> names = gone.stream().map(Host::name).toList();
@@ -266,12 +256,9 @@ final class Testbed implements AutoCloseable {
         Collection<String> theirs = homeAddresses(names);
         await(
                 "others take over from " + names,
-                () ->
-                        theirs.stream()
-                                .allMatch(
-                                        address ->
-                                                lab.timeline().holders(address).stream()
-                                                        .anyMatch(each -> !names.contains(each))));
+                () -> theirs.stream()
+                        .allMatch(address ->
+                                lab.timeline().holders(address).stream().anyMatch(each -> !names.contains(each))));
         passDetections(1);
     }
 
@@ -292,12 +279,11 @@ final class Testbed implements AutoCloseable {
         await("all servers are up", subject::isWhole);
         settle(timeline -> timeline.table(home.keySet()).equals(new TreeMap<>(home)));
         long from = System.nanoTime();
-        home.forEach(
-                (address, server) -> {
-                    if (lab.answers().awaitFrom(address, server, from, TIMEOUT).isEmpty()) {
-                        throw new IllegalStateException(server + " does not answer as " + address);
-                    }
-                });
+        home.forEach((address, server) -> {
+            if (lab.answers().awaitFrom(address, server, from, TIMEOUT).isEmpty()) {
+                throw new IllegalStateException(server + " does not answer as " + address);
+            }
+        });
     }
 
     /** Waits until a server knows that this version of the configuration is in force. */
@@ -323,8 +309,7 @@ final class Testbed implements AutoCloseable {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException(
-                        "not within " + TIMEOUT.toSeconds() + " s: " + what);
+                throw new IllegalStateException("not within " + TIMEOUT.toSeconds() + " s: " + what);
             }
             LockSupport.parkNanos(POLL_PERIOD.toNanos());
         }
@@ -332,9 +317,7 @@ final class Testbed implements AutoCloseable {
 
     /** Everything that was seen since that moment. */
     String diagnostics(long since) {
-        return "addresses, in ms after the fault began:\n"
-                + lab.timeline().describe(since)
-                + subject.diagnostics();
+        return "addresses, in ms after the fault began:\n" + lab.timeline().describe(since) + subject.diagnostics();
     }
 
     private void closeSubjectAndInquiry() {

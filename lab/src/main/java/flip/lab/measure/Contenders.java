@@ -23,7 +23,9 @@ public final class Contenders {
     }
 
     public static long count(Map<String, Daemon> running, Pattern pattern) {
-        return running.values().stream().mapToLong(each -> each.lines(pattern).size()).sum();
+        return running.values().stream()
+                .mapToLong(each -> each.lines(pattern).size())
+                .sum();
     }
 
     /** Memory and processor time of a program with its children. keepalived works in a child. */
@@ -36,21 +38,18 @@ public final class Contenders {
 
     public static String diagnostics(Map<String, Daemon> running) {
         StringBuilder text = new StringBuilder();
-        running.forEach(
-                (host, daemon) -> {
-                    List<String> lines = daemon.lines();
-                    text.append("--- ").append(host).append('\n');
-                    lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size())
-                            .forEach(line -> text.append(line).append('\n'));
-                });
+        running.forEach((host, daemon) -> {
+            List<String> lines = daemon.lines();
+            text.append("--- ").append(host).append('\n');
+            lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size())
+                    .forEach(line -> text.append(line).append('\n'));
+        });
         return text.toString();
     }
 
     /** Asks all programs to end, and kills those that do not. */
     public static void stopAll(Map<String, Daemon> running) {
-        running.values().stream()
-                .filter(Daemon::isRunning)
-                .forEach(each -> each.signal(Daemon.TERM));
+        running.values().stream().filter(Daemon::isRunning).forEach(each -> each.signal(Daemon.TERM));
         for (Daemon daemon : running.values()) {
             if (!daemon.awaitEnd(END_TIMEOUT)) {
                 daemon.kill();

@@ -55,22 +55,13 @@ public final class Keepalived implements Contender {
         return Command.run("/usr/sbin/keepalived", "--version").split("\\s+", 3)[1];
     }
 
-    /**
-     * Has both hosts track nginx, the gateway and the interface of the addresses. VRRP then runs on
-     * eth1.
-     */
+    /** Has both hosts track nginx, the gateway and the interface of the addresses. VRRP then runs on eth1. */
     public Keepalived tracking(int fall) {
-        String script =
-                "vrrp_script %s {\n script \"%s\"\n interval 1\n fall "
-                        + fall
-                        + "\n rise 2\n user root\n}\n";
-        scripts =
-                script.formatted(
-                                "web",
-                                "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null http://127.0.0.1/")
-                        + script.formatted(
-                                "gateway",
-                                "/usr/bin/ping -q -c 1 -W 0.2 " + lab.hosts().client().ip());
+        String script = "vrrp_script %s {\n script \"%s\"\n interval 1\n fall " + fall + "\n rise 2\n user root\n}\n";
+        scripts = script.formatted("web", "/usr/bin/curl -sf --noproxy 127.0.0.1 -o /dev/null http://127.0.0.1/")
+                + script.formatted(
+                        "gateway",
+                        "/usr/bin/ping -q -c 1 -W 0.2 " + lab.hosts().client().ip());
         tracked = "track_script {\n web\n gateway\n}\ntrack_interface {\n eth0\n}";
         return this;
     }
@@ -110,18 +101,16 @@ public final class Keepalived implements Contender {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        List<String> command =
-                List.of(
-                        "/usr/sbin/keepalived",
-                        "--dont-fork",
-                        "--log-console",
-                        "--log-detail",
-                        "--vrrp",
-                        "--use-file=" + file,
-                        "--pid=" + folder.resolve(host + ".pid"),
-                        "--vrrp_pid=" + folder.resolve(host + ".vrrp.pid"));
-        Daemon daemon =
-                Daemon.start(lab.host(host), command, Map.of(), folder.resolve(host + ".log"));
+        List<String> command = List.of(
+                "/usr/sbin/keepalived",
+                "--dont-fork",
+                "--log-console",
+                "--log-detail",
+                "--vrrp",
+                "--use-file=" + file,
+                "--pid=" + folder.resolve(host + ".pid"),
+                "--vrrp_pid=" + folder.resolve(host + ".vrrp.pid"));
+        Daemon daemon = Daemon.start(lab.host(host), command, Map.of(), folder.resolve(host + ".log"));
         running.put(host, daemon);
         return daemon;
     }
@@ -133,8 +122,7 @@ public final class Keepalived implements Contender {
           router_id %s
           vrrp_version 3
         }
-        """
-                        .formatted(host)
+        """.formatted(host)
                 + scripts
                 + instance("first", 51, isOwner, ADDRESS)
                 + instance("second", 52, !isOwner, OTHER_ADDRESS);
@@ -153,8 +141,7 @@ public final class Keepalived implements Contender {
             }
             %s
         }
-        """
-                .formatted(
+        """.formatted(
                         name,
                         preferred ? "MASTER" : "BACKUP",
                         tracked.isEmpty() ? Host.INTERFACE : "eth1",

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Page with measurements: an introduction, and a section for each part. A new measurement replaces
- * only its own section, and does so at once. So parts can be measured separately, and an
- * interrupted run loses nothing that was finished.
+ * Page with measurements: an introduction, and a section for each part. A new measurement replaces only its own
+ * section, and does so at once. So parts can be measured separately, and an interrupted run loses nothing that was
+ * finished.
  */
 public final class Page {
     private static final String HEADING = "## ";
@@ -44,11 +44,7 @@ public final class Page {
             Files.createDirectories(folder);
             Path whole = file.resolveSibling(file.getFileName() + ".tmp");
             Files.writeString(whole, page(sections));
-            Files.move(
-                    whole,
-                    file,
-                    StandardCopyOption.REPLACE_EXISTING,
-                    StandardCopyOption.ATOMIC_MOVE);
+            Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }

@@ -1,6 +1,5 @@
 /**
- * Everything that the bench and the fault matrix share: the programs that they measure, and the
- * pages that they write.
+ * Everything that the bench and the fault matrix share: the programs that they measure, and the pages that they write.
  *
  * <p>May use the core and {@code e2e}.
  */

@@ -12,8 +12,8 @@ final class Minimiser {
     private Minimiser() {}
 
     /**
-     * Faults that the violation needs. Each fault in turn is left out for good, if the seed still
-     * breaks the same invariant.
+     * Faults that the violation needs. Each fault in turn is left out for good, if the seed still breaks the same
+     * invariant.
      *
      * @param first result of the seed with all faults; a violation
      * @param swarm family of the seed

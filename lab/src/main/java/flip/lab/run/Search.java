@@ -20,8 +20,7 @@ public final class Search {
     private Search() {}
 
     /**
-     * Runs seeds from the first one on, until enough seconds were simulated, or there is a
-     * violation.
+     * Runs seeds from the first one on, until enough seconds were simulated, or there is a violation.
      *
      * @param first first seed
      * @param seconds simulated seconds
@@ -31,23 +30,14 @@ public final class Search {
      * @param each receiver of the reports, one at a time
      */
     public static List<Report> run(
-            long first,
-            long seconds,
-            Swarm swarm,
-            Rules rules,
-            boolean goesOn,
-            Consumer<Report> each)
+            long first, long seconds, Swarm swarm, Rules rules, boolean goesOn, Consumer<Report> each)
             throws InterruptedException {
         long[] left = {seconds * 1000};
-        return run(
-                first,
-                swarm,
-                rules,
-                report -> {
-                    each.accept(report);
-                    left[0] -= report.elapsed().toMillis();
-                    return left[0] > 0 && (goesOn || report.violation().isEmpty());
-                });
+        return run(first, swarm, rules, report -> {
+            each.accept(report);
+            left[0] -= report.elapsed().toMillis();
+            return left[0] > 0 && (goesOn || report.violation().isEmpty());
+        });
     }
 
     /**
@@ -68,20 +58,17 @@ public final class Search {
         try {
             List<Future<?>> workers = new ArrayList<>();
             for (int at = 0; at < threads; at++) {
-                workers.add(
-                        pool.submit(
-                                () -> {
-                                    while (!over.get()) {
-                                        Report report =
-                                                Seed.run(next.getAndIncrement(), swarm, rules);
-                                        synchronized (reports) {
-                                            reports.add(report);
-                                            if (!goesOn.test(report)) {
-                                                over.set(true);
-                                            }
-                                        }
-                                    }
-                                }));
+                workers.add(pool.submit(() -> {
+                    while (!over.get()) {
+                        Report report = Seed.run(next.getAndIncrement(), swarm, rules);
+                        synchronized (reports) {
+                            reports.add(report);
+                            if (!goesOn.test(report)) {
+                                over.set(true);
+                            }
+                        }
+                    }
+                }));
             }
             for (Future<?> worker : workers) {
                 worker.get();

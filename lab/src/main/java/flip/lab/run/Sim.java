@@ -17,10 +17,7 @@ import java.util.random.RandomGenerator;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Command {@code bin/sim}: runs many seeds, or replays one in words. The exit code is 1 after a
- * violation.
- */
+/** Command {@code bin/sim}: runs many seeds, or replays one in words. The exit code is 1 after a violation. */
 public final class Sim {
     private static final int MAX_LENGTH = 600;
 
@@ -64,8 +61,7 @@ public final class Sim {
     private boolean replay() {
         long seed = simOptions.seed().orElseThrow();
         Swarm swarm = simOptions.minimise() ? minimised(seed) : simOptions.swarm();
-        Report report =
-                Seed.replay(seed, swarm, simOptions.rules(), out::println, simOptions.messages());
+        Report report = Seed.replay(seed, swarm, simOptions.rules(), out::println, simOptions.messages());
         line(report);
         return report.violation().isEmpty();
     }
@@ -83,14 +79,13 @@ public final class Sim {
 
     private boolean search() throws InterruptedException {
         long began = System.nanoTime();
-        List<Report> reports =
-                Search.run(
-                        simOptions.first(),
-                        simOptions.seconds(),
-                        simOptions.swarm(),
-                        simOptions.rules(),
-                        simOptions.goesOn(),
-                        this::line);
+        List<Report> reports = Search.run(
+                simOptions.first(),
+                simOptions.seconds(),
+                simOptions.swarm(),
+                simOptions.rules(),
+                simOptions.goesOn(),
+                this::line);
         out.println(Totals.words(reports, (System.nanoTime() - began) / 1_000_000));
         return reports.stream().allMatch(report -> report.violation().isEmpty());
     }
@@ -120,8 +115,7 @@ public final class Sim {
         }
         out.printf(
                 Locale.ROOT,
-                "%d servers, %d s: calm after %d of %d disturbances, at most %.2f times the regular"
-                        + " messages%n",
+                "%d servers, %d s: calm after %d of %d disturbances, at most %.2f times the regular" + " messages%n",
                 servers,
                 simOptions.seconds(),
                 calm,
@@ -153,11 +147,9 @@ public final class Sim {
                 report.leaders(),
                 report.hash(),
                 report.violation()
-                        .map(
-                                it ->
-                                        String.format(
-                                                "%n  VIOLATED %s%n  replay: bin/sim --seed %d %s",
-                                                abridged(it), report.seed(), simOptions.words()))
+                        .map(it -> String.format(
+                                "%n  VIOLATED %s%n  replay: bin/sim --seed %d %s",
+                                abridged(it), report.seed(), simOptions.words()))
                         .orElse(""));
     }
 }

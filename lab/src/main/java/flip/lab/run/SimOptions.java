@@ -55,10 +55,7 @@ final class SimOptions {
     @Option(names = "--first", paramLabel = "N", description = "First seed. Default: 1.")
     private long first = 1;
 
-    @Option(
-            names = "--seconds",
-            paramLabel = "S",
-            description = "Time to simulate. Default: 100000.")
+    @Option(names = "--seconds", paramLabel = "S", description = "Time to simulate. Default: 100000.")
     private long seconds = 100_000;
 
     @Option(names = "--keep-going", description = "Goes on after a violation.")
@@ -70,10 +67,7 @@ final class SimOptions {
             description = "Runs seeds for this real time, such as 0.5. Minimises each violation.")
     private Optional<Double> hours = Optional.empty();
 
-    @Option(
-            names = "--folder",
-            paramLabel = "DIR",
-            description = "Folder for the traces of --hours.")
+    @Option(names = "--folder", paramLabel = "DIR", description = "Folder for the traces of --hours.")
     private Path folder = Path.of("soak");
 
     @Option(
@@ -89,16 +83,10 @@ final class SimOptions {
             description = "Possible numbers of voters. Default: 3,4,5,7.")
     private List<Integer> servers = new ArrayList<>();
 
-    @Option(
-            names = "--onlookers",
-            paramLabel = "N",
-            description = "Most servers that do not vote. Default: 2.")
+    @Option(names = "--onlookers", paramLabel = "N", description = "Most servers that do not vote. Default: 2.")
     private Optional<Integer> onlookers = Optional.empty();
 
-    @Option(
-            names = "--chaos",
-            paramLabel = "SPANS",
-            description = "Most spans (L + g) with faults.")
+    @Option(names = "--chaos", paramLabel = "SPANS", description = "Most spans (L + g) with faults.")
     private Optional<Integer> chaos = Optional.empty();
 
     @Option(
@@ -108,32 +96,16 @@ final class SimOptions {
             description = "GOSSIP,TIMEOUT,GUARD,MATURE in milliseconds, then PINGS.")
     private List<Integer> timing = new ArrayList<>();
 
-    @Option(
-            names = "--only",
-            paramLabel = "FAULT",
-            split = ",",
-            description = "Allows only these faults.")
+    @Option(names = "--only", paramLabel = "FAULT", split = ",", description = "Allows only these faults.")
     private List<Fault> only = new ArrayList<>();
 
-    @Option(
-            names = "--without",
-            paramLabel = "FAULT",
-            split = ",",
-            description = "Leaves these faults out.")
+    @Option(names = "--without", paramLabel = "FAULT", split = ",", description = "Leaves these faults out.")
     private List<Fault> without = new ArrayList<>();
 
-    @Option(
-            names = "--always",
-            paramLabel = "FAULT",
-            split = ",",
-            description = "Puts these faults into every run.")
+    @Option(names = "--always", paramLabel = "FAULT", split = ",", description = "Puts these faults into every run.")
     private List<Fault> always = new ArrayList<>();
 
-    @Option(
-            names = "--off",
-            paramLabel = "RULE",
-            split = ",",
-            description = "Switches these rules off.")
+    @Option(names = "--off", paramLabel = "RULE", split = ",", description = "Switches these rules off.")
     private List<Rule> off = new ArrayList<>();
 
     @Option(names = "--no-elections", description = "Leaves out elections and their programs.")
@@ -165,31 +137,19 @@ final class SimOptions {
     private static <E extends Enum<E>> E constant(Class<E> type, String name) {
         return Enums.getIfPresent(type, name.strip().toUpperCase(Locale.ROOT).replace('-', '_'))
                 .toJavaUtil()
-                .orElseThrow(
-                        () ->
-                                new TypeConversionException(
-                                        "there is no "
-                                                + name
-                                                + "; there are "
-                                                + EnumSet.allOf(type)));
+                .orElseThrow(() ->
+                        new TypeConversionException("there is no " + name + "; there are " + EnumSet.allOf(type)));
     }
 
     private void validate() {
-        hours.ifPresent(
-                it ->
-                        checkArgument(
-                                it > 0 && it <= MAX_HOURS,
-                                "--hours is more than 0 and at most %s, not %s",
-                                MAX_HOURS,
-                                it));
-        storm.ifPresent(
-                it ->
-                        checkArgument(
-                                it >= MIN_STORM_SERVERS && it <= MAX_STORM_SERVERS,
-                                "--storm needs %s to %s servers, not %s",
-                                MIN_STORM_SERVERS,
-                                MAX_STORM_SERVERS,
-                                it));
+        hours.ifPresent(it -> checkArgument(
+                it > 0 && it <= MAX_HOURS, "--hours is more than 0 and at most %s, not %s", MAX_HOURS, it));
+        storm.ifPresent(it -> checkArgument(
+                it >= MIN_STORM_SERVERS && it <= MAX_STORM_SERVERS,
+                "--storm needs %s to %s servers, not %s",
+                MIN_STORM_SERVERS,
+                MAX_STORM_SERVERS,
+                it));
         checkArgument(
                 timing.isEmpty() || timing.size() == TIMINGS,
                 "--timing needs %s numbers with commas between, not %s",
@@ -236,7 +196,8 @@ final class SimOptions {
 
     /** Returns the length of a soak. */
     Optional<Duration> length() {
-        return hours.map(it -> Duration.ofMillis(Math.round(it * Duration.ofHours(1).toMillis())));
+        return hours.map(
+                it -> Duration.ofMillis(Math.round(it * Duration.ofHours(1).toMillis())));
     }
 
     Rules rules() {
@@ -254,14 +215,8 @@ final class SimOptions {
             swarm = swarm.sizes(servers.toArray(Integer[]::new));
         }
         if (!timing.isEmpty()) {
-            swarm =
-                    swarm.timings(
-                            Swarm.timing(
-                                    timing.get(0),
-                                    timing.get(1),
-                                    timing.get(2),
-                                    timing.get(3),
-                                    timing.get(4)));
+            swarm = swarm.timings(
+                    Swarm.timing(timing.get(0), timing.get(1), timing.get(2), timing.get(3), timing.get(4)));
         }
         return noElections ? swarm : swarm.withElections();
     }

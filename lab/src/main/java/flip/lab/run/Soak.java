@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Runs seeds for a long time, and goes on after a violation. It simplifies each violation, and
- * writes its trace in words. Now and then it reports its progress.
+ * Runs seeds for a long time, and goes on after a violation. It simplifies each violation, and writes its trace in
+ * words. Now and then it reports its progress.
  */
 final class Soak {
     private static final Duration REPORT_PERIOD = Duration.ofMinutes(1);
@@ -37,15 +37,10 @@ final class Soak {
     }
 
     List<Report> run(Duration length) throws InterruptedException {
-        List<Report> all =
-                Search.run(
-                        simOptions.first(),
-                        simOptions.swarm(),
-                        simOptions.rules(),
-                        report -> {
-                            came(report);
-                            return System.nanoTime() - began < length.toNanos();
-                        });
+        List<Report> all = Search.run(simOptions.first(), simOptions.swarm(), simOptions.rules(), report -> {
+            came(report);
+            return System.nanoTime() - began < length.toNanos();
+        });
         printProgress();
         return all;
     }

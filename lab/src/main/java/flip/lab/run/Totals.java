@@ -20,11 +20,11 @@ final class Totals {
         long scripts = reports.stream().mapToLong(Report::scripts).sum();
         long leaders = reports.stream().mapToLong(Report::leaders).sum();
         long checks = reports.stream().mapToLong(Report::checks).sum();
-        Optional<Report> slowest =
-                reports.stream().max(Comparator.comparingDouble(Report::boundUsed));
+        Optional<Report> slowest = reports.stream().max(Comparator.comparingDouble(Report::boundUsed));
         EnumMap<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(it -> it.counts().forEach((key, n) -> faults.merge(key, n, Long::sum)));
-        long violations = reports.stream().filter(it -> it.violation().isPresent()).count();
+        long violations =
+                reports.stream().filter(it -> it.violation().isPresent()).count();
         return String.format(
                 Locale.ROOT,
                 "%d seeds, %d simulated s in %.1f s: %d steps (%d a second), %d messages, %d views,"

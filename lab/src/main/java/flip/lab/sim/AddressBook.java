@@ -14,9 +14,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Addresses that a process knows, as a real agent does: from its file, from each configuration in
- * force since its start, and from the messages that it received. Messages to other servers are
- * lost.
+ * Addresses that a process knows, as a real agent does: from its file, from each configuration in force since its
+ * start, and from the messages that it received. Messages to other servers are lost.
  */
 final class AddressBook implements ClusterSpecReader {
     private final ClusterSpecReader reader;

@@ -30,9 +30,7 @@ final class Chaos {
     private final Simulation simulation;
     private final RandomGenerator random;
 
-    /**
-     * Stream of its own, because it was added later. So most older seeds still give the same runs.
-     */
+    /** Stream of its own, because it was added later. So most older seeds still give the same runs. */
     private final RandomGenerator rosters;
 
     private final Scenario plan;
@@ -51,9 +49,7 @@ final class Chaos {
         random = simulation.random("chaos");
         rosters = simulation.random("rosters");
         operator = new Operator(cluster, simulation.random("operator"));
-        orders =
-                new RandomCommands(
-                        cluster, plan.simConfig().servers(), simulation.random("orders"));
+        orders = new RandomCommands(cluster, plan.simConfig().servers(), simulation.random("orders"));
         events = plan.faults().stream().filter(Fault::isEvent).toList();
     }
 
@@ -87,9 +83,7 @@ final class Chaos {
         long jitter = has(Fault.JITTER) ? random.nextLong(timeout / 8) : 50_000;
         double late = has(Fault.LATENESS) ? 0.05 * random.nextDouble() : 0;
         long delay = 50_000 + random.nextLong(timeout / 40);
-        cluster.network()
-                .networkConditions(
-                        new NetworkConditions(delay, jitter, loss, twice, late, 3 * spanNanos()));
+        cluster.network().networkConditions(new NetworkConditions(delay, jitter, loss, twice, late, 3 * spanNanos()));
         double failing = has(Fault.SCRIPT_FAILURE) ? 0.3 * random.nextDouble() : 0;
         double hanging = has(Fault.SCRIPT_HANG) ? 0.1 * random.nextDouble() : 0;
         double slow = has(Fault.SLOW_SCRIPT) ? 0.2 * random.nextDouble() : 0;
@@ -117,24 +111,20 @@ final class Chaos {
             return;
         }
         double wait = -Math.log(1 - random.nextDouble()) * plan.pace();
-        later(
-                Math.round(wait * spanNanos()),
-                () -> {
-                    happen(events.get(random.nextInt(events.size())));
-                    next();
-                });
+        later(Math.round(wait * spanNanos()), () -> {
+            happen(events.get(random.nextInt(events.size())));
+            next();
+        });
     }
 
     /** Does that after a while, if there are still faults then. */
     private void later(long nanos, Runnable act) {
         int mine = era;
-        simulation.after(
-                nanos,
-                () -> {
-                    if (mine == era) {
-                        act.run();
-                    }
-                });
+        simulation.after(nanos, () -> {
+            if (mine == era) {
+                act.run();
+            }
+        });
     }
 
     private void happen(Fault fault) {
@@ -195,7 +185,8 @@ final class Chaos {
     }
 
     private void partition(List<ServerId> side) {
-        List<ServerId> rest = cluster.servers().stream().filter(id -> !side.contains(id)).toList();
+        List<ServerId> rest =
+                cluster.servers().stream().filter(id -> !side.contains(id)).toList();
         cluster.part(side, rest, true);
         later(spans(0.1, 6), () -> cluster.part(side, rest, false));
     }
@@ -255,20 +246,22 @@ final class Chaos {
 
     /** Whether the chosen views can be found out without the disk of that server. */
     private boolean isSpare(SimHost host) {
-        return survives(cluster.hosts().stream().filter(other -> !other.equals(host)).toList());
+        return survives(
+                cluster.hosts().stream().filter(other -> !other.equals(host)).toList());
     }
 
     /** Whether these servers can find out what was chosen, and go on from there. */
     boolean survives(List<SimHost> hosts) {
         Map<ServerId, Long> identities = new TreeMap<>();
         long generation = Long.MAX_VALUE;
-        long clusterId = cluster.checks().chosenViews().highest().map(View::clusterId).orElse(0L);
+        long clusterId =
+                cluster.checks().chosenViews().highest().map(View::clusterId).orElse(0L);
         for (SimHost host : hosts) {
             Optional<PersistentState> persistentState = host.disk().persistentState();
-            if (persistentState.isPresent()
-                    && persistentState.get().knownView().clusterId() == clusterId) {
+            if (persistentState.isPresent() && persistentState.get().knownView().clusterId() == clusterId) {
                 identities.put(host.id(), persistentState.get().identity());
-                generation = Math.min(generation, persistentState.get().knownView().generation());
+                generation =
+                        Math.min(generation, persistentState.get().knownView().generation());
             }
         }
         return clusterId != 0
@@ -278,18 +271,16 @@ final class Chaos {
     }
 
     /**
-     * Whether these servers are enough for the quorum of all seats. The quorum grows with each
-     * voter that is let in. Such a voter may have lost its disk meanwhile, so the present quorum
-     * does not suffice.
+     * Whether these servers are enough for the quorum of all seats. The quorum grows with each voter that is let in.
+     * Such a voter may have lost its disk meanwhile, so the present quorum does not suffice.
      */
     private boolean areEnoughForComers(Map<ServerId, Long> identities) {
         View highest = cluster.checks().chosenViews().highest().orElseThrow();
         Set<ServerId> seats = cluster.simConfig().voters();
-        long voting =
-                identities.entrySet().stream()
-                        .filter(entry -> seats.contains(entry.getKey()))
-                        .filter(entry -> votes(highest, entry.getKey(), entry.getValue()))
-                        .count();
+        long voting = identities.entrySet().stream()
+                .filter(entry -> seats.contains(entry.getKey()))
+                .filter(entry -> votes(highest, entry.getKey(), entry.getValue()))
+                .count();
         return highest.voters().equals(seats) || voting >= cluster.simConfig().quorum();
     }
 
@@ -328,11 +319,7 @@ final class Chaos {
                 .map(Hold::datum)
                 .limit(random.nextInt(2))
                 .toList()
-                .forEach(
-                        it ->
-                                host.deliver(
-                                        new Event.Failed(
-                                                it.system(), it.datum(), Step.SCRIPTS, "gone")));
+                .forEach(it -> host.deliver(new Event.Failed(it.system(), it.datum(), Step.SCRIPTS, "gone")));
     }
 
     private void failStep(SimHost host) {
@@ -376,9 +363,7 @@ final class Chaos {
         later(length, host::resume);
     }
 
-    /**
-     * Puts a host to sleep. A pause that is too short to be noticed takes only a part of the guard.
-     */
+    /** Puts a host to sleep. A pause that is too short to be noticed takes only a part of the guard. */
     private void suspend(SimHost host) {
         if (host.isPaused() || !host.isRunning()) {
             return;
@@ -396,21 +381,16 @@ final class Chaos {
 
     private void reconfigure(SimHost host) {
         if (host.isRunning() && cluster.checks().chosenViews().highest().isPresent()) {
-            SimConfig usual =
-                    plan.faults().contains(Fault.STEPS) && random.nextInt(3) != 0
-                            ? RandomSteps.change(cluster.simConfig(), random)
-                            : ConfigChange.of(cluster.simConfig(), random);
-            SimConfig next =
-                    rosters.nextInt(ROSTER_SHARE) == 0
-                            ? ConfigChange.ofRoster(
-                                            cluster.simConfig(),
-                                            plan.simConfig().servers(),
-                                            rosters)
-                                    .orElse(usual)
-                            : usual;
+            SimConfig usual = plan.faults().contains(Fault.STEPS) && random.nextInt(3) != 0
+                    ? RandomSteps.change(cluster.simConfig(), random)
+                    : ConfigChange.of(cluster.simConfig(), random);
+            SimConfig next = rosters.nextInt(ROSTER_SHARE) == 0
+                    ? ConfigChange.ofRoster(
+                                    cluster.simConfig(), plan.simConfig().servers(), rosters)
+                            .orElse(usual)
+                    : usual;
             // An agent refuses a file that does not name its server.
-            (next.has(host.id()) ? Optional.of(host) : cluster.anyOf(next))
-                    .ifPresent(it -> cluster.offer(it, next));
+            (next.has(host.id()) ? Optional.of(host) : cluster.anyOf(next)).ifPresent(it -> cluster.offer(it, next));
         }
     }
 

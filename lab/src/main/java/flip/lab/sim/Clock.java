@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Clock of one host, with its own origin and rate. It goes on while the host is suspended, but not
- * while a virtual machine is paused.
+ * Clock of one host, with its own origin and rate. It goes on while the host is suspended, but not while a virtual
+ * machine is paused.
  */
 final class Clock {
     /** Most by which the rate of a clock differs from virtual time. */

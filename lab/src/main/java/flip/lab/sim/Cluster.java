@@ -69,8 +69,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         ScriptBehavior scriptBehavior = ScriptBehavior.good(guard.toNanos());
         ImmutableSortedMap.Builder<ServerId, SimHost> made = ImmutableSortedMap.naturalOrder();
         for (Server server : simConfig.servers()) {
-            SimHost host =
-                    new SimHost(server.id(), simulation, this, checks, holds, scriptBehavior, text);
+            SimHost host = new SimHost(server.id(), simulation, this, checks, holds, scriptBehavior, text);
             host.disk().latency(Math.min(2_000_000, guard.toNanos() / 20));
             host.lateness(Math.min(1_000_000, guard.toNanos() / 500));
             made.put(server.id(), host);
@@ -150,7 +149,9 @@ final class Cluster implements GroundTruth, SimEnvironment {
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
         simConfig = changed;
         Duration span = changed.timing().longestBinding();
-        guard = guard.compareTo(changed.timing().guard()) < 0 ? guard : changed.timing().guard();
+        guard = guard.compareTo(changed.timing().guard()) < 0
+                ? guard
+                : changed.timing().guard();
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
@@ -163,7 +164,9 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     /** First host of that layout whose process runs. */
     Optional<SimHost> anyOf(SimConfig some) {
-        return hosts().stream().filter(host -> host.isRunning() && some.has(host.id())).findFirst();
+        return hosts().stream()
+                .filter(host -> host.isRunning() && some.has(host.id()))
+                .findFirst();
     }
 
     /** Runs the simulation for that time. */
@@ -200,8 +203,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
     }
 
     @Override
-    public Core process(
-            SimHost host, ClusterSpecReader reading, Moment now, RandomGenerator random) {
+    public Core process(SimHost host, ClusterSpecReader reading, Moment now, RandomGenerator random) {
         proposer.started(host);
         return maker.create(
                 host.id(),
@@ -251,8 +253,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         }
         if (servesLeavers) {
             simulation.after(
-                    RESTART_NANOS + simulation.random("restart").nextLong(RESTART_NANOS),
-                    () -> startUnlessOff(host));
+                    RESTART_NANOS + simulation.random("restart").nextLong(RESTART_NANOS), () -> startUnlessOff(host));
         }
     }
 

@@ -42,32 +42,27 @@ final class ConfigChange {
     }
 
     /**
-     * Next version of the configuration, without an onlooker, or with one more. Empty if there is
-     * no onlooker, or if a system would have no server left.
+     * Next version of the configuration, without an onlooker, or with one more. Empty if there is no onlooker, or if a
+     * system would have no server left.
      *
      * @param all all servers that there may be
      */
-    static Optional<SimConfig> ofRoster(
-            SimConfig simConfig, ImmutableList<Server> all, RandomGenerator random) {
-        List<Server> onlookers =
-                all.stream()
-                        .filter(it -> !it.voter() && !simConfig.voters().contains(it.id()))
-                        .toList();
+    static Optional<SimConfig> ofRoster(SimConfig simConfig, ImmutableList<Server> all, RandomGenerator random) {
+        List<Server> onlookers = all.stream()
+                .filter(it -> !it.voter() && !simConfig.voters().contains(it.id()))
+                .toList();
         if (onlookers.isEmpty()) {
             return Optional.empty();
         }
         Server it = onlookers.get(random.nextInt(onlookers.size()));
-        return simConfig.has(it.id())
-                ? without(it.id(), simConfig)
-                : Optional.of(with(it, simConfig));
+        return simConfig.has(it.id()) ? without(it.id(), simConfig) : Optional.of(with(it, simConfig));
     }
 
     /**
-     * Next version of the configuration, in which one or two servers get a vote, or lose it. One
-     * that loses it may go altogether. A voter is always left.
+     * Next version of the configuration, in which one or two servers get a vote, or lose it. One that loses it may go
+     * altogether. A voter is always left.
      */
-    static SimConfig ofVoters(
-            SimConfig simConfig, ImmutableList<Server> all, RandomGenerator random) {
+    static SimConfig ofVoters(SimConfig simConfig, ImmutableList<Server> all, RandomGenerator random) {
         SimConfig next = simConfig;
         for (int changes = 1 + random.nextInt(2); changes > 0; changes--) {
             Server it = all.get(random.nextInt(all.size()));
@@ -93,23 +88,17 @@ final class ConfigChange {
     }
 
     private static Optional<SimConfig> without(ServerId server, SimConfig simConfig) {
-        ImmutableList<SystemSpec> systems =
-                simConfig.systems().stream()
-                        .map(system -> without(server, system))
-                        .collect(toImmutableList());
+        ImmutableList<SystemSpec> systems = simConfig.systems().stream()
+                .map(system -> without(server, system))
+                .collect(toImmutableList());
         return systems.stream().anyMatch(system -> system.servers().isEmpty())
                 ? Optional.empty()
-                : Optional.of(
-                        simConfig.with(
-                                others(server, simConfig).collect(toImmutableList()), systems));
+                : Optional.of(simConfig.with(others(server, simConfig).collect(toImmutableList()), systems));
     }
 
     private static SystemSpec without(ServerId server, SystemSpec it) {
         return SimConfigs.withServers(
-                it,
-                it.servers().stream()
-                        .filter(other -> !other.equals(server))
-                        .collect(toImmutableList()));
+                it, it.servers().stream().filter(other -> !other.equals(server)).collect(toImmutableList()));
     }
 
     private static ResourceAgent another(ResourceAgent resourceAgent, RandomGenerator random) {
@@ -149,11 +138,10 @@ final class ConfigChange {
     }
 
     private static SystemSpec servers(SystemSpec it, SimConfig simConfig, RandomGenerator random) {
-        List<ServerId> without =
-                simConfig.servers().stream()
-                        .map(Server::id)
-                        .filter(id -> !it.servers().contains(id))
-                        .toList();
+        List<ServerId> without = simConfig.servers().stream()
+                .map(Server::id)
+                .filter(id -> !it.servers().contains(id))
+                .toList();
         ArrayList<ServerId> servers = it.servers().stream().collect(toCollection(ArrayList::new));
         if (without.isEmpty() || (servers.size() > 1 && random.nextBoolean())) {
             if (servers.size() > 1) {

@@ -6,23 +6,23 @@ import java.time.Duration;
 import java.util.Comparator;
 
 /**
- * Longest time from the last fault until everything is in its place. It is the sum of these parts,
- * each with the longest timings that were in force:
+ * Longest time from the last fault until everything is in its place. It is the sum of these parts, each with the
+ * longest timings that were in force:
  *
  * <ul>
- *   <li>A process starts, and its start sweep releases everything. That takes one script limit, and
- *       another one for a script that hung when the faults ended.
+ *   <li>A process starts, and its start sweep releases everything. That takes one script limit, and another one for a
+ *       script that hung when the faults ended.
  *   <li>The process runs for {@code mature} before it asks to be up.
- *   <li>R6: each voter votes nobody down for L + g after its start. It waits once more after each
- *       change of generation, and there is one for each voter that lost its disk.
- *   <li>The former identity of such a voter is voted down: L without a round trip, g after the last
- *       grant, and L without an answer until the new one is let in.
- *   <li>A server that is cut off is voted down after L + g. A round that has begun sends accept for
- *       up to 2 (L + g) before it gives up (R5). Another round repairs it (R9).
- *   <li>A group whose script failed stays away for {@code failure_timeout}. A release that does not
- *       come is waited for during {@code handover_timeout}.
- *   <li>The pause after a failed {@code down} doubles each time. So it is no longer than the time
- *       since the first failure, plus the first pause.
+ *   <li>R6: each voter votes nobody down for L + g after its start. It waits once more after each change of generation,
+ *       and there is one for each voter that lost its disk.
+ *   <li>The former identity of such a voter is voted down: L without a round trip, g after the last grant, and L
+ *       without an answer until the new one is let in.
+ *   <li>A server that is cut off is voted down after L + g. A round that has begun sends accept for up to 2 (L + g)
+ *       before it gives up (R5). Another round repairs it (R9).
+ *   <li>A group whose script failed stays away for {@code failure_timeout}. A release that does not come is waited for
+ *       during {@code handover_timeout}.
+ *   <li>The pause after a failed {@code down} doubles each time. So it is no longer than the time since the first
+ *       failure, plus the first pause.
  *   <li>A dozen round trips.
  * </ul>
  */
@@ -32,18 +32,15 @@ final class ConvergenceDeadline {
 
     private ConvergenceDeadline() {}
 
-    /**
-     * Bound for that configuration, if so many disks were lost and so many servers are left out.
-     */
+    /** Bound for that configuration, if so many disks were lost and so many servers are left out. */
     static Duration of(SimConfig simConfig, Duration longestBinding, long lostDisks, int left) {
         Timing timing = simConfig.timing();
-        Duration limit = longest(simConfig, Comparator.comparing(SystemSpec::timeout)).timeout();
-        Duration failure =
-                longest(simConfig, Comparator.comparing(SystemSpec::failureTimeout))
-                        .failureTimeout();
-        Duration handover =
-                longest(simConfig, Comparator.comparing(SystemSpec::handoverTimeout))
-                        .handoverTimeout();
+        Duration limit =
+                longest(simConfig, Comparator.comparing(SystemSpec::timeout)).timeout();
+        Duration failure = longest(simConfig, Comparator.comparing(SystemSpec::failureTimeout))
+                .failureTimeout();
+        Duration handover = longest(simConfig, Comparator.comparing(SystemSpec::handoverTimeout))
+                .handoverTimeout();
         Duration start = limit.multipliedBy(2);
         Duration waiting = longestBinding.multipliedBy(2);
         Duration letIn = longestBinding.multipliedBy(4 * lostDisks);

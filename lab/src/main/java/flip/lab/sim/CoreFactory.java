@@ -9,10 +9,7 @@ import flip.systems.catalog.ClusterSpecReader;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * Creates the node of each process: the one of the product, or a small one that tests the
- * simulator.
- */
+/** Creates the node of each process: the one of the product, or a small one that tests the simulator. */
 @FunctionalInterface
 interface CoreFactory {
     Core create(

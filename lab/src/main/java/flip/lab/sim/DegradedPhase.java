@@ -18,22 +18,17 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Last phase of a run: one server gives up its data under trouble that lasts (I15). The check of I6
- * begins when all faults have ended, so it cannot tell slow from never.
+ * Last phase of a run: one server gives up its data under trouble that lasts (I15). The check of I6 begins when all
+ * faults have ended, so it cannot tell slow from never.
  */
 final class DegradedPhase {
     /** Longest write of a state: two calls of fsync, of 2 s each. */
     static final Duration MAX_WRITE = Duration.ofSeconds(4);
 
-    /**
-     * Rounds that a failover may take: one of a rival, the change itself, and one of fitness or a
-     * fence.
-     */
+    /** Rounds that a failover may take: one of a rival, the change itself, and one of fitness or a fence. */
     private static final int ROUNDS = 3;
 
-    /**
-     * Steps of a round: the proposer's promise, the other promises, the accept, and the install.
-     */
+    /** Steps of a round: the proposer's promise, the other promises, the accept, and the install. */
     private static final int STEPS = 4;
 
     /** Reason why a server gives up its data. */
@@ -85,10 +80,7 @@ final class DegradedPhase {
             breakDown(hold, random.nextBoolean());
         }
         if (random.nextBoolean()) {
-            cluster.run(
-                    Duration.ofMillis(
-                            random.nextLong(
-                                    15_000))); // Otherwise nobody has noticed the trouble yet.
+            cluster.run(Duration.ofMillis(random.nextLong(15_000))); // Otherwise nobody has noticed the trouble yet.
         }
         requireProgress(cluster.host(hold.server()), trigger);
     }
@@ -103,8 +95,7 @@ final class DegradedPhase {
     void slowLinks(Duration time) {
         log("a round trip takes " + time.toMillis() + " ms");
         roundTrip = time;
-        cluster.network()
-                .networkConditions(new NetworkConditions(time.toNanos() / 2, 50_000, 0, 0, 0, 0));
+        cluster.network().networkConditions(new NetworkConditions(time.toNanos() / 2, 50_000, 0, 0, 0, 0));
     }
 
     /** Lets each {@code down} of a held datum fail: at once, or at its timeout. */
@@ -138,10 +129,7 @@ final class DegradedPhase {
                         "I15",
                         "%s has no new owner %d ms after the %s of %s"
                                 .formatted(
-                                        progress.findUnowned().orElseThrow(),
-                                        bound().toMillis(),
-                                        trigger,
-                                        host.id()));
+                                        progress.findUnowned().orElseThrow(), bound().toMillis(), trigger, host.id()));
             }
             cluster.run(Duration.ofMillis(10));
         }
@@ -153,27 +141,18 @@ final class DegradedPhase {
     private void drain(SimHost host) {
         Constraint.Metadata metadata =
                 new Constraint.Metadata("operator", cluster.elapsed().toMillis(), 0, "");
-        Constraint drain =
-                new Constraint(Constraint.Kind.DRAIN, host.id().value(), "", "", metadata);
+        Constraint drain = new Constraint(Constraint.Kind.DRAIN, host.id().value(), "", "", metadata);
         cluster.proposer().propose(host, draft -> draft.add(drain));
     }
 
     /** A drain is refused if it would leave a group without a server. */
     private boolean canDrain(ServerId server) {
         return spec.systems().values().stream()
-                .allMatch(
-                        system ->
-                                system.groups().stream()
-                                        .allMatch(
-                                                group ->
-                                                        Progress.hasSuccessor(
-                                                                system, group, server)));
+                .allMatch(system ->
+                        system.groups().stream().allMatch(group -> Progress.hasSuccessor(system, group, server)));
     }
 
-    /**
-     * The time for detection and scripts, and for the rounds. Each write may wait for one before
-     * it.
-     */
+    /** The time for detection and scripts, and for the rounds. Each write may wait for one before it. */
     private Duration bound() {
         Duration step = longestWrite.multipliedBy(2).plus(roundTrip);
         return cluster.longestBinding().multipliedBy(3).plus(step.multipliedBy(ROUNDS * STEPS));

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Disk of a server. Persistent states become durable in order, all waiting ones at a time. A crash
- * keeps what was durable, and perhaps what was just being written.
+ * Disk of a server. Persistent states become durable in order, all waiting ones at a time. A crash keeps what was
+ * durable, and perhaps what was just being written.
  */
 final class Disk {
     /** Owner of the disk, who hears what became durable. */

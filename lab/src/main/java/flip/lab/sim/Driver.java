@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Driver of one host, and what its agent does about it (docs/reference/driver.md). The driver's
- * process outlives the agent. It releases what it holds when its input closes, or a lease ends. If
- * all of that succeeds, it sends the last will. Then it is started again.
+ * Driver of one host, and what its agent does about it (docs/reference/driver.md). The driver's process outlives the
+ * agent. It releases what it holds when its input closes, or a lease ends. If all of that succeeds, it sends the last
+ * will. Then it is started again.
  */
 final class Driver {
     private static final long RESTART_NANOS = 50_000_000;
@@ -77,18 +77,14 @@ final class Driver {
         this.agent = agent;
         random = simulation.random("driver " + name + " " + server);
         runs = new DriverRuns(agent::deliver);
-        InvariantExemptions exemptions =
-                new InvariantExemptions(server, simulation, simEnvironment, checks, holds);
+        InvariantExemptions exemptions = new InvariantExemptions(server, simulation, simEnvironment, checks, holds);
         has = new SimDriverHoldings(server, holds, scripts, random, exemptions);
         leases = new LeaseEnds(simulation, clock, this::releaseExpired);
         will = new SimLastWill(server, simulation, simEnvironment, checks);
         process = new SimDriverProcess(simulation, clock);
     }
 
-    /**
-     * Sets the share of releases that fail, their longest time, and whether the driver forgets
-     * failed ones.
-     */
+    /** Sets the share of releases that fail, their longest time, and whether the driver forgets failed ones. */
     void scriptBehavior(double failing, long nanos, boolean forgetful) {
         has.scriptBehavior(failing, forgetful);
         slowNanos = nanos;
@@ -146,10 +142,7 @@ final class Driver {
         untold--;
     }
 
-    /**
-     * The agent renews its leases after each step. The quorum's lease ends then, on the clock of
-     * the host.
-     */
+    /** The agent renews its leases after each step. The quorum's lease ends then, on the clock of the host. */
     void renew(Moment quorumLease) {
         if (!process.is(SimDriverPhase.READY) || paused) {
             return;
@@ -166,10 +159,7 @@ final class Driver {
 
     // What the node asks for.
 
-    /**
-     * Takes a run. Returns whether it begins at once; if not, the agent hears of its beginning
-     * later.
-     */
+    /** Takes a run. Returns whether it begins at once; if not, the agent hears of its beginning later. */
     boolean run(Run run, Moment quorumLease) {
         if (process.is(SimDriverPhase.LAST_WORDS)) {
             runs.unheard(run);
@@ -227,12 +217,10 @@ final class Driver {
     void takeBack() {
         will.agentSpeaks();
         if (process.is(SimDriverPhase.READY) && untold == 0) {
-            process.later(
-                    200_000 + random.nextLong(1 + slowNanos / 50),
-                    () -> {
-                        will.forget();
-                        agent.deliver(new Event.WillTakenBack(name));
-                    });
+            process.later(200_000 + random.nextLong(1 + slowNanos / 50), () -> {
+                will.forget();
+                agent.deliver(new Event.WillTakenBack(name));
+            });
         }
     }
 
@@ -277,13 +265,11 @@ final class Driver {
             has.isLate(simulation.nowNanos() + takes);
         }
         abort();
-        release =
-                process.inThisPhase(
-                        () -> {
-                            release = () -> {};
-                            giveBackAll();
-                            gone();
-                        });
+        release = process.inThisPhase(() -> {
+            release = () -> {};
+            giveBackAll();
+            gone();
+        });
         simulation.after(takes, () -> clock.whenAwake(() -> release.run()));
     }
 
@@ -349,35 +335,25 @@ final class Driver {
 
     private void tellOfEnd(String reason) {
         for (DatumStep step : has.things()) {
-            agent.deliver(
-                    new Event.Lost(
-                            step.datum().system(), step.datum().datum(), step.step(), reason));
+            agent.deliver(new Event.Lost(step.datum().system(), step.datum().datum(), step.step(), reason));
         }
         untold++;
         agent.deliver(new Event.DriverEnded(name));
     }
 
-    /**
-     * The process sends the last will, and then ends. Meanwhile it hears nothing, and its agent
-     * notices nothing.
-     */
+    /** The process sends the last will, and then ends. Meanwhile it hears nothing, and its agent notices nothing. */
     private void diesSoon() {
         process.enters(SimDriverPhase.LAST_WORDS);
-        process.later(
-                SimLastWill.TAKES_NANOS,
-                () -> {
-                    process.enters(SimDriverPhase.ENDING); // What is asked for from now on waits.
-                    tellOfEnd("its lease has ended");
-                    abort();
-                    runs.failUnheard("the driver has ended");
-                    gone();
-                });
+        process.later(SimLastWill.TAKES_NANOS, () -> {
+            process.enters(SimDriverPhase.ENDING); // What is asked for from now on waits.
+            tellOfEnd("its lease has ended");
+            abort();
+            runs.failUnheard("the driver has ended");
+            gone();
+        });
     }
 
-    /**
-     * The agent is silent. If nothing was acquired since, the last will is true, and the process
-     * may send it.
-     */
+    /** The agent is silent. If nothing was acquired since, the last will is true, and the process may send it. */
     private void sayLastWords() {
         if (clock.isAsleep() || scripts.isRunning(this::isMine)) {
             will.inSilence(this::sayLastWords);
@@ -387,9 +363,7 @@ final class Driver {
         }
     }
 
-    /**
-     * Releases what has no lease any more. If nothing is left, the process ends with the last will.
-     */
+    /** Releases what has no lease any more. If nothing is left, the process ends with the last will. */
     private void releaseExpired() {
         if (!process.is(SimDriverPhase.READY) || clock.isAsleep()) {
             return;
@@ -402,11 +376,7 @@ final class Driver {
         for (DatumStep step : due) {
             scripts.abort(run -> DatumStep.of(run).equals(step) && run.verb() == Verb.ALIVE);
             agent.deliver(
-                    new Event.Lost(
-                            step.datum().system(),
-                            step.datum().datum(),
-                            step.step(),
-                            "its lease has ended"));
+                    new Event.Lost(step.datum().system(), step.datum().datum(), step.step(), "its lease has ended"));
         }
         leases.lookLater();
     }

@@ -44,9 +44,7 @@ final class DriverRuns {
 
     /** The run is not asked for, because there is no lease for what it would acquire. */
     void unleased(Run run) {
-        agent.accept(
-                new Event.RunEnded(
-                        run.id(), new RunOutcome.Unleased(Duration.ZERO, "the lease is over")));
+        agent.accept(new Event.RunEnded(run.id(), new RunOutcome.Unleased(Duration.ZERO, "the lease is over")));
     }
 
     void failUnheard(String reason) {
@@ -58,11 +56,10 @@ final class DriverRuns {
     /** Takes out a run that waits, and lets it fail. Returns whether there was one. */
     boolean cancel(long run) {
         Optional<Run> unsent = waiting.stream().filter(each -> each.id() == run).findFirst();
-        unsent.ifPresent(
-                each -> {
-                    waiting.remove(each);
-                    agent.accept(new Event.RunEnded(run, new RunOutcome.NotStarted("ended early")));
-                });
+        unsent.ifPresent(each -> {
+            waiting.remove(each);
+            agent.accept(new Event.RunEnded(run, new RunOutcome.NotStarted("ended early")));
+        });
         return unsent.isPresent();
     }
 

@@ -36,18 +36,7 @@ final class Drivers {
             Driver.Agent agent) {
         ImmutableMap.Builder<String, Driver> made = ImmutableMap.builder();
         for (String name : Iterables.concat(NAMES, List.of(ResourceAgent.JOBS))) {
-            made.put(
-                    name,
-                    new Driver(
-                            name,
-                            server,
-                            simulation,
-                            simEnvironment,
-                            checks,
-                            holds,
-                            clock,
-                            scripts,
-                            agent));
+            made.put(name, new Driver(name, server, simulation, simEnvironment, checks, holds, clock, scripts, agent));
         }
         all = made.buildOrThrow();
     }

@@ -10,16 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * Random programs of one seed, and the faults that only elections have. {@link Chaos} causes all
- * others.
- */
+/** Random programs of one seed, and the faults that only elections have. {@link Chaos} causes all others. */
 final class ElectionChaos {
     /** Time in which elections settle, once the cluster has converged. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
-    private static final ImmutableList<String> PATHS =
-            ImmutableList.of("/db", "/cron", "/queue", "/mail");
+    private static final ImmutableList<String> PATHS = ImmutableList.of("/db", "/cron", "/queue", "/mail");
     private static final int MAX_PROGRAMS = 8;
     private static final int MAX_ENTRIES = 4;
     private static final int MAX_REPLAYS = 20;
@@ -60,9 +56,7 @@ final class ElectionChaos {
         simulation = cluster.simulation();
         random = simulation.random("programs");
         overflows = random.nextInt(OVERFLOW_SHARE) == 0;
-        elections =
-                new SimElections(
-                        cluster, overflows ? random.nextInt(2, 12) : SimElections.MAX_GRANTS);
+        elections = new SimElections(cluster, overflows ? random.nextInt(2, 12) : SimElections.MAX_GRANTS);
         paths = PATHS.subList(0, 1 + random.nextInt(PATHS.size()));
         for (int left = random.nextInt(2, MAX_PROGRAMS + 1); left > 0; left--) {
             simulation.after(0, this::startProgram);
@@ -71,14 +65,10 @@ final class ElectionChaos {
 
     /** Draws whether systems of the configuration follow a leader. */
     static SimConfig drawFollowers(SimConfig simConfig, RandomGenerator random) {
-        return random.nextInt(FOLLOW_SHARE) == 0
-                ? SimConfigs.following(simConfig, PATHS.get(0))
-                : simConfig;
+        return random.nextInt(FOLLOW_SHARE) == 0 ? SimConfigs.following(simConfig, PATHS.get(0)) : simConfig;
     }
 
-    /**
-     * Whether these elections may cause views. Otherwise the nodes run as they would without them.
-     */
+    /** Whether these elections may cause views. Otherwise the nodes run as they would without them. */
     boolean causesViews() {
         return overflows || cluster.simConfig().hasFollower();
     }
@@ -86,24 +76,21 @@ final class ElectionChaos {
     /** Starts the faults, with a random mix of actions at a random pace. */
     void begin() {
         elections.slowShare(random.nextBoolean() ? 0 : 0.3 * random.nextDouble());
-        List<Action> actions =
-                Arrays.stream(Action.values())
-                        .filter(it -> it == Action.JOIN || random.nextInt(4) != 0)
-                        .toList();
+        List<Action> actions = Arrays.stream(Action.values())
+                .filter(it -> it == Action.JOIN || random.nextInt(4) != 0)
+                .toList();
         schedule(actions, random.nextLong(200_000_000, 4_000_000_000L), era);
     }
 
     private void schedule(List<Action> actions, long maxGapNanos, int mine) {
         // Short gaps let an action meet the packets of the one before.
         long gap = random.nextLong(random.nextBoolean() ? maxGapNanos : maxGapNanos / 100);
-        simulation.after(
-                gap,
-                () -> {
-                    if (mine == era) {
-                        act(any(actions), any(programs));
-                        schedule(actions, maxGapNanos, mine);
-                    }
-                });
+        simulation.after(gap, () -> {
+            if (mine == era) {
+                act(any(actions), any(programs));
+                schedule(actions, maxGapNanos, mine);
+            }
+        });
     }
 
     private void act(Action action, SimProgram program) {
@@ -162,31 +149,23 @@ final class ElectionChaos {
 
     private void pauseElector(SimHost host) {
         long length = random.nextLong(MAX_PAUSE_NANOS);
-        elections
-                .elector(host)
-                .ifPresent(
-                        elector -> {
-                            simulation
-                                    .trace()
-                                    .log(
-                                            simulation.nowNanos(),
-                                            host.id(),
-                                            () ->
-                                                    "its elector pauses for "
-                                                            + length / 1_000_000
-                                                            + " ms");
-                            elector.pause(true);
-                            elector.pausesWithNode(random.nextBoolean());
-                            simulation.after(length, () -> elector.pause(false));
-                        });
+        elections.elector(host).ifPresent(elector -> {
+            simulation
+                    .trace()
+                    .log(
+                            simulation.nowNanos(),
+                            host.id(),
+                            () -> "its elector pauses for " + length / 1_000_000 + " ms");
+            elector.pause(true);
+            elector.pausesWithNode(random.nextBoolean());
+            simulation.after(length, () -> elector.pause(false));
+        });
     }
 
     private void replay() {
         List<SimElections.Datagram> sent = elections.sent();
         if (!sent.isEmpty()) {
-            simulation
-                    .trace()
-                    .log(simulation.nowNanos(), "!", () -> "election packets are replayed");
+            simulation.trace().log(simulation.nowNanos(), "!", () -> "election packets are replayed");
             sent.subList(random.nextInt(sent.size()), sent.size()).stream()
                     .limit(MAX_REPLAYS)
                     .forEach(elections::deliver);
@@ -207,8 +186,8 @@ final class ElectionChaos {
     }
 
     /**
-     * Checks liveness among servers that have been converged for that time. A time that is too
-     * short proves nothing, and a longer wait would change the run of the nodes.
+     * Checks liveness among servers that have been converged for that time. A time that is too short proves nothing,
+     * and a longer wait would change the run of the nodes.
      */
     void requireLeaders(List<ServerId> connected, Duration converged) {
         if (causesViews() || converged.compareTo(SETTLE_TIME) >= 0) {

@@ -32,10 +32,7 @@ public enum Fault {
     LEAVE,
     /** A process pauses for a while. */
     PAUSE,
-    /**
-     * A host sleeps for a while, with all that runs on it. It is suspended, or a paused virtual
-     * machine.
-     */
+    /** A host sleeps for a while, with all that runs on it. It is suspended, or a paused virtual machine. */
     SUSPEND,
     /** A disk hangs for a while. */
     DISK_STALL,
@@ -58,9 +55,8 @@ public enum Fault {
     /** A host reports a datum that somebody put there, and then that somebody removed it. */
     STRAY_DATUM,
     /**
-     * So many voters are lost that no quorum is left. An operator recovers the cluster without
-     * them. Then they come back, with empty disks. A few may have their old ones, but too few to do
-     * harm.
+     * So many voters are lost that no quorum is left. An operator recovers the cluster without them. Then they come
+     * back, with empty disks. A few may have their old ones, but too few to do harm.
      */
     LOST_QUORUM,
     /** A driver is killed, and its agent goes on. */
@@ -78,8 +74,8 @@ public enum Fault {
     /** The systems have a fence. It may fail, or take long. */
     FENCE,
     /**
-     * The systems have several steps, and groups several data. A step fails or is lost while it is
-     * held. New configurations change the steps and the groups.
+     * The systems have several steps, and groups several data. A step fails or is lost while it is held. New
+     * configurations change the steps and the groups.
      */
     STEPS;
 
@@ -95,8 +91,7 @@ public enum Fault {
                     SLOW_SCRIPT,
                     LATE_TIMERS,
                     FENCE,
-                    SLOW_DRIVER ->
-                    false;
+                    SLOW_DRIVER -> false;
             default -> true;
         };
     }

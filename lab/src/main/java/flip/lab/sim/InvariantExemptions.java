@@ -17,11 +17,7 @@ final class InvariantExemptions {
     private final Holds holds;
 
     InvariantExemptions(
-            ServerId server,
-            Simulation simulation,
-            SimEnvironment simEnvironment,
-            Checks checks,
-            Holds holds) {
+            ServerId server, Simulation simulation, SimEnvironment simEnvironment, Checks checks, Holds holds) {
         this.server = server;
         this.simulation = simulation;
         this.simEnvironment = simEnvironment;
@@ -70,10 +66,7 @@ final class InvariantExemptions {
         return Duration.ofNanos(simulation.nowNanos());
     }
 
-    /**
-     * Checks again after the guard. By then, everything must have been released that could not be
-     * before.
-     */
+    /** Checks again after the guard. By then, everything must have been released that could not be before. */
     private void lookLater() {
         simulation.after(simEnvironment.guard().toNanos() + 1, () -> checks.exemptionsEnd(server));
     }

@@ -36,9 +36,7 @@ final class LeaseEnds {
         leases.merge(system, lease.until(), Moment::later);
     }
 
-    /**
-     * Renews the lease of a system. A lease of the agent's own never follows one that has ended.
-     */
+    /** Renews the lease of a system. A lease of the agent's own never follows one that has ended. */
     void renew(String system, DriverLease lease) {
         DriverLease before = told.get(system);
         Moment now = clock.at(simulation.nowNanos());
@@ -62,12 +60,11 @@ final class LeaseEnds {
     Set<String> over() {
         Moment now = clock.at(simulation.nowNanos());
         Set<String> over = new TreeSet<>();
-        leases.forEach(
-                (system, until) -> {
-                    if (!until.isAfter(now)) {
-                        over.add(system);
-                    }
-                });
+        leases.forEach((system, until) -> {
+            if (!until.isAfter(now)) {
+                over.add(system);
+            }
+        });
         leases.keySet().removeAll(over);
         return over;
     }
@@ -77,23 +74,19 @@ final class LeaseEnds {
         Moment now = clock.at(simulation.nowNanos());
         long due = Long.MAX_VALUE;
         for (DriverLease lease : told.values()) {
-            if (!lease.own()
-                    && lease.ownFrom().isAfter(now)
-                    && lease.ownFrom().isBefore(Moment.FOREVER)) {
+            if (!lease.own() && lease.ownFrom().isAfter(now) && lease.ownFrom().isBefore(Moment.FOREVER)) {
                 due = Math.min(due, clock.whenNanos(lease.ownFrom()));
             }
         }
         renewAtNanos = due;
         long mine = due;
         if (mine < Long.MAX_VALUE && !clock.isAsleep()) {
-            simulation.at(
-                    Math.max(mine, simulation.nowNanos() + 1),
-                    () -> {
-                        if (mine == renewAtNanos) {
-                            renewAtNanos = Long.MAX_VALUE;
-                            renew.run();
-                        }
-                    });
+            simulation.at(Math.max(mine, simulation.nowNanos() + 1), () -> {
+                if (mine == renewAtNanos) {
+                    renewAtNanos = Long.MAX_VALUE;
+                    renew.run();
+                }
+            });
         }
     }
 
@@ -106,14 +99,12 @@ final class LeaseEnds {
         if (due < lookAtNanos && !clock.isAsleep()) {
             lookAtNanos = Math.max(due, simulation.nowNanos() + 1);
             long mine = lookAtNanos;
-            simulation.at(
-                    mine,
-                    () -> {
-                        if (mine == lookAtNanos) {
-                            lookAtNanos = Long.MAX_VALUE;
-                            look.run();
-                        }
-                    });
+            simulation.at(mine, () -> {
+                if (mine == lookAtNanos) {
+                    lookAtNanos = Long.MAX_VALUE;
+                    look.run();
+                }
+            });
         }
     }
 }

@@ -8,10 +8,7 @@ import flip.membership.wire.WireException;
 import flip.systems.election.Packet;
 import flip.systems.election.PacketCodec;
 
-/**
- * Reads messages and state files from bytes. What a server of this version wrote can always be
- * read.
- */
+/** Reads messages and state files from bytes. What a server of this version wrote can always be read. */
 final class MessageDecoder {
     private MessageDecoder() {}
 

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Network between the servers. It carries messages as bytes, and may lose, repeat, delay and
- * reorder them. Each direction between two servers can be cut.
+ * Network between the servers. It carries messages as bytes, and may lose, repeat, delay and reorder them. Each
+ * direction between two servers can be cut.
  */
 final class Network {
     /** Fate of one message, in a scenario made by hand. */
@@ -60,47 +60,33 @@ final class Network {
         largest = Math.max(largest, packet.length);
         simulation.trace().count(simulation.nowNanos(), Arrays.hashCode(packet));
         if (judge.decide(from, to, message) == Delivery.DELIVER) {
-            transmit(
-                    from,
-                    to,
-                    messageRandom,
-                    () -> receiver.arrived(to, MessageDecoder.message(packet)));
+            transmit(from, to, messageRandom, () -> receiver.arrived(to, MessageDecoder.message(packet)));
         }
     }
 
-    /**
-     * Draws the fate of any packet from those random numbers, and runs the action for each copy
-     * that arrives.
-     */
+    /** Draws the fate of any packet from those random numbers, and runs the action for each copy that arrives. */
     void transmit(ServerId from, ServerId to, RandomGenerator random, Runnable arrival) {
         if (isCut(from, to) || random.nextDouble() < networkConditions.loss()) {
             return;
         }
         carry(from, to, random, arrival);
-        if (networkConditions.duplication() > 0
-                && random.nextDouble() < networkConditions.duplication()) {
+        if (networkConditions.duplication() > 0 && random.nextDouble() < networkConditions.duplication()) {
             carry(from, to, random, arrival);
         }
     }
 
     private void carry(ServerId from, ServerId to, RandomGenerator random, Runnable arrival) {
-        long delay =
-                networkConditions.delayNanos()
-                        + extraNanos[index(from)][index(to)]
-                        + Math.round(
-                                -Math.log(1 - random.nextDouble())
-                                        * networkConditions.jitterNanos());
-        if (networkConditions.lateness() > 0
-                && random.nextDouble() < networkConditions.lateness()) {
+        long delay = networkConditions.delayNanos()
+                + extraNanos[index(from)][index(to)]
+                + Math.round(-Math.log(1 - random.nextDouble()) * networkConditions.jitterNanos());
+        if (networkConditions.lateness() > 0 && random.nextDouble() < networkConditions.lateness()) {
             delay += random.nextLong(networkConditions.lateNanos());
         }
-        simulation.after(
-                delay,
-                () -> {
-                    if (!isCut(from, to)) {
-                        arrival.run();
-                    }
-                });
+        simulation.after(delay, () -> {
+            if (!isCut(from, to)) {
+                arrival.run();
+            }
+        });
     }
 
     /** Cuts one direction. Several cuts of one direction add up. */

@@ -11,12 +11,7 @@ package flip.lab.sim;
  * @param lateNanos longest delay of those
  */
 record NetworkConditions(
-        long delayNanos,
-        long jitterNanos,
-        double loss,
-        double duplication,
-        double lateness,
-        long lateNanos) {
+        long delayNanos, long jitterNanos, double loss, double duplication, double lateness, long lateNanos) {
     /** Quiet local network. */
     static final NetworkConditions HEALTHY = new NetworkConditions(100_000, 50_000, 0, 0, 0, 0);
 }

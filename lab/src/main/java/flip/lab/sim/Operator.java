@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Operator who recovers a cluster that has lost its quorum, and keeps the promise that goes with
- * it. The lost voters stay off until a cluster has formed without them. They come back with their
- * old disks only if those are too few for a quorum or a lease of the old cluster.
+ * Operator who recovers a cluster that has lost its quorum, and keeps the promise that goes with it. The lost voters
+ * stay off until a cluster has formed without them. They come back with their old disks only if those are too few for a
+ * quorum or a lease of the old cluster.
  */
 final class Operator {
     private final Cluster cluster;
@@ -52,17 +52,15 @@ final class Operator {
         View view = highest.get();
         List<ServerId> remembering = new ArrayList<>();
         // While the voters change, the cluster may go on with those that stay.
-        Set<ServerId> staying = Sets.intersection(view.voters(), cluster.simConfig().voters());
+        Set<ServerId> staying =
+                Sets.intersection(view.voters(), cluster.simConfig().voters());
         for (ServerId voter : staying) {
             if (clusterId(voter) == view.clusterId()) {
                 remembering.add(voter);
             }
         }
         shuffle(remembering);
-        int quorum =
-                view.voters().equals(cluster.simConfig().voters())
-                        ? view.quorum()
-                        : staying.size() / 2 + 1;
+        int quorum = view.voters().equals(cluster.simConfig().voters()) ? view.quorum() : staying.size() / 2 + 1;
         int most = Math.min(remembering.size(), quorum - 1);
         if (most == 0) {
             return;
@@ -80,22 +78,15 @@ final class Operator {
 
     /** Voters of the newest file, and of the view of that server. A recovery names all of them. */
     private Set<ServerId> votersKnownTo(ServerId server) {
-        ImmutableSortedSet<ServerId> said =
-                cluster.host(server)
-                        .disk()
-                        .persistentState()
-                        .map(it -> it.recovery().lost())
-                        .orElse(ImmutableSortedSet.of());
-        Optional<View> known =
-                cluster.host(server)
-                        .status()
-                        .map(NodeStatus::view)
-                        .or(
-                                () ->
-                                        cluster.host(server)
-                                                .disk()
-                                                .persistentState()
-                                                .map(PersistentState::knownView));
+        ImmutableSortedSet<ServerId> said = cluster.host(server)
+                .disk()
+                .persistentState()
+                .map(it -> it.recovery().lost())
+                .orElse(ImmutableSortedSet.of());
+        Optional<View> known = cluster.host(server)
+                .status()
+                .map(NodeStatus::view)
+                .or(() -> cluster.host(server).disk().persistentState().map(PersistentState::knownView));
         // A server that follows the order has no view. Another order would abandon the first.
         return Sets.union(
                 cluster.simConfig().voters(),
@@ -117,9 +108,7 @@ final class Operator {
                 .orElse(0L);
     }
 
-    /**
-     * Repeats the recovery order until a new cluster has formed. Then the lost servers come back.
-     */
+    /** Repeats the recovery order until a new cluster has formed. Then the lost servers come back. */
     private void poll() {
         long span = cluster.longestBinding().toNanos();
         if (returning == 0 && isFormedAnew()) {
@@ -138,10 +127,7 @@ final class Operator {
         cluster.simulation().after(span / 4 + random.nextLong(span), this::poll);
     }
 
-    /**
-     * Number of voters of a former cluster that suffice to agree to something there, or to give a
-     * lease.
-     */
+    /** Number of voters of a former cluster that suffice to agree to something there, or to give a lease. */
     private static int harmful(View view) {
         return Math.min(view.quorum(), view.grantsForLease());
     }
@@ -166,10 +152,7 @@ final class Operator {
         }
     }
 
-    /**
-     * Gives another file to a server that waits for a cluster to form. The server reads it at its
-     * next start.
-     */
+    /** Gives another file to a server that waits for a cluster to form. The server reads it at its next start. */
     private void give(SimHost host, String file) {
         cluster.proposer().reload(host, file);
         cluster.proposer().restartIfWaiting(host);
@@ -184,9 +167,7 @@ final class Operator {
         cluster.turnOn(one);
     }
 
-    /**
-     * Gives a server without a disk a file with the present voters, as docs/guides/changes.md asks.
-     */
+    /** Gives a server without a disk a file with the present voters, as docs/guides/changes.md asks. */
     void renewFile(SimHost host) {
         SimConfig now = cluster.simConfig();
         if (now.has(host.id())

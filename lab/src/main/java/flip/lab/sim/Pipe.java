@@ -5,9 +5,7 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * Ordered queue between two threads or processes of one host. It buffers while its reader pauses.
- */
+/** Ordered queue between two threads or processes of one host. It buffers while its reader pauses. */
 final class Pipe {
     /** Each pipe polls by itself, so a reader finds its pipes in any order after a pause. */
     private static final long POLL_NANOS = 20_000_000;
@@ -26,8 +24,7 @@ final class Pipe {
 
     /** Has the reader run that, after a delay and after all that was sent before. */
     void send(Runnable action) {
-        lastArrivalNanos =
-                Math.max(lastArrivalNanos, simulation.nowNanos() + delayNanos.getAsLong());
+        lastArrivalNanos = Math.max(lastArrivalNanos, simulation.nowNanos() + delayNanos.getAsLong());
         simulation.at(lastArrivalNanos, () -> arrive(action));
     }
 

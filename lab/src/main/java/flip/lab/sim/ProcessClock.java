@@ -3,8 +3,8 @@ package flip.lab.sim;
 import flip.membership.protocol.Moment;
 
 /**
- * Clock of an agent's process, which stands still while the host sleeps. The process notices the
- * sleep by the time of day. All leases end then, before the next event is taken in.
+ * Clock of an agent's process, which stands still while the host sleeps. The process notices the sleep by the time of
+ * day. All leases end then, before the next event is taken in.
  */
 final class ProcessClock {
     private final Simulation simulation;
@@ -58,10 +58,7 @@ final class ProcessClock {
         return aheadNanos > 0;
     }
 
-    /**
-     * Looks at the time of day. Returns whether it ran ahead by more than the limit, or by a
-     * suspension.
-     */
+    /** Looks at the time of day. Returns whether it ran ahead by more than the limit, or by a suspension. */
     boolean jumpsBy(long limitNanos) {
         boolean jumps = suspended || aheadNanos > limitNanos;
         suspended = false;
@@ -69,13 +66,8 @@ final class ProcessClock {
         return jumps;
     }
 
-    /**
-     * Moment at which an owner notices a sleep without any event: when the time of day passes the
-     * end of its lease.
-     */
+    /** Moment at which an owner notices a sleep without any event: when the time of day passes the end of its lease. */
     Moment lookAt(Moment leaseUntil) {
-        return isBehind()
-                ? Moment.later(now(), new Moment(leaseUntil.nanos() - aheadNanos))
-                : Moment.FOREVER;
+        return isBehind() ? Moment.later(now(), new Moment(leaseUntil.nanos() - aheadNanos)) : Moment.FOREVER;
     }
 }

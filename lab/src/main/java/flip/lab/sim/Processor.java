@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Processor of one host. It does one thing after the other, and needs time for each event and each
- * message that it sends. So a host can have more to do than it gets done.
+ * Processor of one host. It does one thing after the other, and needs time for each event and each message that it
+ * sends. So a host can have more to do than it gets done.
  */
 final class Processor {
     /** Most events that wait. The kernel drops further messages. */
@@ -45,13 +45,11 @@ final class Processor {
         Runnable work = waiting.poll();
         busy = work != null;
         if (work != null) {
-            simulation.after(
-                    costNanos * (1 + sent),
-                    () -> {
-                        sent = 0;
-                        work.run();
-                        next();
-                    });
+            simulation.after(costNanos * (1 + sent), () -> {
+                sent = 0;
+                work.run();
+                next();
+            });
         }
     }
 

@@ -41,11 +41,9 @@ final class RandomCommands {
         if (mayChangeVoters && random.nextInt(VOTER_SHARE) == 0) {
             changeVoters();
         } else {
-            long apart = random.nextBoolean() ? 0 : random.nextLong(cluster.guard().toNanos());
-            cluster.simulation()
-                    .after(
-                            apart,
-                            () -> cluster.proposer().propose(any(cluster.hosts()), this::anyOrder));
+            long apart =
+                    random.nextBoolean() ? 0 : random.nextLong(cluster.guard().toNanos());
+            cluster.simulation().after(apart, () -> cluster.proposer().propose(any(cluster.hosts()), this::anyOrder));
         }
     }
 
@@ -61,21 +59,18 @@ final class RandomCommands {
         String server = any(system.servers()).value();
         String group = any(system.groups()).name();
         // Some operators' clocks are a day ahead.
-        long atMillis = cluster.elapsed().plusDays(random.nextInt(4) == 0 ? 1 : 0).toMillis();
+        long atMillis =
+                cluster.elapsed().plusDays(random.nextInt(4) == 0 ? 1 : 0).toMillis();
         boolean expires = kind != Constraint.Kind.FAILBACK && random.nextBoolean();
         long untilMillis = expires ? atMillis + 1 + random.nextLong(MAX_LIFETIME.toMillis()) : 0;
         Constraint.Metadata note = new Constraint.Metadata("operator", atMillis, untilMillis, "");
         return draft.add(
                 switch (kind) {
                     case DRAIN -> new Constraint(kind, server, "", "", note);
-                    case BAN ->
-                            new Constraint(
-                                    kind, server, system.name(), any(List.of(group, "")), note);
-                    case MOVE, DRAIN_STEP, DRILL ->
-                            new Constraint(kind, server, system.name(), group, note);
+                    case BAN -> new Constraint(kind, server, system.name(), any(List.of(group, "")), note);
+                    case MOVE, DRAIN_STEP, DRILL -> new Constraint(kind, server, system.name(), group, note);
                     case PAUSE -> new Constraint(kind, "", "", "", note);
-                    case FAILBACK ->
-                            new Constraint(kind, "", any(List.of(system.name(), "")), "", note);
+                    case FAILBACK -> new Constraint(kind, "", any(List.of(system.name(), "")), "", note);
                 });
     }
 
@@ -110,17 +105,14 @@ final class RandomCommands {
 
     /** Ends a pause. Returns whether one may still be in force. */
     boolean resume() {
-        boolean paused =
-                cluster.checks()
-                        .chosenViews()
-                        .highest()
-                        .filter(it -> cluster.document(it.configVersion()).revision().isPaused())
-                        .isPresent();
+        boolean paused = cluster.checks()
+                .chosenViews()
+                .highest()
+                .filter(it -> cluster.document(it.configVersion()).revision().isPaused())
+                .isPresent();
         if (paused) {
             cluster.proposer()
-                    .propose(
-                            any(cluster.hosts()),
-                            draft -> draft.removeIf(it -> it.kind() == Constraint.Kind.PAUSE));
+                    .propose(any(cluster.hosts()), draft -> draft.removeIf(it -> it.kind() == Constraint.Kind.PAUSE));
         }
         return paused;
     }

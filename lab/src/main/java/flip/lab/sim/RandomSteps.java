@@ -33,9 +33,7 @@ final class RandomSteps {
         return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
     }
 
-    /**
-     * Next version of the configuration, with other steps of a system, or other data of a group.
-     */
+    /** Next version of the configuration, with other steps of a system, or other data of a group. */
     static SimConfig change(SimConfig it, RandomGenerator random) {
         List<SystemSpec> systems = new ArrayList<>(it.systems());
         int at = random.nextInt(systems.size());
@@ -58,8 +56,7 @@ final class RandomSteps {
 
     private static ImmutableList<ResourceAgent> steps(RandomGenerator random) {
         List<ResourceAgent> steps =
-                new ArrayList<>(
-                        List.of(SimConfigCodec.anyDriver(random), SimConfigCodec.scripts(), JOB));
+                new ArrayList<>(List.of(SimConfigCodec.anyDriver(random), SimConfigCodec.scripts(), JOB));
         if (random.nextBoolean()) {
             steps.remove(random.nextInt(steps.size()));
         }

@@ -13,9 +13,4 @@ import com.google.common.collect.ImmutableSet;
  * @param rounds number of rounds, each with faults first and calm after them
  */
 record Scenario(
-        SimConfig simConfig,
-        ImmutableSet<Fault> faults,
-        double pace,
-        int chaosSpans,
-        boolean early,
-        int rounds) {}
+        SimConfig simConfig, ImmutableSet<Fault> faults, double pace, int chaosSpans, boolean early, int rounds) {}

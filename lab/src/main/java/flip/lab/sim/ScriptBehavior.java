@@ -10,23 +10,14 @@ package flip.lab.sim;
  * @param hangs share of runs that hang until their time-out
  * @param slow share of runs that take much of their time-out
  */
-record ScriptBehavior(
-        long aliveNanos,
-        long downNanos,
-        long cancelNanos,
-        double failures,
-        double hangs,
-        double slow) {
+record ScriptBehavior(long aliveNanos, long downNanos, long cancelNanos, double failures, double hangs, double slow) {
 
     /** Scripts that work, and are quick enough for that guard. */
     static ScriptBehavior good(long guardNanos) {
         return new ScriptBehavior(guardNanos / 4, guardNanos / 5, guardNanos / 10, 0, 0, 0);
     }
 
-    /**
-     * Time after which a {@code down} is late. It is shorter than the guard, which has to cover
-     * more than that.
-     */
+    /** Time after which a {@code down} is late. It is shorter than the guard, which has to cover more than that. */
     long latestDownNanos() {
         return 2 * downNanos;
     }

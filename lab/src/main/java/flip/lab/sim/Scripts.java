@@ -113,12 +113,8 @@ final class Scripts {
         count++;
         boolean alive = run.verb() == Verb.ALIVE;
         long limit = run.limit().toNanos();
-        long takes =
-                Math.round(
-                        (0.2 + 0.8 * random.nextDouble())
-                                * (alive
-                                        ? scriptBehavior.aliveNanos()
-                                        : scriptBehavior.downNanos()));
+        long takes = Math.round(
+                (0.2 + 0.8 * random.nextDouble()) * (alive ? scriptBehavior.aliveNanos() : scriptBehavior.downNanos()));
         End end = random.nextDouble() < scriptBehavior.failures() ? End.FAILURE : End.SUCCESS;
         if (random.nextDouble() < scriptBehavior.slow()) {
             takes += Math.round(limit * 0.8 * random.nextDouble());
@@ -140,10 +136,7 @@ final class Scripts {
         endAt(work, at);
     }
 
-    /**
-     * A {@code down} of that thing has begun, and ends then. The thing may be left from a killed
-     * agent.
-     */
+    /** A {@code down} of that thing has begun, and ends then. The thing may be left from a killed agent. */
     private void isLowered(DatumStep step, long untilNanos, boolean badly) {
         holds.free(server, step, ReleaseBlocker.KILL, Duration.ofNanos(simulation.nowNanos()));
         if (badly) {
@@ -177,17 +170,12 @@ final class Scripts {
         if (work.end == End.SUCCESS && work.run.verb() == Verb.ALIVE) {
             raised.accept(work.step().datum());
         }
-        RunOutcome runOutcome =
-                switch (work.end) {
-                    case SUCCESS -> new RunOutcome.Succeeded(took);
-                    case FAILURE ->
-                            new RunOutcome.Failed(
-                                    took,
-                                    took.compareTo(work.run.limit()) >= 0
-                                            ? "time-out"
-                                            : "exit code 1");
-                    case CANCELLED -> new RunOutcome.Cancelled(took);
-                };
+        RunOutcome runOutcome = switch (work.end) {
+            case SUCCESS -> new RunOutcome.Succeeded(took);
+            case FAILURE ->
+                new RunOutcome.Failed(took, took.compareTo(work.run.limit()) >= 0 ? "time-out" : "exit code 1");
+            case CANCELLED -> new RunOutcome.Cancelled(took);
+        };
         ended.accept(new Event.RunEnded(work.run.id(), runOutcome));
     }
 
@@ -195,38 +183,32 @@ final class Scripts {
     void cancel(long id) {
         Optional.ofNullable(works.get(id))
                 .filter(work -> work.end != End.CANCELLED)
-                .ifPresent(
-                        work -> {
-                            long at =
-                                    simulation.nowNanos()
-                                            + random.nextLong(scriptBehavior.cancelNanos() + 1);
-                            if (at < work.endsNanos) {
-                                work.end = End.CANCELLED;
-                                work.endsNanos = at;
-                                endAt(work, at);
-                            }
-                        });
+                .ifPresent(work -> {
+                    long at = simulation.nowNanos() + random.nextLong(scriptBehavior.cancelNanos() + 1);
+                    if (at < work.endsNanos) {
+                        work.end = End.CANCELLED;
+                        work.endsNanos = at;
+                        endAt(work, at);
+                    }
+                });
     }
 
     /**
-     * Lets a run of a driver fail if it takes longer than that limit. A real agent would replace
-     * the driver then. In the simulator, that is a fault of its own.
+     * Lets a run of a driver fail if it takes longer than that limit. A real agent would replace the driver then. In
+     * the simulator, that is a fault of its own.
      */
     void hurry(long id, Duration limit) {
         Optional.ofNullable(works.get(id))
                 .filter(work -> work.end != End.CANCELLED)
-                .ifPresent(
-                        work -> {
-                            long at =
-                                    simulation.nowNanos()
-                                            + limit.toNanos()
-                                            + random.nextLong(scriptBehavior.cancelNanos() + 1);
-                            if (at < work.endsNanos) {
-                                work.end = End.FAILURE;
-                                work.endsNanos = at;
-                                endAt(work, at);
-                            }
-                        });
+                .ifPresent(work -> {
+                    long at =
+                            simulation.nowNanos() + limit.toNanos() + random.nextLong(scriptBehavior.cancelNanos() + 1);
+                    if (at < work.endsNanos) {
+                        work.end = End.FAILURE;
+                        work.endsNanos = at;
+                        endAt(work, at);
+                    }
+                });
     }
 
     /** The process that did these runs is gone. Nobody knows how far they came. */
@@ -256,11 +238,10 @@ final class Scripts {
     void hurry(long withinNanos) {
         List.copyOf(works.values()).stream()
                 .filter(work -> work.endsNanos > simulation.nowNanos() + withinNanos)
-                .forEach(
-                        work -> {
-                            work.endsNanos = simulation.nowNanos() + withinNanos;
-                            endAt(work, work.endsNanos);
-                        });
+                .forEach(work -> {
+                    work.endsNanos = simulation.nowNanos() + withinNanos;
+                    endAt(work, work.endsNanos);
+                });
     }
 
     /** Longest time for which one {@code down} has failed again and again; zero if none does. */

@@ -23,8 +23,7 @@ public final class Seed {
      * @param lines receiver of each line
      * @param detailed whether each message is told, too
      */
-    public static Report replay(
-            long seed, Swarm swarm, Rules rules, Consumer<String> lines, boolean detailed) {
+    public static Report replay(long seed, Swarm swarm, Rules rules, Consumer<String> lines, boolean detailed) {
         return new Trial(seed, swarm, rules, RealCore::new, new Trace(lines, detailed)).run();
     }
 }

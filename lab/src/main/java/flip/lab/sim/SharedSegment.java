@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Network segment that all servers share. On it they hear who claims a thing, sometimes even where
- * their messages do not pass.
+ * Network segment that all servers share. On it they hear who claims a thing, sometimes even where their messages do
+ * not pass.
  */
 final class SharedSegment {
     /** Shortest time between two reports of one rival for one thing. */
@@ -28,8 +28,7 @@ final class SharedSegment {
     private boolean shared = true;
 
     /** Claim of a rival, as one listener hears it. */
-    private record Heard(ServerId listener, String rival, DatumName datum)
-            implements Comparable<Heard> {
+    private record Heard(ServerId listener, String rival, DatumName datum) implements Comparable<Heard> {
         @Override
         public int compareTo(Heard other) {
             int byListener = listener.compareTo(other.listener);
@@ -59,15 +58,12 @@ final class SharedSegment {
     void announce(ServerId where, DatumName datum) {
         for (ServerId listener : cluster.servers()) {
             if (!listener.equals(where) && random.nextInt(10) != 0) {
-                long delay =
-                        random.nextLong(random.nextInt(20) == 0 ? LATEST_NANOS : DEFAULT_NANOS);
-                simulation.after(
-                        delay,
-                        () -> {
-                            if (shared || !cluster.network().isCut(where, listener)) {
-                                hears(listener, where.value(), datum);
-                            }
-                        });
+                long delay = random.nextLong(random.nextInt(20) == 0 ? LATEST_NANOS : DEFAULT_NANOS);
+                simulation.after(delay, () -> {
+                    if (shared || !cluster.network().isCut(where, listener)) {
+                        hears(listener, where.value(), datum);
+                    }
+                });
             }
         }
     }

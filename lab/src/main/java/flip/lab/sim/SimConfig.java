@@ -18,18 +18,10 @@ import flip.systems.catalog.SystemSpec;
  * @param systems all systems
  */
 record SimConfig(
-        long version,
-        int quorum,
-        Timing timing,
-        ImmutableList<Server> servers,
-        ImmutableList<SystemSpec> systems) {
+        long version, int quorum, Timing timing, ImmutableList<Server> servers, ImmutableList<SystemSpec> systems) {
 
     /** Creates a layout whose quorum is a majority of the voters. */
-    static SimConfig of(
-            long version,
-            Timing timing,
-            ImmutableList<Server> servers,
-            ImmutableList<SystemSpec> systems) {
+    static SimConfig of(long version, Timing timing, ImmutableList<Server> servers, ImmutableList<SystemSpec> systems) {
         int voters = (int) servers.stream().filter(Server::voter).count();
         return new SimConfig(version, voters / 2 + 1, timing, servers, systems);
     }

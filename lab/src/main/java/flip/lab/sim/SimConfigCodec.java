@@ -31,9 +31,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Text of a configuration in the simulator. Each line begins with a word that says what it is
- * about. Its parts follow in a fixed order, separated by blanks, and the items of a list by commas.
- * The groups of a system follow that system.
+ * Text of a configuration in the simulator. Each line begins with a word that says what it is about. Its parts follow
+ * in a fixed order, separated by blanks, and the items of a list by commas. The groups of a system follow that system.
  */
 final class SimConfigCodec implements ClusterSpecReader {
     private static final Splitter WORDS = Splitter.on(' ');
@@ -120,17 +119,13 @@ final class SimConfigCodec implements ClusterSpecReader {
     }
 
     private static void line(StringBuilder text, Object... words) {
-        text.append(
-                        ImmutableList.copyOf(words).stream()
-                                .map(Object::toString)
-                                .collect(joining(" ")))
+        text.append(ImmutableList.copyOf(words).stream().map(Object::toString).collect(joining(" ")))
                 .append('\n');
     }
 
     @Override
     public ClusterSpec read(String text) {
-        ClusterSpec clusterSpec =
-                read.computeIfAbsent(text, it -> Document.read(it, SimConfigCodec::parse));
+        ClusterSpec clusterSpec = read.computeIfAbsent(text, it -> Document.read(it, SimConfigCodec::parse));
         byVersion.put(clusterSpec.configuration().configVersion(), clusterSpec);
         return clusterSpec;
     }
@@ -164,41 +159,31 @@ final class SimConfigCodec implements ClusterSpecReader {
                     systems.put(system, system(words, Roster.of(servers)));
                 }
                 case "health" ->
-                        systems.computeIfPresent(
-                                system,
-                                (name, it) ->
-                                        it.with(
-                                                SimConfigs.health(
-                                                        Boolean.parseBoolean(words.get(1)),
-                                                        millis(words, 2))));
+                    systems.computeIfPresent(
+                            system,
+                            (name, it) ->
+                                    it.with(SimConfigs.health(Boolean.parseBoolean(words.get(1)), millis(words, 2))));
                 case "check" ->
-                        systems.computeIfPresent(
-                                system,
-                                (name, it) ->
-                                        SimConfigs.withCheck(
-                                                it,
-                                                Boolean.parseBoolean(words.get(2)),
-                                                (int) number(words, 1)));
+                    systems.computeIfPresent(
+                            system,
+                            (name, it) -> SimConfigs.withCheck(
+                                    it, Boolean.parseBoolean(words.get(2)), (int) number(words, 1)));
                 case "fence" ->
-                        systems.computeIfPresent(
-                                system, (name, it) -> SimConfigs.withFence(it, millis(words, 1)));
+                    systems.computeIfPresent(system, (name, it) -> SimConfigs.withFence(it, millis(words, 1)));
                 case "follow" ->
-                        systems.computeIfPresent(
-                                system,
-                                (name, it) -> it.with(it.supervision().following(words.get(1))));
-                case "group" ->
-                        systems.computeIfPresent(system, (name, it) -> with(it, group(words)));
+                    systems.computeIfPresent(
+                            system, (name, it) -> it.with(it.supervision().following(words.get(1))));
+                case "group" -> systems.computeIfPresent(system, (name, it) -> with(it, group(words)));
                 default -> throw new IllegalArgumentException("no such line: " + line);
             }
         }
-        ClusterConfig configuration =
-                new ClusterConfig(
-                        version,
-                        digest(text),
-                        quorum,
-                        Roster.of(servers),
-                        timing.orElseThrow(() -> new IllegalArgumentException("no timing")),
-                        text);
+        ClusterConfig configuration = new ClusterConfig(
+                version,
+                digest(text),
+                quorum,
+                Roster.of(servers),
+                timing.orElseThrow(() -> new IllegalArgumentException("no timing")),
+                text);
         return new ClusterSpec(configuration, ImmutableSortedMap.copyOfSorted(systems));
     }
 
@@ -220,11 +205,7 @@ final class SimConfigCodec implements ClusterSpecReader {
 
     private static Timing timing(List<String> words) {
         return new Timing(
-                millis(words, 1),
-                millis(words, 2),
-                millis(words, 3),
-                millis(words, 4),
-                (int) number(words, 5));
+                millis(words, 1), millis(words, 2), millis(words, 3), millis(words, 4), (int) number(words, 5));
     }
 
     private static Server server(List<String> words) {
@@ -263,12 +244,8 @@ final class SimConfigCodec implements ClusterSpecReader {
     private static DataGroup group(List<String> words) {
         return new DataGroup(
                 words.get(1),
-                COMMAS.splitToStream(words.get(3))
-                        .map(SimConfigCodec::datum)
-                        .collect(ImmutableList.toImmutableList()),
-                COMMAS.splitToStream(words.get(2))
-                        .map(ServerId::new)
-                        .collect(ImmutableList.toImmutableList()));
+                COMMAS.splitToStream(words.get(3)).map(SimConfigCodec::datum).collect(ImmutableList.toImmutableList()),
+                COMMAS.splitToStream(words.get(2)).map(ServerId::new).collect(ImmutableList.toImmutableList()));
     }
 
     private static String word(ResourceAgent tool) {
@@ -296,6 +273,10 @@ final class SimConfigCodec implements ClusterSpecReader {
 
     private static SystemSpec with(SystemSpec it, DataGroup group) {
         return SimConfigs.withLots(
-                it, ImmutableList.<DataGroup>builder().addAll(it.groups()).add(group).build());
+                it,
+                ImmutableList.<DataGroup>builder()
+                        .addAll(it.groups())
+                        .add(group)
+                        .build());
     }
 }

@@ -66,16 +66,11 @@ final class SimConfigProposer {
         }
         ClusterSpec next;
         try {
-            next =
-                    change.apply(new DocumentDraft(from.get(), host.status().orElseThrow().view()))
-                            .build(host.id().value(), "at " + simulation.nowNanos());
+            next = change.apply(new DocumentDraft(
+                            from.get(), host.status().orElseThrow().view()))
+                    .build(host.id().value(), "at " + simulation.nowNanos());
         } catch (IllegalArgumentException refusal) {
-            simulation
-                    .trace()
-                    .log(
-                            simulation.nowNanos(),
-                            host.id(),
-                            () -> "refuses: " + refusal.getMessage());
+            simulation.trace().log(simulation.nowNanos(), host.id(), () -> "refuses: " + refusal.getMessage());
             return;
         }
         submit(host, from.get(), next);
@@ -84,15 +79,10 @@ final class SimConfigProposer {
     /** Proposes the document in force once more, for the sake of a new epoch. */
     void proposeUnchanged(SimHost host) {
         inForce(host)
-                .ifPresent(
-                        from ->
-                                submit(
-                                        host,
-                                        from,
-                                        DocumentDraft.unchanged(
-                                                from,
-                                                host.id().value(),
-                                                "new tokens at " + simulation.nowNanos())));
+                .ifPresent(from -> submit(
+                        host,
+                        from,
+                        DocumentDraft.unchanged(from, host.id().value(), "new tokens at " + simulation.nowNanos())));
     }
 
     private void submit(SimHost host, ClusterSpec from, ClusterSpec next) {
@@ -104,11 +94,10 @@ final class SimConfigProposer {
                 .log(
                         simulation.nowNanos(),
                         host.id(),
-                        () ->
-                                "proposes revision "
-                                        + next.configuration().version()
-                                        + ": "
-                                        + next.revision().constraints());
+                        () -> "proposes revision "
+                                + next.configuration().version()
+                                + ": "
+                                + next.revision().constraints());
         host.deliver(new Event.Propose(base.version(), text));
     }
 
@@ -155,13 +144,11 @@ final class SimConfigProposer {
     private void reconcileAfter(SimHost host, long nanos) {
         AgentState agent = agent(host);
         int timer = ++agent.timer;
-        simulation.after(
-                nanos,
-                () -> {
-                    if (host.isRunning() && agent.equals(agent(host)) && timer == agent.timer) {
-                        reconcile(host);
-                    }
-                });
+        simulation.after(nanos, () -> {
+            if (host.isRunning() && agent.equals(agent(host)) && timer == agent.timer) {
+                reconcile(host);
+            }
+        });
     }
 
     private void reconcile(SimHost host) {
@@ -172,13 +159,12 @@ final class SimConfigProposer {
         }
         AgentState agent = agent(host);
         ClusterSpec inForce = found.get();
-        Optional<ConstraintTimers.Due> due =
-                agent.timers.check(
-                        host.id(),
-                        host.status().orElseThrow().view(),
-                        inForce.revision().constraints(),
-                        simulation.nowNanos() / 1_000_000,
-                        host.now().nanos());
+        Optional<ConstraintTimers.Due> due = agent.timers.check(
+                host.id(),
+                host.status().orElseThrow().view(),
+                inForce.revision().constraints(),
+                simulation.nowNanos() / 1_000_000,
+                host.now().nanos());
         due.ifPresent(it -> reconcileAfter(host, it.nextCheck().toNanos()));
         followFile(host, inForce);
         due.map(ConstraintTimers.Due::expired)
@@ -198,10 +184,8 @@ final class SimConfigProposer {
         }
         ConfigFilePolicy.Decision decision = agent.policy.decide(file, inForce, host.fileBase());
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "its file: " + decision);
-        agent.isFilePending =
-                decision instanceof ConfigFilePolicy.Propose
-                        || (decision instanceof ConfigFilePolicy.Stale
-                                && host.file().equals(intended));
+        agent.isFilePending = decision instanceof ConfigFilePolicy.Propose
+                || (decision instanceof ConfigFilePolicy.Stale && host.file().equals(intended));
         if (agent.isFilePending) {
             reconcileAfter(host, PERIOD_NANOS);
             propose(host, draft -> draft.configure(file));

@@ -38,8 +38,7 @@ final class SimConfigs {
         return copy(it, it.groups(), it.servers(), it.steps(), conflict);
     }
 
-    private static SystemSpec copy(
-            SystemSpec it, ImmutableList<DataGroup> groups, ImmutableList<ServerId> servers) {
+    private static SystemSpec copy(SystemSpec it, ImmutableList<DataGroup> groups, ImmutableList<ServerId> servers) {
         return copy(it, groups, servers, it.steps(), it.conflict());
     }
 
@@ -66,12 +65,9 @@ final class SimConfigs {
                 it.supervision());
     }
 
-    /**
-     * Gives each system two health checks, and draws its failback and what happens when all fail.
-     */
+    /** Gives each system two health checks, and draws its failback and what happens when all fail. */
     static SimConfig withHealth(SimConfig it, RandomGenerator random) {
-        List<Duration> failbacks =
-                List.of(Duration.ZERO, it.timing().longestBinding(), Supervision.MANUAL);
+        List<Duration> failbacks = List.of(Duration.ZERO, it.timing().longestBinding(), Supervision.MANUAL);
         ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
         for (SystemSpec spec : it.systems()) {
             int failback = spec.kind() == SystemSpec.Kind.REPLICATE ? 0 : random.nextInt(3);
@@ -82,8 +78,7 @@ final class SimConfigs {
 
     static Supervision health(boolean releases, Duration failback) {
         return Supervision.of(
-                ImmutableList.of(
-                        check("nginx", 2, Fitness.UNFIT), check("cache", 1, Fitness.AVOIDED)),
+                ImmutableList.of(check("nginx", 2, Fitness.UNFIT), check("cache", 1, Fitness.AVOIDED)),
                 releases,
                 failback,
                 Program.NONE);
@@ -117,17 +112,11 @@ final class SimConfigs {
     /** Adds a role check, or a check with a penalty. */
     static SystemSpec withCheck(SystemSpec spec, boolean role, int penalty) {
         Supervision it = spec.supervision();
-        HealthCheck check =
-                check(
-                        role ? "primary" : "worker" + penalty,
-                        2,
-                        role ? Fitness.UNFIT : Fitness.AVOIDED);
-        return spec.with(
-                it.withHealth(
-                        ImmutableList.<HealthCheck>builder()
-                                .addAll(it.health())
-                                .add(check.with(role, penalty))
-                                .build()));
+        HealthCheck check = check(role ? "primary" : "worker" + penalty, 2, role ? Fitness.UNFIT : Fitness.AVOIDED);
+        return spec.with(it.withHealth(ImmutableList.<HealthCheck>builder()
+                .addAll(it.health())
+                .add(check.with(role, penalty))
+                .build()));
     }
 
     private static HealthCheck check(String process, int riseAndFall, Fitness failure) {
@@ -146,12 +135,8 @@ final class SimConfigs {
     static SimConfig withFences(SimConfig it, RandomGenerator random) {
         ImmutableList.Builder<SystemSpec> systems = ImmutableList.builder();
         for (SystemSpec spec : it.systems()) {
-            systems.add(
-                    withFence(
-                            spec,
-                            random.nextBoolean()
-                                    ? it.timing().longestBinding().multipliedBy(2)
-                                    : Duration.ofDays(1)));
+            systems.add(withFence(
+                    spec, random.nextBoolean() ? it.timing().longestBinding().multipliedBy(2) : Duration.ofDays(1)));
         }
         return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
     }
@@ -168,20 +153,19 @@ final class SimConfigs {
 
     static SystemSpec withFence(SystemSpec spec, Duration timeout) {
         Supervision it = spec.supervision();
-        return spec.with(
-                new Supervision(
-                        it.health(),
-                        it.releasesWhenAllFail(),
-                        it.failback(),
-                        it.check(),
-                        it.checkInterval(),
-                        it.run(),
-                        it.restart(),
-                        it.change(),
-                        new Program(ImmutableList.of("reset")),
-                        timeout,
-                        it.follow(),
-                        Optional.empty(),
-                        Optional.empty()));
+        return spec.with(new Supervision(
+                it.health(),
+                it.releasesWhenAllFail(),
+                it.failback(),
+                it.check(),
+                it.checkInterval(),
+                it.run(),
+                it.restart(),
+                it.change(),
+                new Program(ImmutableList.of("reset")),
+                timeout,
+                it.follow(),
+                Optional.empty(),
+                Optional.empty()));
     }
 }

@@ -21,8 +21,8 @@ final class SimDriverHoldings {
     private final TreeSet<DatumStep> things = new TreeSet<>();
 
     /**
-     * Things that are still held, but that no process releases by itself. Former processes held
-     * them, or this one forgot them, or failed to release them.
+     * Things that are still held, but that no process releases by itself. Former processes held them, or this one
+     * forgot them, or failed to release them.
      */
     private final TreeSet<DatumStep> left = new TreeSet<>();
 
@@ -36,11 +36,7 @@ final class SimDriverHoldings {
     private boolean forgetful;
 
     SimDriverHoldings(
-            ServerId server,
-            Holds holds,
-            Scripts scripts,
-            RandomGenerator random,
-            InvariantExemptions exemptions) {
+            ServerId server, Holds holds, Scripts scripts, RandomGenerator random, InvariantExemptions exemptions) {
         this.server = server;
         this.holds = holds;
         this.scripts = scripts;
@@ -68,7 +64,9 @@ final class SimDriverHoldings {
     }
 
     List<DatumStep> ofSystems(Collection<String> systems) {
-        return things.stream().filter(step -> systems.contains(step.datum().system())).toList();
+        return things.stream()
+                .filter(step -> systems.contains(step.datum().system()))
+                .toList();
     }
 
     /** Forgets what was released. */

@@ -1,9 +1,6 @@
 package flip.lab.sim;
 
-/**
- * Present phase of a driver's process. Actions that were planned in a phase are dropped when that
- * ends.
- */
+/** Present phase of a driver's process. Actions that were planned in a phase are dropped when that ends. */
 final class SimDriverProcess {
     private final Simulation simulation;
     private final Clock clock;

@@ -24,9 +24,9 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Elections of one cluster: an elector beside each node, their packets, and the programs. They have
- * their own random numbers, and add nothing to the hash of the trace. So a seed has the same hash
- * with and without elections, unless these ask something of a node (E4).
+ * Elections of one cluster: an elector beside each node, their packets, and the programs. They have their own random
+ * numbers, and add nothing to the hash of the trace. So a seed has the same hash with and without elections, unless
+ * these ask something of a node (E4).
  */
 final class SimElections implements SimHost.Listener {
     /** Grants in one epoch, as in production. No run comes near that number. */
@@ -64,8 +64,7 @@ final class SimElections implements SimHost.Listener {
 
     /** Starts a program on that host. It starts again after each crash of the host. */
     SimProgram startProgram(SimHost host) {
-        SimProgram program =
-                new SimProgram(host.id() + "." + (programs.size() + 1), host, this, cluster);
+        SimProgram program = new SimProgram(host.id() + "." + (programs.size() + 1), host, this, cluster);
         programs.add(program);
         return program;
     }
@@ -77,8 +76,7 @@ final class SimElections implements SimHost.Listener {
 
     @Override
     public void stepped(SimHost host) {
-        electors.computeIfAbsent(
-                        host.id(), id -> new SimElector(this, host, simulation, maxGrantsPerEpoch))
+        electors.computeIfAbsent(host.id(), id -> new SimElector(this, host, simulation, maxGrantsPerEpoch))
                 .nodeStepped();
     }
 
@@ -90,9 +88,7 @@ final class SimElections implements SimHost.Listener {
 
     @Override
     public void crashed(SimHost host) {
-        programs.stream()
-                .filter(it -> it.host().equals(host))
-                .forEach(it -> it.disconnect("its host crashes"));
+        programs.stream().filter(it -> it.host().equals(host)).forEach(it -> it.disconnect("its host crashes"));
     }
 
     Pipe pipe(BooleanSupplier isReaderPaused) {
@@ -100,8 +96,7 @@ final class SimElections implements SimHost.Listener {
     }
 
     private long drawDelayNanos() {
-        return random.nextLong(
-                random.nextDouble() < slowShare ? MAX_SLOW_DELAY_NANOS : MAX_USUAL_DELAY_NANOS);
+        return random.nextLong(random.nextDouble() < slowShare ? MAX_SLOW_DELAY_NANOS : MAX_USUAL_DELAY_NANOS);
     }
 
     /** Sets the share of slow passages through pipes. */
@@ -119,9 +114,7 @@ final class SimElections implements SimHost.Listener {
     }
 
     void deliver(Datagram datagram) {
-        simulation
-                .trace()
-                .detail(simulation.nowNanos(), datagram.to(), () -> "<- " + datagram.packet());
+        simulation.trace().detail(simulation.nowNanos(), datagram.to(), () -> "<- " + datagram.packet());
         elector(cluster.host(datagram.to())).ifPresent(it -> it.receive(datagram.packet()));
     }
 
@@ -144,27 +137,19 @@ final class SimElections implements SimHost.Listener {
         cluster.proposer().proposeUnchanged(host);
     }
 
-    /**
-     * First thing that is still wrong among these servers, which have converged; empty when all is
-     * well.
-     */
+    /** First thing that is still wrong among these servers, which have converged; empty when all is well. */
     Optional<String> missing(Collection<ServerId> connected) {
         for (ServerId server : connected) {
-            if (cluster.elapsed().compareTo(requestsViewsUntil.getOrDefault(server, Duration.ZERO))
-                    < 0) {
+            if (cluster.elapsed().compareTo(requestsViewsUntil.getOrDefault(server, Duration.ZERO)) < 0) {
                 return Optional.of(server + " still asks for views");
             }
         }
         Map<String, List<SimProgram.Entry>> byPath = new TreeMap<>();
         programs.stream()
-                .filter(
-                        it ->
-                                !it.isPaused()
-                                        && connected.contains(it.host().id())
-                                        && isUp(it.host()))
+                .filter(it -> !it.isPaused() && connected.contains(it.host().id()) && isUp(it.host()))
                 .flatMap(it -> it.entries().stream())
-                .forEach(
-                        it -> byPath.computeIfAbsent(it.path(), path -> new ArrayList<>()).add(it));
+                .forEach(it -> byPath.computeIfAbsent(it.path(), path -> new ArrayList<>())
+                        .add(it));
         return byPath.values().stream()
                 .flatMap(it -> missingAmong(it).stream())
                 .findFirst()
@@ -175,35 +160,31 @@ final class SimElections implements SimHost.Listener {
         View view = cluster.checks().chosenViews().highest().orElseThrow();
         return cluster.document(view.configVersion()).systems().values().stream()
                 .filter(SystemSpec::isFollower)
-                .flatMap(
-                        it ->
-                                misplaced(
-                                        it,
-                                        byPath.getOrDefault(
-                                                it.supervision().follow().orElseThrow(), List.of()))
-                                        .stream())
+                .flatMap(it ->
+                        misplaced(
+                                it,
+                                byPath.getOrDefault(it.supervision().follow().orElseThrow(), List.of()))
+                                .stream())
                 .findFirst();
     }
 
     /** The data belong on the leader's server, or nowhere if that must not have them. */
     private Optional<String> misplaced(SystemSpec spec, List<SimProgram.Entry> entries) {
         for (DataGroup group : spec.groups()) {
-            List<ServerId> wanted =
-                    entries.stream()
-                            .filter(SimProgram.Entry::isSelected)
-                            .map(it -> it.program().host().id())
-                            .filter(
-                                    it ->
-                                            spec.servers().contains(it)
-                                                    && group.blockingConstraint(it).isEmpty())
-                            .toList();
+            List<ServerId> wanted = entries.stream()
+                    .filter(SimProgram.Entry::isSelected)
+                    .map(it -> it.program().host().id())
+                    .filter(it -> spec.servers().contains(it)
+                            && group.blockingConstraint(it).isEmpty())
+                    .toList();
             for (Datum datum : group.data()) {
                 DatumName name = new DatumName(spec.name(), datum.id());
-                List<ServerId> holders =
-                        cluster.holds().of(name).stream().map(Hold::server).distinct().toList();
+                List<ServerId> holders = cluster.holds().of(name).stream()
+                        .map(Hold::server)
+                        .distinct()
+                        .toList();
                 if (!holders.equals(cluster.checks().noLoss().withoutSkipping(name, wanted))) {
-                    return Optional.of(
-                            name + " is held by " + holders + ", and should follow to " + wanted);
+                    return Optional.of(name + " is held by " + holders + ", and should follow to " + wanted);
                 }
             }
         }
@@ -222,11 +203,10 @@ final class SimElections implements SimHost.Listener {
                 return Optional.of(entry + " leads on a drained server");
             }
             if (!entry.knows(leader)) {
-                return Optional.of(
-                        entry
-                                + " does not know that "
-                                + leader.map(Object::toString).orElse("nobody")
-                                + " leads");
+                return Optional.of(entry
+                        + " does not know that "
+                        + leader.map(Object::toString).orElse("nobody")
+                        + " leads");
             }
         }
         return Optional.empty();
@@ -240,10 +220,7 @@ final class SimElections implements SimHost.Listener {
                 .isPresent();
     }
 
-    /**
-     * Throws unless each path with an eligible candidate has a leader, whom all its participants
-     * know.
-     */
+    /** Throws unless each path with an eligible candidate has a leader, whom all its participants know. */
     void requireLeaders(Collection<ServerId> connected) {
         Optional<String> missing = missing(connected);
         if (missing.isPresent()) {

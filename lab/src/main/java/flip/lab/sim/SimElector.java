@@ -47,9 +47,7 @@ final class SimElector implements ElectionWorld {
 
         /** Virtual time at which the agent last had a reason to let a leader go (E3). */
         long troubledAtNanos() {
-            return ended || answersHeld || isPaused() || isNodePaused()
-                    ? simulation.nowNanos()
-                    : unleasedAtNanos;
+            return ended || answersHeld || isPaused() || isNodePaused() ? simulation.nowNanos() : unleasedAtNanos;
         }
     }
 
@@ -74,8 +72,7 @@ final class SimElector implements ElectionWorld {
     private boolean answersHeld;
     private boolean ended;
 
-    SimElector(
-            SimElections elections, SimHost host, Simulation simulation, long maxGrantsPerEpoch) {
+    SimElector(SimElections elections, SimHost host, Simulation simulation, long maxGrantsPerEpoch) {
         this.elections = elections;
         this.host = host;
         this.simulation = simulation;
@@ -109,9 +106,7 @@ final class SimElector implements ElectionWorld {
 
     private void pass(NodeState state, ElectionEvent event) {
         lastRead = state;
-        if (!state.leased()
-                || state.drained()
-                || !state.view().isUp(host.id(), state.incarnation())) {
+        if (!state.leased() || state.drained() || !state.view().isUp(host.id(), state.incarnation())) {
             unleasedAtNanos = simulation.nowNanos();
         }
         fromNode.send(() -> step(event));
@@ -143,8 +138,8 @@ final class SimElector implements ElectionWorld {
     }
 
     /**
-     * After a sleep, questions wait until the node has compared its clocks. A real question causes
-     * that comparison. Here it would change the node's trace.
+     * After a sleep, questions wait until the node has compared its clocks. A real question causes that comparison.
+     * Here it would change the node's trace.
      */
     private boolean isNodePaused() {
         return !ended && (host.isPaused() || host.hasSlept());
@@ -180,12 +175,11 @@ final class SimElector implements ElectionWorld {
     }
 
     private void onNode(Runnable action) {
-        toNode.send(
-                () -> {
-                    if (!ended) {
-                        action.run();
-                    }
-                });
+        toNode.send(() -> {
+            if (!ended) {
+                action.run();
+            }
+        });
     }
 
     private void log(Supplier<String> words) {
@@ -217,11 +211,10 @@ final class SimElector implements ElectionWorld {
 
     @Override
     public void askNode() {
-        onNode(
-                () -> {
-                    NodeState state = host.electionState();
-                    pass(state, new ElectionEvent.NodeAnswered(state));
-                });
+        onNode(() -> {
+            NodeState state = host.electionState();
+            pass(state, new ElectionEvent.NodeAnswered(state));
+        });
     }
 
     @Override

@@ -45,11 +45,7 @@ final class SimFences {
         for (Fence fence : due) {
             running.computeIfAbsent(
                     fence,
-                    it ->
-                            start(
-                                    it,
-                                    Objects.requireNonNull(
-                                            core.plan().systems().get(it.system()))));
+                    it -> start(it, Objects.requireNonNull(core.plan().systems().get(it.system()))));
         }
     }
 
@@ -61,9 +57,7 @@ final class SimFences {
         long run = ++runs;
         boolean succeeds = random.nextDouble() >= failureRate;
         long longest = random.nextDouble() < slowRate ? spec.timeout().toNanos() : USUAL_NANOS;
-        simulation.after(
-                1 + random.nextLong(longest),
-                () -> host.clock().whenAwake(() -> end(fence, run, succeeds)));
+        simulation.after(1 + random.nextLong(longest), () -> host.clock().whenAwake(() -> end(fence, run, succeeds)));
         return run;
     }
 
@@ -71,12 +65,7 @@ final class SimFences {
         if (running.getOrDefault(fence, 0L) != run) {
             return;
         }
-        simulation
-                .trace()
-                .log(
-                        simulation.nowNanos(),
-                        host.id(),
-                        () -> fence + (succeeds ? " succeeds" : " fails"));
+        simulation.trace().log(simulation.nowNanos(), host.id(), () -> fence + (succeeds ? " succeeds" : " fails"));
         if (succeeds) {
             environment.fenced(fence);
         }

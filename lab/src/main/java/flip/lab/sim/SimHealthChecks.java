@@ -56,8 +56,7 @@ final class SimHealthChecks {
         for (String system : plan.systemNames()) {
             for (HealthCheck check : plan.healthChecks(system, host.id())) {
                 simulation.after(
-                        check.interval().toNanos() / 10,
-                        () -> probe(new Target(system, check), check.id(), mine));
+                        check.interval().toNanos() / 10, () -> probe(new Target(system, check), check.id(), mine));
             }
         }
     }
@@ -72,9 +71,7 @@ final class SimHealthChecks {
         }
         if (!host.isPaused()) {
             Optional<String> failure =
-                    failing.contains(target) != failsWhenCalm(target)
-                            ? Optional.of("by chance")
-                            : Optional.empty();
+                    failing.contains(target) != failsWhenCalm(target) ? Optional.of("by chance") : Optional.empty();
             report(List.of(new Event.Probed(target.system(), id, failure)));
         }
         simulation.after(target.check().interval().toNanos(), () -> probe(target, id, mine));
@@ -84,27 +81,24 @@ final class SimHealthChecks {
         return (target.check().role() || target.check().penalty() > 0)
                 && lasting.computeIfAbsent(
                         target,
-                        it ->
-                                simulation
-                                        .random(host.id() + " " + it.system() + " " + it.check())
-                                        .nextBoolean());
+                        it -> simulation
+                                .random(host.id() + " " + it.system() + " " + it.check())
+                                .nextBoolean());
     }
 
     /** I6: a calm cluster knows the true role and penalty of this host. */
     void requireReported(View view, ClusterSpec document) {
         for (SystemSpec spec : document.systems().values()) {
-            List<HealthCheck> failed =
-                    spec.supervision().health().stream()
-                            .filter(it -> failsWhenCalm(new Target(spec.name(), it)))
-                            .toList();
+            List<HealthCheck> failed = spec.supervision().health().stream()
+                    .filter(it -> failsWhenCalm(new Target(spec.name(), it)))
+                    .toList();
             HealthCondition report = view.health(host.id(), spec.name());
-            boolean isTrue =
-                    report.penalty() == failed.stream().mapToInt(HealthCheck::penalty).sum()
-                            && Primaries.lacksRole(spec, view, host.id())
-                                    == failed.stream().anyMatch(HealthCheck::role);
+            boolean isTrue = report.penalty()
+                            == failed.stream().mapToInt(HealthCheck::penalty).sum()
+                    && Primaries.lacksRole(spec, view, host.id())
+                            == failed.stream().anyMatch(HealthCheck::role);
             if (!isTrue && spec.servers().contains(host.id())) {
-                throw new Violation(
-                        "I6", host.id() + " fails " + failed + ", but reports " + report);
+                throw new Violation("I6", host.id() + " fails " + failed + ", but reports " + report);
             }
         }
     }
@@ -134,9 +128,7 @@ final class SimHealthChecks {
 
     /** Longest time until the host is fit again: {@code rise}, and the documented flap damping. */
     Duration longestRecovery() {
-        int most =
-                failures.values().stream().reduce(0, Math::max)
-                        + (lasting.containsValue(true) ? 1 : 0);
+        int most = failures.values().stream().reduce(0, Math::max) + (lasting.containsValue(true) ? 1 : 0);
         long pauseSeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
         return INTERVAL.multipliedBy(most == 0 ? 0 : 3).plusSeconds(pauseSeconds);
     }

@@ -93,27 +93,18 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         processor = new Processor(simulation);
         disk = new Disk(simulation, simulation.random("disk " + id), this);
         tick = new Tick(simulation, random, () -> processor.run(this::ticked));
-        scripts =
-                new Scripts(
-                        id,
-                        simulation,
-                        clock,
-                        holds,
-                        scriptBehavior,
-                        this::scriptEnded,
-                        this::announce);
+        scripts = new Scripts(id, simulation, clock, holds, scriptBehavior, this::scriptEnded, this::announce);
         drivers = new Drivers(id, simulation, simEnvironment, checks, holds, clock, scripts, this);
-        simWorld =
-                new SimWorld(
-                        id,
-                        simulation,
-                        simEnvironment,
-                        checks,
-                        stepObserver,
-                        disk,
-                        scripts,
-                        drivers,
-                        () -> time.onHost(core.orElseThrow().leaseUntil()));
+        simWorld = new SimWorld(
+                id,
+                simulation,
+                simEnvironment,
+                checks,
+                stepObserver,
+                disk,
+                scripts,
+                drivers,
+                () -> time.onHost(core.orElseThrow().leaseUntil()));
     }
 
     void listen(Listener listener) {
@@ -243,23 +234,20 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         }
     }
 
-    /**
-     * Delivers an event to the process. It waits during a pause, and is lost if no process runs.
-     */
+    /** Delivers an event to the process. It waits during a pause, and is lost if no process runs. */
     @Override
     public void deliver(Event event) {
         if (core.isEmpty() || (event instanceof Event.Received && processor.isFull())) {
             return;
         }
         int mine = life;
-        processor.run(
-                () -> {
-                    if (mine == life && paused) {
-                        inbox.add(event);
-                    } else if (mine == life) {
-                        step(event);
-                    }
-                });
+        processor.run(() -> {
+            if (mine == life && paused) {
+                inbox.add(event);
+            } else if (mine == life) {
+                step(event);
+            }
+        });
     }
 
     /** An operator installs another file. */
@@ -325,12 +313,10 @@ final class SimHost implements Disk.Owner, Driver.Agent {
             simEnvironment.revised(this);
         }
         simWorld.takeNewRevision().ifPresent(this::validateSoon);
-        simWorld.takeEnding()
-                .ifPresent(
-                        it -> {
-                            stop();
-                            simEnvironment.ended(this, it);
-                        });
+        simWorld.takeEnding().ifPresent(it -> {
+            stop();
+            simEnvironment.ended(this, it);
+        });
         wake();
     }
 
@@ -341,9 +327,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     /** The agent checks its host against each document, on another thread. */
     private void validateSoon(long revision) {
-        simulation.after(
-                VALIDATION_NANOS,
-                () -> deliver(new Event.Validated(revision, ImmutableSortedSet.of())));
+        simulation.after(VALIDATION_NANOS, () -> deliver(new Event.Validated(revision, ImmutableSortedSet.of())));
     }
 
     private void scriptEnded(Event event) {
@@ -390,9 +374,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         return time.now();
     }
 
-    /**
-     * Virtual time at which the clock of the process will show that, if the host does not sleep.
-     */
+    /** Virtual time at which the clock of the process will show that, if the host does not sleep. */
     long whenNanos(Moment shown) {
         return time.whenNanos(shown);
     }

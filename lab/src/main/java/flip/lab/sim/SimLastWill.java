@@ -29,8 +29,7 @@ final class SimLastWill {
 
     private int silence;
 
-    SimLastWill(
-            ServerId server, Simulation simulation, SimEnvironment simEnvironment, Checks checks) {
+    SimLastWill(ServerId server, Simulation simulation, SimEnvironment simEnvironment, Checks checks) {
         this.server = server;
         this.simulation = simulation;
         this.simEnvironment = simEnvironment;
@@ -46,10 +45,7 @@ final class SimLastWill {
         inSilence = Optional.empty();
     }
 
-    /**
-     * Does that as soon as the agent has been silent for long enough, if there is still a last will
-     * then.
-     */
+    /** Does that as soon as the agent has been silent for long enough, if there is still a last will then. */
     void inSilence(Runnable act) {
         inSilence = Optional.of(act);
         agentSpeaks();
@@ -59,26 +55,19 @@ final class SimLastWill {
     void agentSpeaks() {
         silence++;
         int mine = silence;
-        inSilence.ifPresent(
-                act ->
-                        simulation.after(
-                                SILENCE_NANOS,
-                                () -> {
-                                    if (mine == silence && inSilence.isPresent()) {
-                                        inSilence = Optional.empty();
-                                        act.run();
-                                    }
-                                }));
+        inSilence.ifPresent(act -> simulation.after(SILENCE_NANOS, () -> {
+            if (mine == silence && inSilence.isPresent()) {
+                inSilence = Optional.empty();
+                act.run();
+            }
+        }));
     }
 
     boolean isThere() {
         return lastWill.isPresent();
     }
 
-    /**
-     * Sends the last will to all receivers, a few times, and forgets it. Does nothing if there is
-     * none.
-     */
+    /** Sends the last will to all receivers, a few times, and forgets it. Does nothing if there is none. */
     void say() {
         lastWill.ifPresent(this::say);
         forget();
@@ -89,18 +78,10 @@ final class SimLastWill {
         checks.onLastWill(server, new Incarnation(header.identity(), header.incarnation()));
         simulation
                 .trace()
-                .log(
-                        simulation.nowNanos(),
-                        server,
-                        () -> "last will: life " + header.incarnation() + " wants out");
+                .log(simulation.nowNanos(), server, () -> "last will: life " + header.incarnation() + " wants out");
         for (long after : SAID_AT_NANOS) {
             simulation.after(
-                    after,
-                    () ->
-                            last.messages()
-                                    .forEach(
-                                            (to, message) ->
-                                                    simEnvironment.send(server, to, message)));
+                    after, () -> last.messages().forEach((to, message) -> simEnvironment.send(server, to, message)));
         }
     }
 }

@@ -17,19 +17,17 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Program that takes part in elections over one connection, as docs/reference/elections.md asks. It
- * also checks E3: a leader is lost only after trouble with its own program or agent.
+ * Program that takes part in elections over one connection, as docs/reference/elections.md asks. It also checks E3: a
+ * leader is lost only after trouble with its own program or agent.
  */
 final class SimProgram {
     private static final long PING_INTERVAL_NANOS = 250_000_000;
 
     /** Longest time from trouble until the program has noticed the loss that it causes. */
-    private static final long MAX_LOSS_DELAY_NANOS =
-            ElectionLimits.PERMIT.toNanos() + 2 * PING_INTERVAL_NANOS;
+    private static final long MAX_LOSS_DELAY_NANOS = ElectionLimits.PERMIT.toNanos() + 2 * PING_INTERVAL_NANOS;
 
     /** Virtual time in which the slowest wall clock counts a permit. */
-    private static final long WALL_PERMIT_NANOS =
-            Math.round(ElectionLimits.PERMIT.toNanos() / (1 - Clock.MAX_DRIFT));
+    private static final long WALL_PERMIT_NANOS = Math.round(ElectionLimits.PERMIT.toNanos() / (1 - Clock.MAX_DRIFT));
 
     /** Ids are only labels, so all candidates have the same. */
     private static final String ID = "worker";
@@ -106,12 +104,7 @@ final class SimProgram {
 
         @Override
         public String toString() {
-            return (isCandidate() ? "candidate " : "watcher ")
-                    + ref
-                    + " of "
-                    + name
-                    + " for "
-                    + path;
+            return (isCandidate() ? "candidate " : "watcher ") + ref + " of " + name + " for " + path;
         }
     }
 
@@ -160,9 +153,7 @@ final class SimProgram {
         return entry;
     }
 
-    /**
-     * Sets how many more pings a leader sends after its permit has ended, before it connects anew.
-     */
+    /** Sets how many more pings a leader sends after its permit has ended, before it connects anew. */
     void maxRetries(int count) {
         maxRetries = count;
     }
@@ -221,8 +212,7 @@ final class SimProgram {
 
     private void changed(Entry entry, ClientEvent.Changed changed) {
         if (entry.token != 0) {
-            throw new Violation(
-                    "E3", entry + " has token " + entry.token + ", and gets " + changed);
+            throw new Violation("E3", entry + " has token " + entry.token + ", and gets " + changed);
         }
         entry.news = Optional.of(changed);
     }
@@ -287,20 +277,16 @@ final class SimProgram {
     private void requireTrouble(String loss) {
         noteTrouble();
         if (simulation.nowNanos() - troubledAtNanos > MAX_LOSS_DELAY_NANOS) {
-            throw new Violation(
-                    "E3",
-                    name + " leads and loses " + loss + ", while its agent runs with a lease");
+            throw new Violation("E3", name + " leads and loses " + loss + ", while its agent runs with a lease");
         }
     }
 
     private Deadline permitFromNow() {
-        return new Deadline(
-                host.now().plus(ElectionLimits.PERMIT), simulation.nowNanos() + WALL_PERMIT_NANOS);
+        return new Deadline(host.now().plus(ElectionLimits.PERMIT), simulation.nowNanos() + WALL_PERMIT_NANOS);
     }
 
     private boolean hasPermit() {
-        return host.now().isBefore(permit.monotonic())
-                && simulation.nowNanos() < permit.wallNanos();
+        return host.now().isBefore(permit.monotonic()) && simulation.nowNanos() < permit.wallNanos();
     }
 
     private boolean leads() {

@@ -145,12 +145,7 @@ final class SimWorld implements World {
 
     @Override
     public void run(Run run) {
-        simulation
-                .trace()
-                .log(
-                        simulation.nowNanos(),
-                        id,
-                        () -> "runs " + run.verb() + " " + DatumStep.of(run));
+        simulation.trace().log(simulation.nowNanos(), id, () -> "runs " + run.verb() + " " + DatumStep.of(run));
         stepObserver.requests(run);
         if (!(run.resourceAgent() instanceof ResourceAgent.Driver driver)) {
             stepObserver.begins(run);
@@ -175,8 +170,7 @@ final class SimWorld implements World {
     @Override
     public void handOver(LastWillMessages lastWill) {
         ImmutableSortedMap<ServerId, Message> addressed =
-                ImmutableSortedMap.copyOfSorted(
-                        Maps.filterKeys(lastWill.messages(), this::isAddressed));
+                ImmutableSortedMap.copyOfSorted(Maps.filterKeys(lastWill.messages(), this::isAddressed));
         if (!addressed.isEmpty()) {
             drivers.handOver(new LastWillMessages(lastWill.driver(), addressed));
         }

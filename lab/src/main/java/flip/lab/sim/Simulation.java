@@ -38,9 +38,7 @@ final class Simulation {
 
     /** Runs until that virtual time. */
     void runUntil(long atNanos) {
-        for (Entry next = queue.peek();
-                next != null && next.atNanos() <= atNanos;
-                next = queue.peek()) {
+        for (Entry next = queue.peek(); next != null && next.atNanos() <= atNanos; next = queue.peek()) {
             queue.poll();
             nowNanos = next.atNanos();
             events++;
@@ -49,9 +47,7 @@ final class Simulation {
         nowNanos = atNanos;
     }
 
-    /**
-     * Separate stream of random numbers for one purpose, so that one use does not shift another.
-     */
+    /** Separate stream of random numbers for one purpose, so that one use does not shift another. */
     RandomGenerator random(String purpose) {
         long mixed = seed * 0x9E3779B97F4A7C15L + purpose.hashCode() * 0xD1B54A32D192ED03L;
         return new SplittableRandom(mixed ^ (mixed >>> 29));

@@ -4,9 +4,6 @@ package flip.lab.sim;
 enum Sleep {
     /** The host is suspended. One of its clocks counts that time, and shows it after waking up. */
     SUSPENDED,
-    /**
-     * The virtual machine is paused. Only the time of day is right afterwards; all other clocks
-     * stood still.
-     */
+    /** The virtual machine is paused. Only the time of day is right afterwards; all other clocks stood still. */
     PAUSED
 }

@@ -12,9 +12,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Cluster on slow processors, which is disturbed again and again. Slow servers answer late. If late
- * answers caused more messages, the servers would stay slow for ever (a metastable failure, Bronson
- * et al., HotOS 2021).
+ * Cluster on slow processors, which is disturbed again and again. Slow servers answer late. If late answers caused more
+ * messages, the servers would stay slow for ever (a metastable failure, Bronson et al., HotOS 2021).
  */
 public final class Storm {
     /** Most messages of a calm cluster, as a multiple of the regular number. */
@@ -27,8 +26,8 @@ public final class Storm {
     private static final int VOTERS = 5;
 
     /**
-     * Divided by the number of servers: the time for each event and each message. A calm voter is
-     * then busy for 15 % of its time. With less, the controls of StormTest would calm down, too.
+     * Divided by the number of servers: the time for each event and each message. A calm voter is then busy for 15 % of
+     * its time. With less, the controls of StormTest would calm down, too.
      */
     private static final Duration COST = Duration.ofMillis(37);
 
@@ -64,9 +63,8 @@ public final class Storm {
     }
 
     /**
-     * Disturbs the cluster, and waits for ten seconds. Returns how many messages all servers send
-     * in the ten seconds after that, as a multiple of the regular number. A server that is not up
-     * makes it infinite.
+     * Disturbs the cluster, and waits for ten seconds. Returns how many messages all servers send in the ten seconds
+     * after that, as a multiple of the regular number. A server that is not up makes it infinite.
      */
     public double disturbed(Disturbance disturbance) {
         begin(disturbance);
@@ -85,15 +83,11 @@ public final class Storm {
         switch (disturbance) {
             case SLOW -> cost(costNanos * 10);
             case STILL ->
-                    cluster.hosts().stream()
-                            .filter(host -> random.nextInt(3) == 0)
-                            .forEach(host -> host.pause(true));
+                cluster.hosts().stream().filter(host -> random.nextInt(3) == 0).forEach(host -> host.pause(true));
             case LOSSY -> {
                 NetworkConditions fair = NetworkConditions.HEALTHY;
                 cluster.network()
-                        .networkConditions(
-                                new NetworkConditions(
-                                        fair.delayNanos(), fair.jitterNanos(), 0.5, 0, 0, 0));
+                        .networkConditions(new NetworkConditions(fair.delayNanos(), fair.jitterNanos(), 0.5, 0, 0, 0));
             }
         }
     }
@@ -104,13 +98,12 @@ public final class Storm {
 
     private boolean isEachUp() {
         return cluster.hosts().stream()
-                .allMatch(
-                        host -> host.status().map(status -> isEachUp(status.view())).orElse(false));
+                .allMatch(host ->
+                        host.status().map(status -> isEachUp(status.view())).orElse(false));
     }
 
     private boolean isEachUp(View view) {
-        return cluster.servers().stream()
-                .allMatch(id -> view.serverStates().containsKey(id) && view.isUp(id));
+        return cluster.servers().stream().allMatch(id -> view.serverStates().containsKey(id) && view.isUp(id));
     }
 
     /** Pings and their answers: a voter pings all others, the others ping the voters and three. */
@@ -127,22 +120,21 @@ public final class Storm {
             ids.add(id);
             all.add(new Server(id, "10.0.0.1", 2200 + at, Server.LAST, at < VOTERS));
         }
-        SystemSpec system =
-                new SystemSpec(
-                        "lock",
-                        SystemSpec.Kind.SHARD,
-                        ImmutableList.of(Swarm.group("x"), Swarm.group("y")),
-                        ids.build(),
-                        ImmutableList.of(SimConfigCodec.scripts()),
-                        SystemSpec.NoQuorumPolicy.FREEZE,
-                        SystemSpec.Conflict.REPORT,
-                        Duration.ofSeconds(5),
-                        1,
-                        Duration.ofSeconds(1),
-                        Duration.ofSeconds(10),
-                        Duration.ofSeconds(10),
-                        8,
-                        Supervision.NONE);
+        SystemSpec system = new SystemSpec(
+                "lock",
+                SystemSpec.Kind.SHARD,
+                ImmutableList.of(Swarm.group("x"), Swarm.group("y")),
+                ids.build(),
+                ImmutableList.of(SimConfigCodec.scripts()),
+                SystemSpec.NoQuorumPolicy.FREEZE,
+                SystemSpec.Conflict.REPORT,
+                Duration.ofSeconds(5),
+                1,
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(10),
+                8,
+                Supervision.NONE);
         return SimConfig.of(1, TIMING, all.build(), ImmutableList.of(system));
     }
 }

@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Family of runs (swarm testing, Groce 2012). Each seed has a random cluster, random timings, and
- * some random faults. Not all faults at once, because they hide each other.
+ * Family of runs (swarm testing, Groce 2012). Each seed has a random cluster, random timings, and some random faults.
+ * Not all faults at once, because they hide each other.
  *
  * @param sizes possible numbers of voters
  * @param mostOnlookers most servers that do not vote
@@ -42,27 +42,23 @@ public record Swarm(
             ImmutableList.of(Fault.FORGERY, Fault.NO_INTERFACE, Fault.STRAY_DATUM, Fault.UNFIT);
 
     /** Possible timings of a run: the profiles of the product, and quite different ones. */
-    public static final ImmutableList<Timing> TIMINGS =
-            ImmutableList.of(
-                    timing(1000, 1500, 375, 0, 3),
-                    timing(1000, 1500, 375, 5000, 3),
-                    timing(500, 2000, 400, 1000, 1),
-                    timing(250, 1000, 250, 500, 2),
-                    timing(100, 250, 60, 0, 3),
-                    timing(2000, 6000, 1000, 3000, 0));
+    public static final ImmutableList<Timing> TIMINGS = ImmutableList.of(
+            timing(1000, 1500, 375, 0, 3),
+            timing(1000, 1500, 375, 5000, 3),
+            timing(500, 2000, 400, 1000, 1),
+            timing(250, 1000, 250, 500, 2),
+            timing(100, 250, 60, 0, 3),
+            timing(2000, 6000, 1000, 3000, 0));
 
-    /**
-     * Family in which every fault can happen. It has no elections, which most controls do not need.
-     */
-    public static final Swarm ALL =
-            new Swarm(
-                    ImmutableList.of(3, 4, 5, 7),
-                    2,
-                    Sets.immutableEnumSet(EnumSet.allOf(Fault.class)),
-                    ImmutableSet.of(),
-                    TIMINGS,
-                    80,
-                    false);
+    /** Family in which every fault can happen. It has no elections, which most controls do not need. */
+    public static final Swarm ALL = new Swarm(
+            ImmutableList.of(3, 4, 5, 7),
+            2,
+            Sets.immutableEnumSet(EnumSet.allOf(Fault.class)),
+            ImmutableSet.of(),
+            TIMINGS,
+            80,
+            false);
 
     /** Creates timings from milliseconds. */
     public static Timing timing(long interval, long timeout, long guard, long mature, int pings) {
@@ -77,13 +73,7 @@ public record Swarm(
     /** The same family, with one of these numbers of voters. */
     public Swarm sizes(Integer... voters) {
         return new Swarm(
-                ImmutableList.copyOf(voters),
-                mostOnlookers,
-                allowed,
-                required,
-                timings,
-                chaosSpans,
-                elections);
+                ImmutableList.copyOf(voters), mostOnlookers, allowed, required, timings, chaosSpans, elections);
     }
 
     /** The same family, with at most that many servers that do not vote. */
@@ -98,26 +88,13 @@ public record Swarm(
 
     /** The same family, with no other faults than these. */
     public Swarm allowing(EnumSet<Fault> faults) {
-        return new Swarm(
-                sizes,
-                mostOnlookers,
-                Sets.immutableEnumSet(faults),
-                required,
-                timings,
-                chaosSpans,
-                elections);
+        return new Swarm(sizes, mostOnlookers, Sets.immutableEnumSet(faults), required, timings, chaosSpans, elections);
     }
 
     /** The same family, with these faults in every run. */
     public Swarm always(Fault... faults) {
         return new Swarm(
-                sizes,
-                mostOnlookers,
-                allowed,
-                Sets.immutableEnumSet(List.of(faults)),
-                timings,
-                chaosSpans,
-                elections);
+                sizes, mostOnlookers, allowed, Sets.immutableEnumSet(List.of(faults)), timings, chaosSpans, elections);
     }
 
     /** The same family, with at most that many spans of faults. */
@@ -127,14 +104,7 @@ public record Swarm(
 
     /** The same family, with one of these timings. */
     public Swarm timings(Timing... some) {
-        return new Swarm(
-                sizes,
-                mostOnlookers,
-                allowed,
-                required,
-                ImmutableList.copyOf(some),
-                chaosSpans,
-                elections);
+        return new Swarm(sizes, mostOnlookers, allowed, required, ImmutableList.copyOf(some), chaosSpans, elections);
     }
 
     /** The same family, with programs that take part in elections. */
@@ -148,10 +118,7 @@ public record Swarm(
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double share = 0.15 + 0.55 * random.nextDouble();
         for (Fault fault : Fault.values()) {
-            if (!LATER.contains(fault)
-                    && fault != Fault.ORDERS
-                    && fault != Fault.FENCE
-                    && fault != Fault.STEPS) {
+            if (!LATER.contains(fault) && fault != Fault.ORDERS && fault != Fault.FENCE && fault != Fault.STEPS) {
                 draw(fault, share, random, faults);
             }
         }
@@ -160,12 +127,10 @@ public record Swarm(
         boolean early = random.nextInt(3) == 0;
         int rounds = 1 + random.nextInt(2);
         LATER.forEach(fault -> draw(fault, share, random, faults));
-        SimConfig checked =
-                faults.contains(Fault.UNFIT) ? SimConfigs.withHealth(simConfig, random) : simConfig;
+        SimConfig checked = faults.contains(Fault.UNFIT) ? SimConfigs.withHealth(simConfig, random) : simConfig;
         draw(Fault.ORDERS, share, random, faults);
         draw(Fault.FENCE, share, random, faults);
-        SimConfig fenced =
-                faults.contains(Fault.FENCE) ? SimConfigs.withFences(checked, random) : checked;
+        SimConfig fenced = faults.contains(Fault.FENCE) ? SimConfigs.withFences(checked, random) : checked;
         draw(Fault.STEPS, share, random, faults);
         return new Scenario(
                 faults.contains(Fault.STEPS) ? RandomSteps.addTo(fenced, random) : fenced,
@@ -199,12 +164,10 @@ public record Swarm(
             addSystems(random, timing, servers, systems);
         }
         drive(random, systems);
-        return SimConfig.of(
-                1, timing, ImmutableList.copyOf(servers), ImmutableList.copyOf(systems));
+        return SimConfig.of(1, timing, ImmutableList.copyOf(servers), ImmutableList.copyOf(systems));
     }
 
-    private static void addSystems(
-            RandomGenerator random, Timing timing, List<Server> servers, List<SystemSpec> to) {
+    private static void addSystems(RandomGenerator random, Timing timing, List<Server> servers, List<SystemSpec> to) {
         for (Pattern pattern : Pattern.values()) {
             if (random.nextInt(4) != 0) {
                 to.add(system(random, timing, servers, pattern));
@@ -213,25 +176,19 @@ public record Swarm(
     }
 
     /**
-     * Draws the tools of the systems. Some clusters have only drivers, of two kinds, some have only
-     * scripts, and some have both.
+     * Draws the tools of the systems. Some clusters have only drivers, of two kinds, some have only scripts, and some
+     * have both.
      */
     private static void drive(RandomGenerator random, List<SystemSpec> systems) {
         double share = random.nextInt(3) / 2.0;
         systems.replaceAll(
-                it ->
-                        random.nextDouble() < share
-                                ? SimConfigs.withTool(it, SimConfigCodec.anyDriver(random))
-                                : it);
+                it -> random.nextDouble() < share ? SimConfigs.withTool(it, SimConfigCodec.anyDriver(random)) : it);
     }
 
-    private static SystemSpec system(
-            RandomGenerator random, Timing timing, List<Server> servers, Pattern pattern) {
+    private static SystemSpec system(RandomGenerator random, Timing timing, List<Server> servers, Pattern pattern) {
         List<ServerId> carriers = new ArrayList<>();
         while (carriers.isEmpty()) {
-            servers.stream()
-                    .filter(server -> random.nextInt(4) != 0)
-                    .forEach(server -> carriers.add(server.id()));
+            servers.stream().filter(server -> random.nextInt(4) != 0).forEach(server -> carriers.add(server.id()));
         }
         long span = timing.longestBinding().toMillis();
         return new SystemSpec(
@@ -257,8 +214,7 @@ public record Swarm(
             for (int at = 0; at < count; at++) {
                 together.add(SimConfigCodec.datum(pattern.name + at));
             }
-            return ImmutableList.of(
-                    new DataGroup(pattern.name, together.build(), ImmutableList.of()));
+            return ImmutableList.of(new DataGroup(pattern.name, together.build(), ImmutableList.of()));
         }
         ImmutableList.Builder<DataGroup> groups = ImmutableList.builder();
         for (int at = 0; at < count; at++) {
@@ -269,8 +225,7 @@ public record Swarm(
 
     /** Group of a single datum. */
     static DataGroup group(String name) {
-        return new DataGroup(
-                name, ImmutableList.of(SimConfigCodec.datum(name)), ImmutableList.of());
+        return new DataGroup(name, ImmutableList.of(SimConfigCodec.datum(name)), ImmutableList.of());
     }
 
     /** Kinds of systems that a cluster may have. */
@@ -285,11 +240,7 @@ public record Swarm(
         private final SystemSpec.NoQuorumPolicy policy;
         private final Conflict conflict;
 
-        Pattern(
-                String name,
-                SystemSpec.Kind kind,
-                SystemSpec.NoQuorumPolicy policy,
-                Conflict conflict) {
+        Pattern(String name, SystemSpec.Kind kind, SystemSpec.NoQuorumPolicy policy, Conflict conflict) {
             this.name = name;
             this.kind = kind;
             this.policy = policy;

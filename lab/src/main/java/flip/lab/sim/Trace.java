@@ -6,10 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Record of a run: a number that is the same for all runs of one seed and, on request, the story in
- * words.
- */
+/** Record of a run: a number that is the same for all runs of one seed and, on request, the story in words. */
 final class Trace {
     private static final long PRIME = 0x9E3779B97F4A7C15L;
 
@@ -42,14 +39,7 @@ final class Trace {
     /** Adds something that happened to the world, and tells it. */
     void log(long atNanos, String who, Supplier<String> words) {
         listener.ifPresent(
-                it ->
-                        it.accept(
-                                String.format(
-                                        Locale.ROOT,
-                                        "%12.6f %-4s %s",
-                                        atNanos / 1e9,
-                                        who,
-                                        words.get())));
+                it -> it.accept(String.format(Locale.ROOT, "%12.6f %-4s %s", atNanos / 1e9, who, words.get())));
     }
 
     /** Adds something routine. It has a line only if all details are wanted. */

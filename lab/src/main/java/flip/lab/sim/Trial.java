@@ -12,10 +12,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * Run of one seed. Each round has faults, then calm, then a time without any fault or a total
- * partition.
- */
+/** Run of one seed. Each round has faults, then calm, then a time without any fault or a total partition. */
 final class Trial {
     private static final int QUIET_SPANS = 30;
 
@@ -39,10 +36,9 @@ final class Trial {
         random = simulation.random("trial");
         links = simulation.random("links");
         plan = swarm.plan(simulation.random("plan"));
-        SimConfig simConfig =
-                swarm.elections()
-                        ? ElectionChaos.drawFollowers(plan.simConfig(), simulation.random("follow"))
-                        : plan.simConfig();
+        SimConfig simConfig = swarm.elections()
+                ? ElectionChaos.drawFollowers(plan.simConfig(), simulation.random("follow"))
+                : plan.simConfig();
         simConfig = SimConfigs.withRolesAndPenalties(simConfig, simulation.random("roles"));
         cluster = new Cluster(simulation, maker, rules, simConfig);
         cluster.segment().drawWhetherShared();
@@ -75,9 +71,7 @@ final class Trial {
             }
         } catch (Violation found) {
             violation = Optional.of(found);
-            simulation
-                    .trace()
-                    .log(simulation.nowNanos(), "!!!", () -> String.valueOf(found.getMessage()));
+            simulation.trace().log(simulation.nowNanos(), "!!!", () -> String.valueOf(found.getMessage()));
         }
         return report(violation);
     }
@@ -134,9 +128,7 @@ final class Trial {
             waited = waited.plus(look);
         }
         if (chaos.operator().isBusy()) {
-            throw new Violation(
-                    "I6",
-                    "no cluster is formed without the lost within " + bound.toMillis() + " ms");
+            throw new Violation("I6", "no cluster is formed without the lost within " + bound.toMillis() + " ms");
         }
         if (happened(Fault.ORDERS)) {
             chaos.operator().renewFiles();
@@ -164,24 +156,22 @@ final class Trial {
     /** Life of a proposal and its last candidate; zero if nobody has proposed anything. */
     private Duration longestProposal() {
         return happened(Fault.ORDERS) || happened(Fault.RECONFIGURE) || electionsCauseViews()
-                ? Comparators.max(Duration.ofSeconds(2), cluster.longestBinding()).multipliedBy(4)
+                ? Comparators.max(Duration.ofSeconds(2), cluster.longestBinding())
+                        .multipliedBy(4)
                 : Duration.ZERO;
     }
 
     private Duration bound(int left) {
-        int letIn =
-                happened(Fault.LOST_QUORUM) || happened(Fault.ORDERS)
-                        ? cluster.hosts().size()
-                        : happened(Fault.LOST_DISK) ? cluster.hosts().size() / 2 : 0;
-        Duration failing =
-                cluster.hosts().stream()
-                        .map(host -> host.scripts().longestFailing())
-                        .max(Comparator.naturalOrder())
-                        .orElse(Duration.ZERO);
-        Duration recovery =
-                cluster.hosts().stream()
-                        .map(host -> host.health().longestRecovery())
-                        .reduce(Duration.ZERO, Comparators::max);
+        int letIn = happened(Fault.LOST_QUORUM) || happened(Fault.ORDERS)
+                ? cluster.hosts().size()
+                : happened(Fault.LOST_DISK) ? cluster.hosts().size() / 2 : 0;
+        Duration failing = cluster.hosts().stream()
+                .map(host -> host.scripts().longestFailing())
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        Duration recovery = cluster.hosts().stream()
+                .map(host -> host.health().longestRecovery())
+                .reduce(Duration.ZERO, Comparators::max);
         return ConvergenceDeadline.of(cluster.simConfig(), cluster.longestBinding(), letIn, left)
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(recovery)
@@ -214,14 +204,12 @@ final class Trial {
         // When everything is in its place, a failed script may still lead to an exclusion. A change
         // that too few agreed to is proposed again after up to 2 (L + g). So the cluster has
         // converged only if it stays well for longer.
-        Duration enough =
-                Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal());
+        Duration enough = Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal());
         while (waited.compareTo(bound) < 0 && well.compareTo(enough) < 0) {
             cluster.run(look);
             waited = waited.plus(look);
-            boolean isWell =
-                    cluster.checks().noLoss().missing(left.connected()).isEmpty()
-                            && elections.filter(it -> it.mayCauseView(left.connected())).isEmpty();
+            boolean isWell = cluster.checks().noLoss().missing(left.connected()).isEmpty()
+                    && elections.filter(it -> it.mayCauseView(left.connected())).isEmpty();
             well = isWell ? well.plus(look) : Duration.ZERO;
         }
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
@@ -266,11 +254,15 @@ final class Trial {
                 simulation.trace().hash(),
                 cluster.elapsed(),
                 cluster.hosts().size(),
-                (int) plan.simConfig().servers().stream().filter(it -> !it.voter()).count(),
+                (int) plan.simConfig().servers().stream()
+                        .filter(it -> !it.voter())
+                        .count(),
                 cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
                 cluster.network().sent(),
                 cluster.checks().chosenViews().count(),
-                cluster.hosts().stream().mapToLong(host -> host.scripts().count()).sum(),
+                cluster.hosts().stream()
+                        .mapToLong(host -> host.scripts().count())
+                        .sum(),
                 cluster.checks().oneLeader().count(),
                 cluster.checks().count(),
                 boundUsed,

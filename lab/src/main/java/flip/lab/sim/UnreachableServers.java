@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Servers that stay out of reach after the faults, so that the others must go on without them.
- * There may also be broken links: two of the others then reach each other only through relays.
+ * Servers that stay out of reach after the faults, so that the others must go on without them. There may also be broken
+ * links: two of the others then reach each other only through relays.
  */
 final class UnreachableServers {
     /** Way in which a server is out of reach. */
@@ -44,18 +44,14 @@ final class UnreachableServers {
     }
 
     /** Leaves out some random servers, as long as the others can go on. */
-    static UnreachableServers some(
-            Cluster cluster, Chaos chaos, RandomGenerator random, RandomGenerator links) {
+    static UnreachableServers some(Cluster cluster, Chaos chaos, RandomGenerator random, RandomGenerator links) {
         UnreachableServers left = new UnreachableServers(cluster);
         List<SimHost> core = new ArrayList<>(cluster.hosts());
-        boolean formed =
-                core.stream()
-                        .anyMatch(
-                                host ->
-                                        host.disk()
-                                                .persistentState()
-                                                .filter(it -> it.knownView().isFormed())
-                                                .isPresent());
+        boolean formed = core.stream()
+                .anyMatch(host -> host.disk()
+                        .persistentState()
+                        .filter(it -> it.knownView().isFormed())
+                        .isPresent());
         int most = random.nextInt(cluster.hosts().size());
         for (int tries = 0; formed && tries < most; tries++) {
             SimHost host = core.get(random.nextInt(core.size()));
@@ -74,15 +70,13 @@ final class UnreachableServers {
     }
 
     /**
-     * Breaks another link instead of the present one. Beside either end of it, a quorum that knows
-     * everything must be left.
+     * Breaks another link instead of the present one. Beside either end of it, a quorum that knows everything must be
+     * left.
      */
     private void breakLink(List<SimHost> core, Chaos chaos, RandomGenerator random) {
         SimHost one = core.get(random.nextInt(core.size()));
         SimHost other = core.get(random.nextInt(core.size()));
-        if (!one.equals(other)
-                && chaos.survives(without(one, core))
-                && chaos.survives(without(other, core))) {
+        if (!one.equals(other) && chaos.survives(without(one, core)) && chaos.survives(without(other, core))) {
             broken = Optional.of(new Link(one.id(), other.id()));
         }
     }

@@ -40,8 +40,9 @@ class BenchOptionsTest {
 
     @Test
     void theChartGoesToTheDocsWithThePage() {
-        Path page =
-                Path.of("").toAbsolutePath().relativize(BenchOptions.read().out().toAbsolutePath());
+        Path page = Path.of("")
+                .toAbsolutePath()
+                .relativize(BenchOptions.read().out().toAbsolutePath());
 
         BenchOptions options = BenchOptions.read("--runs", "5", "--out", page.toString());
 
@@ -50,8 +51,7 @@ class BenchOptionsTest {
 
     @Test
     void aPageIsWrittenWhereItIsAskedFor() {
-        BenchOptions options =
-                BenchOptions.read("--runs", "5", "--only", "flip", "--out", "some.md");
+        BenchOptions options = BenchOptions.read("--runs", "5", "--only", "flip", "--out", "some.md");
 
         assertThat(options.runs()).contains(5);
         assertThat(options.wantsContender("keepalived")).isFalse();
@@ -60,17 +60,11 @@ class BenchOptionsTest {
 
     @Test
     void wrongWordsAreRefusedWithASentence() {
-        assertThatThrownBy(() -> BenchOptions.read("--fast"))
-                .hasMessage("Unknown option: '--fast'");
-        assertThatThrownBy(() -> BenchOptions.read("--runs"))
-                .hasMessageContainingAll("Missing", "--runs");
-        assertThatThrownBy(() -> BenchOptions.read("--runs", "0"))
-                .hasMessage("--runs needs a number above 0, not 0");
-        assertThatThrownBy(() -> BenchOptions.read("--idle", "x"))
-                .hasMessageContainingAll("--idle", "'x'");
-        assertThatThrownBy(() -> BenchOptions.read("--part", "crsh"))
-                .hasMessageContaining("no part crsh");
-        assertThatThrownBy(() -> BenchOptions.read("--only", "corosync"))
-                .hasMessageContaining("no contender corosync");
+        assertThatThrownBy(() -> BenchOptions.read("--fast")).hasMessage("Unknown option: '--fast'");
+        assertThatThrownBy(() -> BenchOptions.read("--runs")).hasMessageContainingAll("Missing", "--runs");
+        assertThatThrownBy(() -> BenchOptions.read("--runs", "0")).hasMessage("--runs needs a number above 0, not 0");
+        assertThatThrownBy(() -> BenchOptions.read("--idle", "x")).hasMessageContainingAll("--idle", "'x'");
+        assertThatThrownBy(() -> BenchOptions.read("--part", "crsh")).hasMessageContaining("no part crsh");
+        assertThatThrownBy(() -> BenchOptions.read("--only", "corosync")).hasMessageContaining("no contender corosync");
     }
 }

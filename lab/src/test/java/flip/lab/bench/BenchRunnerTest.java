@@ -48,10 +48,8 @@ class BenchRunnerTest {
                         "keepalived 7",
                         "keepalived off");
         assertThat(text(section))
-                .contains(
-                        "| crash | flip 1000/1500/375 | 7 | 1.00 | 4.00 | 7.00 | ms | 0.50 | 0.50 |")
-                .contains(
-                        "| crash | keepalived advert_int 1 | 7 | 2.00 | 8.00 | 14.00 | ms |  |  |");
+                .contains("| crash | flip 1000/1500/375 | 7 | 1.00 | 4.00 | 7.00 | ms | 0.50 | 0.50 |")
+                .contains("| crash | keepalived advert_int 1 | 7 | 2.00 | 8.00 | 14.00 | ms |  |  |");
     }
 
     @Test
@@ -104,14 +102,12 @@ class BenchRunnerTest {
         Section section = measure(new StartupBenchmark(7), "flip 3");
 
         assertThat(done).contains("flip 2", "flip off", "flip 6").doesNotContain("flip 4");
-        assertThat(section.failures())
-                .containsExactly("flip 1000/1500/375, run 3: the address is nowhere");
+        assertThat(section.failures()).containsExactly("flip 1000/1500/375, run 3: the address is nowhere");
         assertThat(text(section))
                 .contains("| crash | flip 1000/1500/375 | 4 |")
                 .endsWith("- flip 1000/1500/375, run 3: the address is nowhere\n");
         assertThat(progress.toString(StandardCharsets.UTF_8))
-                .contains(
-                        "FAILED start 3/7 flip 1000/1500/375: the address is nowhere\nmore of it");
+                .contains("FAILED start 3/7 flip 1000/1500/375: the address is nowhere\nmore of it");
     }
 
     @Test

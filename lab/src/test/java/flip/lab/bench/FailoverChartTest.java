@@ -30,8 +30,7 @@ class FailoverChartTest {
     }
 
     @Test
-    void eachBarHasItsSettingsAndFiguresInWordsBesideItsCounterpart()
-            throws XPathExpressionException {
+    void eachBarHasItsSettingsAndFiguresInWordsBesideItsCounterpart() throws XPathExpressionException {
         List<Samples> shuffled = new ArrayList<>(samples());
         shuffled.add(shuffled.remove(0));
 
@@ -59,9 +58,7 @@ class FailoverChartTest {
     void theCaptionHasTheNumberOfRunsAndTheSetup() throws XPathExpressionException {
         List<String> notes = select(draw(samples()), "//*[@class='note']");
 
-        assertThat(notes)
-                .anyMatch(note -> note.contains("median of 3 runs"))
-                .endsWith("flip <1> & keepalived");
+        assertThat(notes).anyMatch(note -> note.contains("median of 3 runs")).endsWith("flip <1> & keepalived");
     }
 
     @Test
@@ -105,14 +102,9 @@ class FailoverChartTest {
     }
 
     private static List<String> select(String svg, String path) throws XPathExpressionException {
-        NodeList nodes =
-                (NodeList)
-                        XPathFactory.newInstance()
-                                .newXPath()
-                                .evaluate(
-                                        path,
-                                        new InputSource(new StringReader(svg)),
-                                        XPathConstants.NODESET);
+        NodeList nodes = (NodeList) XPathFactory.newInstance()
+                .newXPath()
+                .evaluate(path, new InputSource(new StringReader(svg)), XPathConstants.NODESET);
         return IntStream.range(0, nodes.getLength())
                 .mapToObj(i -> nodes.item(i).getTextContent())
                 .toList();

@@ -52,16 +52,12 @@ class SamplesTest {
         table.add(figures("flip 1000/1500/375", 3.0, 8.0));
 
         assertThat(table.markdown().lines())
-                .anyMatch(
-                        row ->
-                                row.startsWith(
-                                        "| crash | flip 1000/1500/375 | 3 | 1.00 | 3.00 | 8.00 |"));
+                .anyMatch(row -> row.startsWith("| crash | flip 1000/1500/375 | 3 | 1.00 | 3.00 | 8.00 |"));
     }
 
     @Test
     void unlikeFiguresDoNotJoin() {
-        assertThatThrownBy(() -> figures("a", 1.0).and(figures("b", 2.0)))
-                .hasMessageContaining("is not like");
+        assertThatThrownBy(() -> figures("a", 1.0).and(figures("b", 2.0))).hasMessageContaining("is not like");
     }
 
     private static Samples figures(String contender, Double... values) {

@@ -13,15 +13,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Excuses of a server that holds a datum after its lease, and what is no excuse. */
 class HoldTest {
-    private static final LeaseEnd LEASE_END =
-            new LeaseEnd(Duration.ofSeconds(1), Duration.ofSeconds(1));
+    private static final LeaseEnd LEASE_END = new LeaseEnd(Duration.ofSeconds(1), Duration.ofSeconds(1));
     private static final Duration GUARD = Duration.ofMillis(200);
 
     private final Hold hold =
-            new Hold(
-                    new ServerId("a"),
-                    new DatumStep(new DatumName("lock", "x"), Step.SCRIPTS),
-                    new Incarnation(1, 1));
+            new Hold(new ServerId("a"), new DatumStep(new DatumName("lock", "x"), Step.SCRIPTS), new Incarnation(1, 1));
 
     private boolean isExcusedAt(long millis) {
         return hold.isExcused(Duration.ofMillis(millis), LEASE_END, GUARD);

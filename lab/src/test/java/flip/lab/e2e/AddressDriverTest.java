@@ -26,7 +26,9 @@ class AddressDriverTest {
     private static final Duration SHORT = Duration.ofMillis(1500);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Path folder = fixture.folder();
 
     @Test
@@ -37,8 +39,7 @@ class AddressDriverTest {
             assertThat(driver.ask("alive ip %s %s".formatted(datum, ON_ETH0))).isEqualTo("ok");
             assertThat(driver.ask("alive ip %s %s".formatted(datum, ON_ETH0))).isEqualTo("ok");
         }
-        assertThat(fixture.addresses())
-                .containsExactlyInAnyOrder("192.168.0.1/32", "192.168.0.2/24", "fd00:90::1/128");
+        assertThat(fixture.addresses()).containsExactlyInAnyOrder("192.168.0.1/32", "192.168.0.2/24", "fd00:90::1/128");
         fixture.awaitAnswer();
 
         for (String datum : List.of("192.168.0.1", "192.168.0.2/24", "fd00:90::1")) {
@@ -79,13 +80,11 @@ class AddressDriverTest {
                 "alive ip 10.0.0.9 {\"interface\":\"eth0\",\"routes\":\"10.9.0.0/24/%p via 10.9.0.1\"} |"
                         + " \"10.9.0.0/24/%p via 10.9.0.1\" is not a route: correct \"routes\" in the"
                         + " config of system \"ip\", such as \"default via 192.0.2.1\"",
-                "alive ip 10.0.0.9 {} | no interface is given: add \"interface\" to the config of"
-                        + " system \"ip\"",
+                "alive ip 10.0.0.9 {} | no interface is given: add \"interface\" to the config of" + " system \"ip\"",
                 "alive my%20ip 10.0.0.9 {\"interface\":\"eth7\"} | this host has no interface"
                         + " \"eth7\": correct \"interface\" in the config of system \"my ip\" (or"
                         + " for this server alone, in servers.ID.config)",
-                "alive ip 10.0.0.9 {\"interface\":\"eth0\" | the config of system \"ip\" is no JSON"
-                        + " object",
+                "alive ip 10.0.0.9 {\"interface\":\"eth0\" | the config of system \"ip\" is no JSON" + " object",
                 "alive ip 10.0.0.9 | SYSTEM DATUM CONFIG_JSON is missing",
                 "sing | no such request",
                 "will 10.0.0.9 2200 | a will is ADDRESS PORT HEX for each receiver",
@@ -176,8 +175,7 @@ class AddressDriverTest {
         driver.say("renew ip " + until);
         assertThat(driver.next()).startsWith("refused renew ip ");
 
-        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0))
-                .isEqualTo("unleased the lease of ip has ended");
+        assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("unleased the lease of ip has ended");
         assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.ask("alive other 192.168.0.2 " + ON_ETH0)).isEqualTo("ok");
         long unused = driver.renew("ip", LONG);
@@ -204,14 +202,14 @@ class AddressDriverTest {
     @Test
     void manyAddressesComeTogetherAndGoWithTheAgent() {
         DriverSession driver = fixture.driver();
-        List<String> addresses =
-                IntStream.rangeClosed(1, 200).mapToObj(each -> "192.168.1." + each).toList();
+        List<String> addresses = IntStream.rangeClosed(1, 200)
+                .mapToObj(each -> "192.168.1." + each)
+                .toList();
         fixture.host().namespace().ip("addr", "add", "192.168.1.7/24", "dev", "eth0");
 
-        driver.say(
-                addresses.stream()
-                        .map(each -> "7 alive ip %s %s".formatted(each, ON_ETH0))
-                        .toArray(String[]::new));
+        driver.say(addresses.stream()
+                .map(each -> "7 alive ip %s %s".formatted(each, ON_ETH0))
+                .toArray(String[]::new));
         addresses.forEach(each -> assertThat(driver.next()).isEqualTo("7 ok"));
         assertThat(fixture.addresses()).hasSize(200);
         fixture.awaitHeld(addresses.get(199), true);
@@ -221,8 +219,7 @@ class AddressDriverTest {
         assertThat(driver.exitCode()).isZero();
 
         assertThat(fixture.addresses()).isEmpty();
-        addresses.forEach(
-                each -> fixture.awaitHeld(each, false)); // Whoever looks on may be behind.
+        addresses.forEach(each -> fixture.awaitHeld(each, false)); // Whoever looks on may be behind.
         assertThat(fixture.lab().timeline().since(killed))
                 .filteredOn(change -> !change.present())
                 .hasSize(200);
@@ -274,7 +271,8 @@ class AddressDriverTest {
         assertThat(former.exitCode()).isNotZero();
         next.say("1 clock");
         assertThat(children).allMatch(ProcessHandle::isAlive);
-        assertThat(next.nextWithin(SHORT).filter(line -> !line.startsWith("waiting "))).isEmpty();
+        assertThat(next.nextWithin(SHORT).filter(line -> !line.startsWith("waiting ")))
+                .isEmpty();
 
         children.forEach(ProcessHandle::destroyForcibly);
         assertThat(next.nextNews()).startsWith("hello 1 ");
@@ -331,8 +329,7 @@ class AddressDriverTest {
 
     private static List<ProcessHandle> awaitChildren(int pid) {
         ProcessHandle parent = ProcessHandle.of(pid).orElseThrow();
-        await().atMost(DriverSession.TIMEOUT)
-                .until(() -> parent.children().anyMatch(AddressDriverTest::sleeps));
+        await().atMost(DriverSession.TIMEOUT).until(() -> parent.children().anyMatch(AddressDriverTest::sleeps));
         return parent.descendants().toList();
     }
 

@@ -17,33 +17,30 @@ import org.junit.jupiter.api.Test;
 class AddressExpiryTest {
     private static final String SIX = "fd00:90::1/64";
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Netns host = fixture.host().namespace();
 
     @Test
     void theAddressesOfAKilledDriverExpireAndTakeNothingOfTheHostAlong() {
         host.run("sh", "-c", "echo 0 | tee /proc/sys/net/ipv4/conf/*/promote_secondaries");
         // Like an address from a router advertisement, whose route expires.
-        host.run(
-                "sh",
-                "-c",
-                "ip address add fd00:90::9/64 dev eth0 nodad valid_lft 900 preferred_lft 900");
+        host.run("sh", "-c", "ip address add fd00:90::9/64 dev eth0 nodad valid_lft 900 preferred_lft 900");
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         for (String address : List.of(ADDRESS, "10.7.0.1/24", SIX)) {
             assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
         }
         fixture.awaitAnswer();
-        await().atMost(DriverSession.TIMEOUT)
-                .until(
-                        () -> {
-                            long unusedEnd = driver.renew("ip", Duration.ofSeconds(3));
-                            return Pattern.compile("valid_lft 1?\\dsec preferred_lft 0sec")
-                                            .matcher(host.ip("address"))
-                                            .results()
-                                            .count()
-                                    == 3;
-                        });
+        await().atMost(DriverSession.TIMEOUT).until(() -> {
+            long unusedEnd = driver.renew("ip", Duration.ofSeconds(3));
+            return Pattern.compile("valid_lft 1?\\dsec preferred_lft 0sec")
+                            .matcher(host.ip("address"))
+                            .results()
+                            .count()
+                    == 3;
+        });
 
         driver.signal(Netns.KILL);
         assertThat(driver.exitCode()).isNotZero();
@@ -52,10 +49,7 @@ class AddressExpiryTest {
 
         await().atMost(Duration.ofSeconds(30))
                 .pollInterval(Duration.ofMillis(500))
-                .untilAsserted(
-                        () ->
-                                assertThat(fixture.addresses())
-                                        .containsExactly("10.7.0.9/24", "fd00:90::9/64"));
+                .untilAsserted(() -> assertThat(fixture.addresses()).containsExactly("10.7.0.9/24", "fd00:90::9/64"));
         host.run("nft", "flush", "ruleset");
         fixture.assertNobodyIsServedAfter(System.nanoTime());
         assertThat(subnetRoutes()).containsPattern("metric 256 expires \\d{3}sec");
@@ -72,8 +66,7 @@ class AddressExpiryTest {
                 assertThat(driver.ask("alive ip " + address + " " + config)).isEqualTo("ok");
                 assertThat(host.ip("address", "show", "to", address.replace("/64", "")))
                         .contains("deprecated")
-                        .containsPattern(
-                                config.equals(GUARDED) ? "valid_lft \\d+sec" : "valid_lft forever");
+                        .containsPattern(config.equals(GUARDED) ? "valid_lft \\d+sec" : "valid_lft forever");
             }
             assertThat(subnetRoutes()).contains("metric 256 pref");
         }

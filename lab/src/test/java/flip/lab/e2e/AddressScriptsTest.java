@@ -71,17 +71,13 @@ class AddressScriptsTest {
         hosts.onHost("addr", "del", "10.0.0.2/24", "dev", "v0");
         hosts.onHost("addr", "add", "10.0.0.2/24", "dev", "v0");
 
-        assertThat(hosts.onHost("-j", "route", "get", "10.0.0.77"))
-                .contains("\"prefsrc\":\"10.0.0.2\"");
+        assertThat(hosts.onHost("-j", "route", "get", "10.0.0.77")).contains("\"prefsrc\":\"10.0.0.2\"");
     }
 
-    /**
-     * The host keeps its own address, so the kernel does not delete all routes of the interface.
-     */
+    /** The host keeps its own address, so the kernel does not delete all routes of the interface. */
     @Test
     void routesComeAndGoWithTheAddress() throws IOException {
-        String config =
-                "{\"interface\":\"v0\",\"routes\":\"default via 10.9.0.1, 10.8.0.0/16 table 100\"}";
+        String config = "{\"interface\":\"v0\",\"routes\":\"default via 10.9.0.1, 10.8.0.0/16 table 100\"}";
 
         for (int times = 0; times < 2; times++) {
             assertSilentSuccess(hosts.up("10.9.0.9/24", config));
@@ -121,8 +117,7 @@ class AddressScriptsTest {
                 .containsOnlyOnce("10.8.0.0/16");
 
         assertSilentSuccess(hosts.down("10.9.0.9", config));
-        assertThat(hosts.onHost("route", "show", "table", "all"))
-                .doesNotContain("203.0.113.0", "10.8.0.0");
+        assertThat(hosts.onHost("route", "show", "table", "all")).doesNotContain("203.0.113.0", "10.8.0.0");
     }
 
     /** Neither address may lose the subnet when the other one moves. */
@@ -147,12 +142,10 @@ class AddressScriptsTest {
         "2001:db8::9/128, 2001:db8::a, 2001:db8::2",
         "2001:db8::9/64, 2001:db8::a, 2001:db8::2"
     })
-    void theHostsOwnConnectionsKeepTheirSource(String datum, String peer, String own)
-            throws IOException {
+    void theHostsOwnConnectionsKeepTheirSource(String datum, String peer, String own) throws IOException {
         assertSilentSuccess(hosts.up(datum, ON_V0));
 
-        assertThat(hosts.onHost("-j", "route", "get", peer))
-                .contains("\"prefsrc\":\"%s\"".formatted(own));
+        assertThat(hosts.onHost("-j", "route", "get", peer)).contains("\"prefsrc\":\"%s\"".formatted(own));
     }
 
     @Test
@@ -217,13 +210,9 @@ class AddressScriptsTest {
 
     @Test
     void theEnvironmentComesBeforeTheJson() throws IOException {
-        CommandResult ran =
-                hosts.in(
-                        Map.of("FLIP_CONFIG_interface", "v0", "FLIP_CONFIG_prefix", "28"),
-                        List.of(
-                                TwoHosts.script("ip_up.sh").toString(),
-                                "10.9.0.9",
-                                "{\"interface\":\"lo\"}"));
+        CommandResult ran = hosts.in(
+                Map.of("FLIP_CONFIG_interface", "v0", "FLIP_CONFIG_prefix", "28"),
+                List.of(TwoHosts.script("ip_up.sh").toString(), "10.9.0.9", "{\"interface\":\"lo\"}"));
 
         assertSilentSuccess(ran);
         assertThat(hosts.addresses("v0")).containsExactly("10.9.0.9/28");
@@ -237,8 +226,7 @@ class AddressScriptsTest {
 
         assertSilentSuccess(hosts.up("10.0.0.9", ON_V0));
         assertSilentSuccess(hosts.up("2001:DB8:0::0009", ON_V0));
-        assertThat(hosts.addresses("v0"))
-                .containsExactlyInAnyOrder("10.0.0.9/32", "2001:db8::9/128");
+        assertThat(hosts.addresses("v0")).containsExactlyInAnyOrder("10.0.0.9/32", "2001:db8::9/128");
 
         hosts.onHost("addr", "add", "10.0.0.9/24", "dev", "v0");
         assertSilentSuccess(hosts.down("10.0.0.9", ON_V0));
@@ -269,9 +257,7 @@ class AddressScriptsTest {
 
     @Test
     void theOtherAddressesOfASubnetStayWhenTheFirstOneGoes() throws IOException {
-        hosts.in(
-                Map.of(),
-                List.of("sh", "-c", "echo 0 >/proc/sys/net/ipv4/conf/v0/promote_secondaries"));
+        hosts.in(Map.of(), List.of("sh", "-c", "echo 0 >/proc/sys/net/ipv4/conf/v0/promote_secondaries"));
         hosts.onHost("addr", "flush", "dev", "v0");
         assertSilentSuccess(hosts.up("10.0.0.8/24", ON_V0));
         assertSilentSuccess(hosts.up("10.0.0.9/24", ON_V0));
@@ -291,22 +277,19 @@ class AddressScriptsTest {
                         "-c",
                         "cd %s && echo 0 >all/promote_secondaries && echo 0 >v0/promote_secondaries"
                                 .formatted(switches)));
-        Tools tools =
-                new Tools(folder)
-                        .fake("uname", "echo Linux")
-                        .fake(
-                                "ifconfig",
-                                "[ \"$*\" = -a ] || exit 0",
-                                "echo 'v0: flags=4163<UP,BROADCAST,RUNNING,MULTICAST>  mtu 1500'",
-                                "echo '        inet 10.0.0.8  netmask 255.255.255.0'");
+        Tools tools = new Tools(folder)
+                .fake("uname", "echo Linux")
+                .fake(
+                        "ifconfig",
+                        "[ \"$*\" = -a ] || exit 0",
+                        "echo 'v0: flags=4163<UP,BROADCAST,RUNNING,MULTICAST>  mtu 1500'",
+                        "echo '        inet 10.0.0.8  netmask 255.255.255.0'");
 
-        assertSilentSuccess(
-                hosts.in(
-                        Map.of("PATH", tools.folder().toString()),
-                        List.of(TwoHosts.script("ip_down.sh").toString(), "10.0.0.8", ON_V0)));
+        assertSilentSuccess(hosts.in(
+                Map.of("PATH", tools.folder().toString()),
+                List.of(TwoHosts.script("ip_down.sh").toString(), "10.0.0.8", ON_V0)));
 
-        CommandResult kept =
-                hosts.in(Map.of(), List.of("cat", switches + "/v0/promote_secondaries"));
+        CommandResult kept = hosts.in(Map.of(), List.of("cat", switches + "/v0/promote_secondaries"));
         assertThat(kept.output()).isEqualTo("1\n");
     }
 
@@ -314,10 +297,9 @@ class AddressScriptsTest {
     void aMissingInterfaceIsAnErrorOnUpAndNoneOnDown() throws IOException {
         String config = "{\"interface\":\"eth7\"}";
 
-        CommandResult up =
-                hosts.in(
-                        Map.of("FLIP_SYSTEM", "ip", "FLIP_SERVER", "flip1"),
-                        List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", config));
+        CommandResult up = hosts.in(
+                Map.of("FLIP_SYSTEM", "ip", "FLIP_SERVER", "flip1"),
+                List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", config));
 
         assertRefused(
                 up,
@@ -329,15 +311,9 @@ class AddressScriptsTest {
     /** The kernel would load a module of that name. */
     @ParameterizedTest
     @ValueSource(strings = {"ip_up.sh", "ip_down.sh"})
-    void anUnknownInterfaceIsNeverPassedToIp(String script, @TempDir Path folder)
-            throws IOException {
+    void anUnknownInterfaceIsNeverPassedToIp(String script, @TempDir Path folder) throws IOException {
         Tools tools =
-                new Tools(folder)
-                        .fake(
-                                "ip",
-                                "echo \"$*\" >>\"${0%/*}/calls\"",
-                                "PATH=${PATH#*:}",
-                                "exec ip \"$@\"");
+                new Tools(folder).fake("ip", "echo \"$*\" >>\"${0%/*}/calls\"", "PATH=${PATH#*:}", "exec ip \"$@\"");
         String config = "{\"interface\":\"dccp\",\"routes\":\"10.7.0.0/16\"}";
 
         hosts.in(
@@ -375,18 +351,16 @@ class AddressScriptsTest {
     }
 
     /**
-     * Announcements and resets are only a courtesy to clients. They may hang, behind a lock of the
-     * kernel or on a disk.
+     * Announcements and resets are only a courtesy to clients. They may hang, behind a lock of the kernel or on a disk.
      */
     @Test
     void aHangingCourtesyToClientsDoesNotKeepTheAddress(@TempDir Path folder) throws IOException {
         Tools tools = new Tools(folder).fake("nft", "exec sleep 15").fake("ss", "exec sleep 15");
         assertSilentSuccess(hosts.up("10.0.0.9", ON_V0));
 
-        CommandResult ran =
-                hosts.in(
-                        Map.of("PATH", tools.folder() + ":" + CommandResult.usualPath()),
-                        List.of(TwoHosts.script("ip_down.sh").toString(), "10.0.0.9", ON_V0));
+        CommandResult ran = hosts.in(
+                Map.of("PATH", tools.folder() + ":" + CommandResult.usualPath()),
+                List.of(TwoHosts.script("ip_down.sh").toString(), "10.0.0.9", ON_V0));
 
         assertSilentSuccess(ran);
         assertThat(hosts.addresses("v0")).isEmpty();

@@ -85,13 +85,9 @@ class AnnounceTest {
         tools.real("arping", "ip", "sleep").fake("logger", "echo \"$@\" >>\"${0%/*}/calls\"");
         hosts.onHost("tuntap", "add", "dev", "tun0", "mode", "tun");
 
-        CommandResult ran =
-                hosts.in(
-                        Map.of("PATH", tools.folder().toString()),
-                        List.of(
-                                TwoHosts.script("ip_up.sh").toString(),
-                                "10.0.0.9",
-                                "{\"interface\":\"tun0\"}"));
+        CommandResult ran = hosts.in(
+                Map.of("PATH", tools.folder().toString()),
+                List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", "{\"interface\":\"tun0\"}"));
 
         assertThat(ran.exitCode()).isZero();
         await().atMost(5, SECONDS).until(() -> !tools.calls().isEmpty());
@@ -112,10 +108,9 @@ class AnnounceTest {
 
     @Test
     void theScriptIsSilentWhereTheAgentAnnounces() throws IOException {
-        CommandResult ran =
-                hosts.in(
-                        Map.of("FLIP_ANNOUNCED", "1", "FLIP_DATUM", "10.0.0.9/32"),
-                        List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", ON_V0));
+        CommandResult ran = hosts.in(
+                Map.of("FLIP_ANNOUNCED", "1", "FLIP_DATUM", "10.0.0.9/32"),
+                List.of(TwoHosts.script("ip_up.sh").toString(), "10.0.0.9", ON_V0));
 
         assertThat(ran.output()).isEmpty();
         assertThat(hosts.addresses("v0")).containsExactly("10.0.0.9/32");
@@ -135,8 +130,7 @@ class AnnounceTest {
 
     @Test
     void aScriptThatFailsAnnouncesNothing() throws IOException {
-        tools.real("arping", "sleep")
-                .fake("ip", DEFAULT_PATH, "case $* in *show*) exec ip \"$@\" ;; esac", "exit 1");
+        tools.real("arping", "sleep").fake("ip", DEFAULT_PATH, "case $* in *show*) exec ip \"$@\" ;; esac", "exit 1");
         hosts.neighbourKnowsElsewhere("10.0.0.9");
 
         assertThat(withTools("10.0.0.9").exitCode()).isEqualTo(1);
@@ -202,16 +196,15 @@ class AnnounceTest {
 
         await().atMost(10, SECONDS).until(() -> tools.calls().size() == 10);
         assertThat(tools.calls())
-                .containsOnly(
-                        "-U -c 1 -i v0 -S 10.0.0.9 10.0.0.9",
-                        "-U -P -c 1 -i v0 -S 10.0.0.9 10.0.0.9");
+                .containsOnly("-U -c 1 -i v0 -S 10.0.0.9 10.0.0.9", "-U -P -c 1 -i v0 -S 10.0.0.9 10.0.0.9");
     }
 
     @Test
     void aHostWithNothingSaysSoAndTakesTheAddress() throws IOException {
         tools.real("ip");
 
-        String output = withTools("10.0.0.9").output() + withTools("2001:db8::9").output();
+        String output =
+                withTools("10.0.0.9").output() + withTools("2001:db8::9").output();
 
         assertThat(output.lines())
                 .containsExactly(
@@ -219,8 +212,7 @@ class AnnounceTest {
                                 + " minutes to find it: install iputils-arping",
                         "ip_up: nothing here can announce 2001:db8::9 on v0, so neighbours may take"
                                 + " minutes to find it: install libndp-tools");
-        assertThat(hosts.addresses("v0"))
-                .containsExactlyInAnyOrder("10.0.0.9/32", "2001:db8::9/128");
+        assertThat(hosts.addresses("v0")).containsExactlyInAnyOrder("10.0.0.9/32", "2001:db8::9/128");
     }
 
     private CommandResult withTools(String datum) throws IOException {

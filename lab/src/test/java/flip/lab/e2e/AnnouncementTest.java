@@ -38,7 +38,8 @@ class AnnouncementTest {
         long up = System.nanoTime();
 
         // Without an announcement, a client asks anew after half a minute.
-        assertThat(lab.answers().awaitFrom(ADDRESS, "two", up, Duration.ofSeconds(4))).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "two", up, Duration.ofSeconds(4)))
+                .isPresent();
         assertThat(lab.timeline().onSeveral(ADDRESS, 0, System.nanoTime())).isZero();
     }
 
@@ -49,8 +50,7 @@ class AnnouncementTest {
 
     private Command.Result attempt(String host, String script, String config) {
         String path = Repository.root().resolve("scripts").resolve(script).toString();
-        List<String> words =
-                new ArrayList<>(lab.host(host).namespace().inside(List.of(path, ADDRESS, config)));
+        List<String> words = new ArrayList<>(lab.host(host).namespace().inside(List.of(path, ADDRESS, config)));
         return Command.attempt("", RETRY_DELAY, words.toArray(String[]::new));
     }
 }

@@ -76,23 +76,19 @@ final class AnsibleProject {
 
     /** Runs one of Debian's Ansible programs. The file ansible.log gets what it printed. */
     Command.Result run(String program, String... arguments) throws IOException {
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                "env",
-                                "--chdir=" + folder,
-                                "LC_ALL=C.UTF-8",
-                                "ANSIBLE_HOME=" + folder.resolve("home"),
-                                "ANSIBLE_VAULT_PASSWORD_FILE=password",
-                                "ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3",
-                                "ANSIBLE_REMOTE_USER=root",
-                                "ANSIBLE_REMOTE_TMP=/tmp/ansible",
-                                "ANSIBLE_SSH_ARGS=-C",
-                                "ANSIBLE_SSH_TRANSFER_METHOD=piped",
-                                "ANSIBLE_SSH_EXECUTABLE="
-                                        + Repository.root()
-                                                .resolve("lab/src/test/sh/nsenter-ssh.sh"),
-                                "/usr/bin/" + program));
+        List<String> words = new ArrayList<>(List.of(
+                "env",
+                "--chdir=" + folder,
+                "LC_ALL=C.UTF-8",
+                "ANSIBLE_HOME=" + folder.resolve("home"),
+                "ANSIBLE_VAULT_PASSWORD_FILE=password",
+                "ANSIBLE_PYTHON_INTERPRETER=/usr/bin/python3",
+                "ANSIBLE_REMOTE_USER=root",
+                "ANSIBLE_REMOTE_TMP=/tmp/ansible",
+                "ANSIBLE_SSH_ARGS=-C",
+                "ANSIBLE_SSH_TRANSFER_METHOD=piped",
+                "ANSIBLE_SSH_EXECUTABLE=" + Repository.root().resolve("lab/src/test/sh/nsenter-ssh.sh"),
+                "/usr/bin/" + program));
         words.addAll(List.of(arguments));
         Command.Result result = Command.attempt("", TIMEOUT, words.toArray(String[]::new));
         Files.writeString(

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Runs the example playbook with Debian's ansible-core, against hosts under systemd. An
- * installation takes a minute, so each test takes one cluster through several plays.
+ * Runs the example playbook with Debian's ansible-core, against hosts under systemd. An installation takes a minute, so
+ * each test takes one cluster through several plays.
  */
 @NeedsNamespaces
 @Tag("long")
@@ -37,10 +37,7 @@ class AnsibleTest {
             "find /etc /usr /var /run /tmp | grep -Ev '^(/var/(cache/(apt|debconf|man)|lib/(apt|dpkg)|log)|/run/systemd|/tmp/ansible)(/|$)|^/var/lib/systemd$' | sort -S 200M";
 
     private final Laboratory lab =
-            Laboratory.open(
-                    List.of("web1", "web2", "arbiter", "web3"),
-                    List.of(ADDRESS),
-                    Duration.ofMillis(10));
+            Laboratory.open(List.of("web1", "web2", "arbiter", "web3"), List.of(ADDRESS), Duration.ofMillis(10));
     private final Map<String, SystemdHost> servers = new LinkedHashMap<>();
     private final AnsibleProject project = new AnsibleProject();
 
@@ -85,14 +82,10 @@ class AnsibleTest {
         anUpgradeKeepsTheAddressServed();
         aHungAgentIsRestarted();
 
-        Command.Result purge =
-                project.run(
-                        "ansible", "flip", "-m", "apt", "-a", "name=flip state=absent purge=true");
+        Command.Result purge = project.run("ansible", "flip", "-m", "apt", "-a", "name=flip state=absent purge=true");
         assertThat(purge.exitCode()).as(purge.output()).isZero();
         assertFilesAsBefore();
-        assertThat(
-                        onAll(
-                                "nft list tables; getent group flip-elect || true; ps -o args= -C java || true"))
+        assertThat(onAll("nft list tables; getent group flip-elect || true; ps -o args= -C java || true"))
                 .containsOnly("");
         assertThat(lab.timeline().holders(ADDRESS)).isEmpty();
     }
@@ -109,9 +102,7 @@ class AnsibleTest {
         // The server that applies the file has nothing against it.
         server("web1").run("ip link add eth8 type veth");
         assertRefused(
-                "\"driver\"",
-                "\"health\": [{\"interface\": \"eth8\"}], \"driver\"",
-                "this host has no interface eth8");
+                "\"driver\"", "\"health\": [{\"interface\": \"eth8\"}], \"driver\"", "this host has no interface eth8");
         assertThat(project.failingPlay("-e", "flip_key=" + SandboxTest.newKey()))
                 .contains("flip_key is not a key of this cluster");
         thePreviousFileRollsBack();
@@ -205,15 +196,13 @@ class AnsibleTest {
         project.replace(FILE, "\"driver\"", "\"health\": [{\"command\": \"is_fine\"}], \"driver\"");
 
         assertThat(project.play("--check")).containsPattern("\n\\+ +\"health\"");
-        assertThat(onAll("flip config; cat /etc/flip/flip.json"))
-                .noneMatch(it -> it.contains("is_fine"));
+        assertThat(onAll("flip config; cat /etc/flip/flip.json")).noneMatch(it -> it.contains("is_fine"));
         project.play();
         server("web2").awaitSuccess("ls /run/flip/checked");
 
         project.write(FILE, previous);
         project.play();
-        assertThat(onAll("flip config --diff; flip config"))
-                .noneMatch(it -> it.contains("is_fine"));
+        assertThat(onAll("flip config --diff; flip config")).noneMatch(it -> it.contains("is_fine"));
     }
 
     private void aChangeByCommandIsUndoneOnlyOnPurpose() throws IOException {
@@ -269,8 +258,7 @@ class AnsibleTest {
                 "/lib/systemd/system/systemd-journald.socket",
                 "/proc/" + host.pid() + "/root/etc/systemd/system");
         // The role quotes the journal. No repository of this machine can be reached.
-        host.run(
-                """
+        host.run("""
                 rm -rf /etc/systemd/system/flip.service.d /etc/apt/sources.list /etc/apt/sources.list.d/*
                 systemctl daemon-reload
                 systemctl start systemd-journald
@@ -296,10 +284,7 @@ class AnsibleTest {
     }
 
     private void awaitAnswerFrom(String name) {
-        assertThat(
-                        lab.answers()
-                                .awaitFrom(
-                                        ADDRESS, name, System.nanoTime(), ClusterExtension.TIMEOUT))
+        assertThat(lab.answers().awaitFrom(ADDRESS, name, System.nanoTime(), ClusterExtension.TIMEOUT))
                 .as("an answer from %s", name)
                 .isPresent();
     }

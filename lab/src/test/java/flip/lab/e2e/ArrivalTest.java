@@ -22,19 +22,20 @@ class ArrivalTest {
     private static final int PUBLISHED_PORT = 80;
     private static final int SERVICE_PORT = 81;
 
-    /**
-     * Publishes a port as Docker does, and counts the new flows that go straight to the service.
-     */
-    private static final String RULES =
-            """
+    /** Publishes a port as Docker does, and counts the new flows that go straight to the service. */
+    private static final String RULES = """
             add table inet nat {
                 chain out { type nat hook output priority -100; fib daddr type local udp dport 80 redirect to :81; }
                 chain in { type nat hook prerouting priority -100; udp dport 81 counter; }
             }
             """;
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
-    @AutoClose private final Closer closer = Closer.create();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
+    @AutoClose
+    private final Closer closer = Closer.create();
+
     private final Netns host = fixture.host().namespace();
     private final Netns client = fixture.lab().hosts().client().namespace();
 
@@ -46,16 +47,14 @@ class ArrivalTest {
         client.ip("address", "add", "fd00:8::2/64", "dev", Host.INTERFACE, "nodad");
         DatagramChannel service = open(host).bind(new InetSocketAddress(SERVICE_PORT));
         open(host).bind(new InetSocketAddress(PUBLISHED_PORT)); // Docker reserves the port.
-        DriverSession helper =
-                byDriver ? fixture.driver() : DriverSession.watch(fixture.host(), Map.of());
+        DriverSession helper = byDriver ? fixture.driver() : DriverSession.watch(fixture.host(), Map.of());
         closer.register(helper::close);
 
         for (String address : ADDRESSES) {
             host.ip("route", "add", address, "dev", Host.INTERFACE);
             client.ip("route", "replace", address, "dev", Host.INTERFACE);
             rememberFormerOwner(address);
-            DatagramChannel stale =
-                    open(host).connect(new InetSocketAddress(address, PUBLISHED_PORT));
+            DatagramChannel stale = open(host).connect(new InetSocketAddress(address, PUBLISHED_PORT));
             stale.write(ByteBuffer.allocate(1));
 
             if (byDriver) {
@@ -73,8 +72,7 @@ class ArrivalTest {
         }
     }
 
-    private void assertRepeatSparesALivingFlow(DriverSession watch, DatagramChannel service)
-            throws IOException {
+    private void assertRepeatSparesALivingFlow(DriverSession watch, DatagramChannel service) throws IOException {
         String address = ADDRESSES.get(0);
         DatagramChannel living = open(client).connect(new InetSocketAddress(address, SERVICE_PORT));
         awaitDelivery(living, service);
@@ -94,34 +92,19 @@ class ArrivalTest {
     }
 
     private void rememberFormerOwner(String address) {
-        host.ip(
-                "neigh",
-                "replace",
-                address,
-                "lladdr",
-                "02:00:00:00:00:99",
-                "dev",
-                Host.INTERFACE,
-                "nud",
-                "reachable");
+        host.ip("neigh", "replace", address, "lladdr", "02:00:00:00:00:99", "dev", Host.INTERFACE, "nud", "reachable");
     }
 
     private void awaitNoNeighbour(String address) {
         await().atMost(DriverSession.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(host.ip("neigh", "show", "to", address))
-                                        .doesNotContain("lladdr"));
+                .untilAsserted(() ->
+                        assertThat(host.ip("neigh", "show", "to", address)).doesNotContain("lladdr"));
     }
 
     private static void awaitDelivery(DatagramChannel from, DatagramChannel to) {
-        await("a datagram at the service")
-                .atMost(DriverSession.TIMEOUT)
-                .until(
-                        () -> {
-                            from.write(ByteBuffer.allocate(1));
-                            return from.getLocalAddress()
-                                    .equals(to.receive(ByteBuffer.allocate(1)));
-                        });
+        await("a datagram at the service").atMost(DriverSession.TIMEOUT).until(() -> {
+            from.write(ByteBuffer.allocate(1));
+            return from.getLocalAddress().equals(to.receive(ByteBuffer.allocate(1)));
+        });
     }
 }

@@ -20,7 +20,8 @@ class BlockedTransferTest {
     /** Longer than a view that has it may wait for its server. */
     private static final Duration A_LONG_TIME = Duration.ofSeconds(15);
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** The server was voted down, let in again at once, and given its data, in a circle. */
     @ParameterizedTest

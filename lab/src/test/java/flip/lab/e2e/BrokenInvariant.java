@@ -1,8 +1,8 @@
 package flip.lab.e2e;
 
 /**
- * An invariant that a node finds broken, which no input can bring about. {@link InvariantBreaker}
- * loads this class into the agent's process, which knows no other class of the laboratory.
+ * An invariant that a node finds broken, which no input can bring about. {@link InvariantBreaker} loads this class into
+ * the agent's process, which knows no other class of the laboratory.
  */
 public final class BrokenInvariant {
     static final String CAUSE = "I1: two views of one epoch are chosen, in a test";

@@ -18,10 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Headless Chromium on a host of the laboratory, driven by W3C WebDriver. Elements are named by
- * XPath.
- */
+/** Headless Chromium on a host of the laboratory, driven by W3C WebDriver. Elements are named by XPath. */
 final class Browser implements AutoCloseable {
     private static final int PORT = 9515;
 
@@ -36,31 +33,25 @@ final class Browser implements AutoCloseable {
     /** Starts the browser, which keeps its files in the folder. */
     Browser(Host host, Path folder) {
         this.host = host;
-        Daemon driver =
-                Daemon.start(
-                        host,
-                        List.of("chromedriver", "--port=" + PORT),
-                        Map.of("HOME", folder.toString()),
-                        folder.resolve("chromedriver.log"));
+        Daemon driver = Daemon.start(
+                host,
+                List.of("chromedriver", "--port=" + PORT),
+                Map.of("HOME", folder.toString()),
+                folder.resolve("chromedriver.log"));
         if (!driver.awaitLine(Pattern.compile("started successfully"), ClusterExtension.TIMEOUT)) {
             throw new IllegalStateException("chromedriver does not start: " + driver.lines());
         }
         // The laboratory needs root, and Chromium has no sandbox for root.
-        List<String> arguments =
-                List.of(
-                        "--headless",
-                        "--no-sandbox",
-                        "--disable-gpu",
-                        "--disable-dev-shm-usage",
-                        "--no-proxy-server",
-                        "--window-size=1280,1600",
-                        "--user-data-dir=" + folder.resolve("chromium"));
+        List<String> arguments = List.of(
+                "--headless",
+                "--no-sandbox",
+                "--disable-gpu",
+                "--disable-dev-shm-usage",
+                "--no-proxy-server",
+                "--window-size=1280,1600",
+                "--user-data-dir=" + folder.resolve("chromium"));
         var capabilities = Map.of("goog:chromeOptions", Map.of("args", arguments));
-        JsonElement created =
-                send(
-                        "POST",
-                        "/session",
-                        Map.of("capabilities", Map.of("alwaysMatch", capabilities)));
+        JsonElement created = send("POST", "/session", Map.of("capabilities", Map.of("alwaysMatch", capabilities)));
         session = "/session/" + created.getAsJsonObject().get("sessionId").getAsString();
     }
 
@@ -78,35 +69,27 @@ final class Browser implements AutoCloseable {
         String script = "return " + FIND + "?.innerText ?? ''";
         await(xpath)
                 .atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(run(script, xpath).getAsString())
-                                        .as(() -> "on this page: " + run(script, "//body"))
-                                        .containsSubsequence(texts));
+                .untilAsserted(() -> assertThat(run(script, xpath).getAsString())
+                        .as(() -> "on this page: " + run(script, "//body"))
+                        .containsSubsequence(texts));
     }
 
     /** Clicks an element as soon as it is there, enabled and not covered. */
     void click(String xpath) {
         // On a live page, the element may move or be disabled just before the click.
-        run(
-                "window.isHit = false; onclick = event => { isHit = event.composedPath().includes(wanted) }");
-        await(xpath)
-                .atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            run("window.wanted = " + FIND, xpath);
-                            post(element(xpath) + "/click", Map.of());
-                            assertThat(run("return window.isHit").getAsBoolean())
-                                    .as("the click has hit")
-                                    .isTrue();
-                        });
+        run("window.isHit = false; onclick = event => { isHit = event.composedPath().includes(wanted) }");
+        await(xpath).atMost(ClusterExtension.TIMEOUT).untilAsserted(() -> {
+            run("window.wanted = " + FIND, xpath);
+            post(element(xpath) + "/click", Map.of());
+            assertThat(run("return window.isHit").getAsBoolean())
+                    .as("the click has hit")
+                    .isTrue();
+        });
     }
 
     /** Replaces the text of a field. A line feed presses Enter. */
     void type(String xpath, String text) {
-        await(xpath)
-                .atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(() -> post(element(xpath) + "/clear", Map.of()));
+        await(xpath).atMost(ClusterExtension.TIMEOUT).untilAsserted(() -> post(element(xpath) + "/clear", Map.of()));
         post(element(xpath) + "/value", Map.of("text", text));
     }
 
@@ -133,8 +116,7 @@ final class Browser implements AutoCloseable {
     private JsonElement send(String method, String path, Map<String, ?> body) {
         HttpURLConnection request = host.namespace().call(() -> connect(method, path));
         try {
-            request.getOutputStream()
-                    .write(new Gson().toJson(body).getBytes(StandardCharsets.UTF_8));
+            request.getOutputStream().write(new Gson().toJson(body).getBytes(StandardCharsets.UTF_8));
             boolean isOk = request.getResponseCode() == HttpURLConnection.HTTP_OK;
             InputStream in = isOk ? request.getInputStream() : request.getErrorStream();
             String answer = new String(in.readAllBytes(), StandardCharsets.UTF_8);
@@ -148,11 +130,8 @@ final class Browser implements AutoCloseable {
     }
 
     private static HttpURLConnection connect(String method, String path) throws IOException {
-        var request =
-                (HttpURLConnection)
-                        URI.create("http://127.0.0.1:" + PORT + path)
-                                .toURL()
-                                .openConnection(Proxy.NO_PROXY);
+        var request = (HttpURLConnection)
+                URI.create("http://127.0.0.1:" + PORT + path).toURL().openConnection(Proxy.NO_PROXY);
         request.setRequestMethod(method);
         request.setDoOutput(true);
         request.setReadTimeout((int) ClusterExtension.NEVER.toMillis());

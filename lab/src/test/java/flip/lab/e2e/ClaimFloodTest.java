@@ -20,20 +20,14 @@ class ClaimFloodTest {
 
     @Test
     void theAgentHearsOfAThousandClaimsASecondAtMost() {
-        try (Laboratory lab =
-                        Laboratory.open(
-                                List.of("one", "other"),
-                                List.of(ClusterExtension.FIRST),
-                                Duration.ofSeconds(1));
+        try (Laboratory lab = Laboratory.open(
+                        List.of("one", "other"), List.of(ClusterExtension.FIRST), Duration.ofSeconds(1));
                 DriverSession watch = DriverSession.watch(lab.host("one"), Map.of())) {
             for (int each = 0; each < ADDRESSES; each++) {
-                watch.say(
-                        "watch ip 10.8.%d.%d {\"interface\": \"eth0\"}"
-                                .formatted(each / 256, each % 256));
+                watch.say("watch ip 10.8.%d.%d {\"interface\": \"eth0\"}".formatted(each / 256, each % 256));
             }
             watch.say("echo");
-            assertThat(List.of(watch.next(), watch.next()))
-                    .containsExactly("hello 1 expect", "echo");
+            assertThat(List.of(watch.next(), watch.next())).containsExactly("hello 1 expect", "echo");
 
             long begun = System.nanoTime();
             flood(new RivalHost(lab.host("other")));

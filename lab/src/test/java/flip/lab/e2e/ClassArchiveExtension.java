@@ -9,13 +9,12 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Makes the class archive once, before the first agent starts. An agent would make it in the
- * background, and the end of its test would kill that process.
+ * Makes the class archive once, before the first agent starts. An agent would make it in the background, and the end of
+ * its test would kill that process.
  */
 final class ClassArchiveExtension implements BeforeAllCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final Supplier<Command.Result> FIRST_START =
-            Suppliers.memoize(ClassArchiveExtension::start);
+    private static final Supplier<Command.Result> FIRST_START = Suppliers.memoize(ClassArchiveExtension::start);
 
     @Override
     public void beforeAll(ExtensionContext context) {

@@ -30,8 +30,7 @@ class ClientConvergenceTest {
         answered("b", 1005, 1010, 1100);
         timeline.vanished(ms(1050), "a", ADDRESS);
 
-        assertThat(ClientConvergence.after(ADDRESS, HEAL, answers, timeline))
-                .isEqualTo(Duration.ofMillis(100));
+        assertThat(ClientConvergence.after(ADDRESS, HEAL, answers, timeline)).isEqualTo(Duration.ofMillis(100));
     }
 
     @Test
@@ -39,8 +38,7 @@ class ClientConvergenceTest {
         timeline.appeared(0, "a", ADDRESS);
         answered("a", 1005, 4000, 4005);
 
-        assertThat(ClientConvergence.after(ADDRESS, HEAL, answers, timeline))
-                .isEqualTo(Duration.ofSeconds(3));
+        assertThat(ClientConvergence.after(ADDRESS, HEAL, answers, timeline)).isEqualTo(Duration.ofSeconds(3));
     }
 
     @Test

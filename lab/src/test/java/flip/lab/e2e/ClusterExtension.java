@@ -68,8 +68,7 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
     }
 
     /** Hosts of these names, with a file for them; no agent runs yet. */
-    ClusterFile cluster(
-            List<String> servers, List<String> moving, Function<Hosts, ClusterFile> write) {
+    ClusterFile cluster(List<String> servers, List<String> moving, Function<Hosts, ClusterFile> write) {
         // Many addresses are asked less often, so that the client's socket has room.
         Duration period = QUESTION_PERIOD.multipliedBy(moving.size() < MANY ? 1 : 2);
         Laboratory opened = Laboratory.open(servers, moving, period);
@@ -96,36 +95,24 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
     }
 
     /**
-     * Waits for the documented table, and until every server is up by agreement. An arbiter may be
-     * the last one, and no table shows it. A server that crashes before it is up never becomes
-     * down.
+     * Waits for the documented table, and until every server is up by agreement. An arbiter may be the last one, and no
+     * table shows it. A server that crashes before it is up never becomes down.
      */
     void awaitAllUp() {
         awaitTable(ALL_UP);
         List<String> servers = lab().hosts().servers().stream().map(Host::name).toList();
-        servers.forEach(
-                each ->
-                        awaitStatus(
-                                each,
-                                status ->
-                                        servers.stream()
-                                                .map(status::stateOf)
-                                                .allMatch("up"::equals)));
+        servers.forEach(each -> awaitStatus(
+                each, status -> servers.stream().map(status::stateOf).allMatch("up"::equals)));
     }
 
     /**
-     * Uses the documented cluster that the tests of this class share, with all servers up. A test
-     * may leave agents dead, but must undo any other fault. After a failure, the next test gets a
-     * new cluster.
+     * Uses the documented cluster that the tests of this class share, with all servers up. A test may leave agents
+     * dead, but must undo any other fault. After a failure, the next test gets a new cluster.
      */
     ClusterFile useSharedCluster() {
-        ClusterExtension owner =
-                classStore
-                        .orElseThrow()
-                        .getOrComputeIfAbsent(
-                                ClusterExtension.class,
-                                key -> new ClusterExtension(),
-                                ClusterExtension.class);
+        ClusterExtension owner = classStore
+                .orElseThrow()
+                .getOrComputeIfAbsent(ClusterExtension.class, key -> new ClusterExtension(), ClusterExtension.class);
         if (owner.lab.isEmpty()) {
             owner.documented(Timings.TOLERANT).policy("stop");
             owner.agents().startAll();
@@ -147,16 +134,14 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
     }
 
     /**
-     * Lets no lease end during the test, so that a takeover proves a handover. The cluster must be
-     * up, because a new one waits for a whole lease.
+     * Lets no lease end during the test, so that a takeover proves a handover. The cluster must be up, because a new
+     * one waits for a whole lease.
      */
     void disableLeaseExpiry() {
         reconfigure(Map.of("ping_timeout", NEVER, "guard", NEVER.dividedBy(4)));
     }
 
-    /**
-     * Changes durations in the file of the running cluster, and waits until all servers use them.
-     */
+    /** Changes durations in the file of the running cluster, and waits until all servers use them. */
     void reconfigure(Map<String, Duration> durations) {
         ClusterFile next = file.orElseThrow();
         JsonObject settings = next.json();
@@ -230,9 +215,8 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
     }
 
     /**
-     * Since a moment no address was on two hosts, not for a microsecond. Only {@code stop} promises
-     * that. Under {@code freeze}, an agent on a busy machine may be voted down and keep its
-     * addresses.
+     * Since a moment no address was on two hosts, not for a microsecond. Only {@code stop} promises that. Under
+     * {@code freeze}, an agent on a busy machine may be voted down and keep its addresses.
      */
     void assertNeverOnTwoSince(long moment) {
         assertThat(file.orElseThrow().policy()).as("the policy").isEqualTo("stop");
@@ -304,14 +288,8 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
     void awaitLogLine(Pattern line, String... hosts) {
         await("a line like " + line)
                 .atMost(TIMEOUT)
-                .until(
-                        () ->
-                                Stream.of(hosts)
-                                        .anyMatch(
-                                                host ->
-                                                        !agents().agent(host)
-                                                                .lines(line)
-                                                                .isEmpty()));
+                .until(() -> Stream.of(hosts)
+                        .anyMatch(host -> !agents().agent(host).lines(line).isEmpty()));
     }
 
     @Override

@@ -19,20 +19,16 @@ record CommandResult(int exitCode, String output, Duration took) {
     private static final long MAX_SECONDS = 60;
 
     /** Runs a command to its end, with nothing in its environment but what is given. */
-    static CommandResult command(Map<String, String> environment, List<String> command)
-            throws IOException {
+    static CommandResult command(Map<String, String> environment, List<String> command) throws IOException {
         ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .redirectInput(new File("/dev/null"))
-                        .redirectErrorStream(true);
+                new ProcessBuilder(command).redirectInput(new File("/dev/null")).redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().putAll(environment);
         long begin = System.nanoTime();
         Process process = builder.start();
         // Not on the common pool: with one thread, it would read only one command at a time.
         CompletableFuture<String> output =
-                CompletableFuture.supplyAsync(
-                        () -> text(process.getInputStream()), task -> new Thread(task).start());
+                CompletableFuture.supplyAsync(() -> text(process.getInputStream()), task -> new Thread(task).start());
         try {
             if (!process.waitFor(MAX_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
@@ -43,8 +39,7 @@ record CommandResult(int exitCode, String output, Duration took) {
             throw new AssertionError("interrupted while waiting for " + command, e);
         }
         String text = output.orTimeout(MAX_SECONDS, TimeUnit.SECONDS).join();
-        return new CommandResult(
-                process.exitValue(), text, Duration.ofNanos(System.nanoTime() - begin));
+        return new CommandResult(process.exitValue(), text, Duration.ofNanos(System.nanoTime() - begin));
     }
 
     /** Runs a command with the usual path; it must succeed. */

@@ -26,12 +26,7 @@ final class CompetingProgram {
     private boolean endExpected;
 
     /** Starts the program. A host can have one of each kind. */
-    CompetingProgram(
-            ElectionCluster cluster,
-            Kind kind,
-            Host host,
-            LeaderJournal journal,
-            PostgresServer database) {
+    CompetingProgram(ElectionCluster cluster, Kind kind, Host host, LeaderJournal journal, PostgresServer database) {
         this.cluster = cluster;
         this.kind = kind;
         this.host = host;
@@ -83,28 +78,28 @@ final class CompetingProgram {
         String script = Repository.root().resolve("lab/src/test/js/writer.js").toString();
         return switch (kind) {
             case JAVA ->
-                    List.of(
-                            Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-XX:-UsePerfData",
-                            "-Xmx32m",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            ElectionWriter.class.getName());
+                List.of(
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-XX:-UsePerfData",
+                        "-Xmx32m",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ElectionWriter.class.getName());
             case NODE -> List.of("node", script);
             case COMMAND ->
-                    List.of(
-                            Repository.launcher().toString(),
-                            "elect",
-                            "/db",
-                            "--id",
-                            id(),
-                            "--ttl",
-                            "2s",
-                            "--",
-                            "node",
-                            script);
+                List.of(
+                        Repository.launcher().toString(),
+                        "elect",
+                        "/db",
+                        "--id",
+                        id(),
+                        "--ttl",
+                        "2s",
+                        "--",
+                        "node",
+                        script);
         };
     }
 }

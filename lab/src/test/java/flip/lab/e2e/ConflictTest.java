@@ -25,16 +25,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two hosts that have one address on one segment: an owner whose agent is cut off and its
- * successor, and an owner and a stranger.
+ * Two hosts that have one address on one segment: an owner whose agent is cut off and its successor, and an owner and a
+ * stranger.
  */
 @NeedsNamespaces
 class ConflictTest {
     private static final String SIX = "fd00:90:0:0:0:0:0:51";
 
     /** Only what the agents say is cut: ARP and all else passes. */
-    private static final String ONLY_AGENTS =
-            """
+    private static final String ONLY_AGENTS = """
             table inet agents {
               chain in {
                 type filter hook input priority 0;
@@ -50,7 +49,8 @@ class ConflictTest {
     /** More than one shows that a server that yielded is as good as before. */
     private static final int TIMES = Integer.getInteger("flip.conflict.times", 2);
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** The documented cluster with that tool. */
     private void documented(String tool) {
@@ -71,14 +71,11 @@ class ConflictTest {
 
     /** A cluster in which flip1 holds one address, and a host beside it that is none of its. */
     private RivalHost oneAddress(String address, String conflict) {
-        fixture.cluster(
-                List.of("flip", "flip1", "flip2", "stranger"),
-                List.of(address),
-                hosts -> {
-                    ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
-                    file.addresses(address).addProperty("conflict", conflict);
-                    return file;
-                });
+        fixture.cluster(List.of("flip", "flip1", "flip2", "stranger"), List.of(address), hosts -> {
+            ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
+            file.addresses(address).addProperty("conflict", conflict);
+            return file;
+        });
         fixture.agents().startAll();
         awaitOwner(address);
         awaitWatch(address);
@@ -89,12 +86,11 @@ class ConflictTest {
         fixture.awaitTable(Map.of(address, "flip1"));
         fixture.awaitStatus(
                 "flip1",
-                status ->
-                        status.leased()
-                                && status.here(ClusterFile.SYSTEM, address).equals("alive")
-                                && List.of("flip", "flip1", "flip2").stream()
-                                        .map(status::stateOf)
-                                        .allMatch("up"::equals));
+                status -> status.leased()
+                        && status.here(ClusterFile.SYSTEM, address).equals("alive")
+                        && List.of("flip", "flip1", "flip2").stream()
+                                .map(status::stateOf)
+                                .allMatch("up"::equals));
         fixture.awaitAnswer(address, "flip1");
     }
 
@@ -102,12 +98,10 @@ class ConflictTest {
     private void awaitWatch(String address) {
         String kind = address.contains(":") ? "86dd" : "0806";
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                fixture.host("flip1")
-                                        .namespace()
-                                        .run("cat", "/proc/net/packet")
-                                        .contains(" " + kind + " "));
+                .until(() -> fixture.host("flip1")
+                        .namespace()
+                        .run("cat", "/proc/net/packet")
+                        .contains(" " + kind + " "));
     }
 
     private static InetAddress address(String text) {
@@ -128,10 +122,7 @@ class ConflictTest {
     }
 
     private void awaitLine(String line) {
-        assertThat(
-                        fixture.agents()
-                                .agent("flip1")
-                                .awaitLine(Pattern.compile(Pattern.quote(line)), TIMEOUT))
+        assertThat(fixture.agents().agent("flip1").awaitLine(Pattern.compile(Pattern.quote(line)), TIMEOUT))
                 .as("flip1 says: %s", line)
                 .isTrue();
     }
@@ -146,12 +137,9 @@ class ConflictTest {
     }
 
     private void awaitHolders(String address, String... hosts) {
-        assertThat(
-                        fixture.lab()
-                                .timeline()
-                                .await(
-                                        timeline -> timeline.holders(address).equals(Set.of(hosts)),
-                                        TIMEOUT))
+        assertThat(fixture.lab()
+                        .timeline()
+                        .await(timeline -> timeline.holders(address).equals(Set.of(hosts)), TIMEOUT))
                 .as("%s is on %s", address, List.of(hosts))
                 .isTrue();
     }
@@ -183,10 +171,12 @@ class ConflictTest {
                     "%s: %s was on two servers for %d ms%n",
                     tool,
                     FIRST,
-                    fixture.lab().timeline().onSeveral(FIRST, cut, System.nanoTime()).toMillis());
+                    fixture.lab()
+                            .timeline()
+                            .onSeveral(FIRST, cut, System.nanoTime())
+                            .toMillis());
             fixture.awaitAnswer(FIRST, "flip");
-            awaitLine(
-                    claimed(FIRST, hardware("flip"), "there is no lease here, so it is released"));
+            awaitLine(claimed(FIRST, hardware("flip"), "there is no lease here, so it is released"));
             fixture.assertNothingMoves();
 
             healAgent("flip1");
@@ -250,14 +240,12 @@ class ConflictTest {
         fixture.awaitAnswer(held, "flip1");
         fixture.awaitStatus(
                 "flip1",
-                status ->
-                        status.json().getAsJsonObject("counters").get("contested").getAsLong() >= 1
-                                && status.problems().stream()
-                                        .anyMatch(
-                                                it ->
-                                                        it.contains(
-                                                                "claimed by "
-                                                                        + stranger.hardware())));
+                status -> status.json()
+                                        .getAsJsonObject("counters")
+                                        .get("contested")
+                                        .getAsLong()
+                                >= 1
+                        && status.problems().stream().anyMatch(it -> it.contains("claimed by " + stranger.hardware())));
         assertThat(fixture.lab().timeline().since(before)).as("changes").isEmpty();
     }
 
@@ -269,10 +257,7 @@ class ConflictTest {
         long later = System.nanoTime() + Duration.ofSeconds(4).toNanos();
         String owner = hardware("flip1");
         try (Sniffer sniffer = sniffer()) {
-            assertThat(
-                            sniffer.awaitFrame(
-                                    it -> it.at() > later && it.announces(address(FIRST), owner),
-                                    TIMEOUT))
+            assertThat(sniffer.awaitFrame(it -> it.at() > later && it.announces(address(FIRST), owner), TIMEOUT))
                     .isPresent();
         }
     }

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A machine that runs with a wrong `data_dir`: a copy of a server's, or one of another cluster. */
 @NeedsNamespaces
 class CopiedDiskTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theRealServerStaysAndTheCopyIsNamed() {
-        ClusterFile file =
-                fixture.cluster(
-                        List.of("flip", "flip1", "flip2", "copy"),
-                        List.of(FIRST, SECOND),
-                        hosts -> ClusterFile.documented(hosts, Timings.TOLERANT).policy("stop"));
+        ClusterFile file = fixture.cluster(
+                List.of("flip", "flip1", "flip2", "copy"),
+                List.of(FIRST, SECOND),
+                hosts -> ClusterFile.documented(hosts, Timings.TOLERANT).policy("stop"));
         fixture.agents().startAll();
         fixture.awaitTable(ALL_UP);
         Command.run(
@@ -50,17 +50,17 @@ class CopiedDiskTest {
     @Test
     void theOnlyVoterOfAnotherClusterJoinsAndNeverTakesItsOldAddress() {
         String former = "192.168.0.9";
-        ClusterFile file =
-                fixture.cluster(
-                        List.of("flip", "flip1", "flip2", "old"),
-                        List.of(FIRST, SECOND),
-                        hosts -> ClusterFile.documented(hosts, Timings.TOLERANT));
+        ClusterFile file = fixture.cluster(
+                List.of("flip", "flip1", "flip2", "old"),
+                List.of(FIRST, SECOND),
+                hosts -> ClusterFile.documented(hosts, Timings.TOLERANT));
         ClusterFile alone = ClusterFile.bare(Timings.SHORT);
         alone.json().addProperty("version", 12);
         alone.server(fixture.host("old"), true);
         alone.addresses(former);
         Daemon old = fixture.agents().start("old", "old", alone);
-        await().atMost(TIMEOUT).until(() -> !fixture.lab().timeline().holders(former).isEmpty());
+        await().atMost(TIMEOUT)
+                .until(() -> !fixture.lab().timeline().holders(former).isEmpty());
         old.signal(Daemon.TERM);
         assertThat(old.awaitEnd(TIMEOUT)).isTrue();
         file.server(fixture.host("old"), false).addProperty("voter", false);

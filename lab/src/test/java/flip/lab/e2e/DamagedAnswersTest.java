@@ -20,7 +20,9 @@ class DamagedAnswersTest {
     private static final int MIN_FAILURES = 10;
     private static final List<String> ADDRESSES = List.of(ADDRESS, "fd00:90::1");
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final DriverSession driver = fixture.start(fixture.withFault("kernel.DamagingKernel"));
 
     @Test

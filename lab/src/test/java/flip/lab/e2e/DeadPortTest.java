@@ -12,13 +12,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The heartbeats have their own network, and a port of the clients' switch forwards nothing. */
 @NeedsNamespaces
 class DeadPortTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theAddressStaysAwayFromADeadPort() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
         Hosts hosts = fixture.lab().hosts();
-        Iterator<String> heartbeats = fixture.segment().secondNetwork(hosts.servers()).iterator();
+        Iterator<String> heartbeats =
+                fixture.segment().secondNetwork(hosts.servers()).iterator();
         hosts.servers().forEach(it -> file.server(it.name()).addProperty("ip", heartbeats.next()));
         fixture.agents().startAll();
         fixture.awaitAllUp();

@@ -39,13 +39,11 @@ class DirectProberTest {
         take("b");
 
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                directProber
-                                                .serving()
-                                                .onSeveral(ADDRESS, start, System.nanoTime())
-                                                .compareTo(Duration.ofMillis(100))
-                                        > 0);
+                .until(() -> directProber
+                                .serving()
+                                .onSeveral(ADDRESS, start, System.nanoTime())
+                                .compareTo(Duration.ofMillis(100))
+                        > 0);
         assertThat(lab.answers().between(ADDRESS, start, System.nanoTime())).isEmpty();
     }
 
@@ -63,29 +61,29 @@ class DirectProberTest {
         take("b");
 
         assertThat(lab.answers().awaitFrom(ADDRESS, "a", start, TIMEOUT)).isPresent();
-        assertThat(lab.timeline().await(it -> it.holders(ADDRESS).size() == 2, TIMEOUT)).isTrue();
-        assertThat(directProber.serving().onSeveral(ADDRESS, start, System.nanoTime())).isZero();
+        assertThat(lab.timeline().await(it -> it.holders(ADDRESS).size() == 2, TIMEOUT))
+                .isTrue();
+        assertThat(directProber.serving().onSeveral(ADDRESS, start, System.nanoTime()))
+                .isZero();
     }
 
     @Test
     void randomLossConcernsEveryoneButTheInquiry() {
         take("a");
-        assertThat(lab.answers().awaitFrom(ADDRESS, "a", System.nanoTime(), TIMEOUT)).isPresent();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "a", System.nanoTime(), TIMEOUT))
+                .isPresent();
 
         lab.segment().lose(100);
         long lost = System.nanoTime();
         take("b");
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                !directProber
-                                        .serving()
-                                        .onSeveral(ADDRESS, lost, System.nanoTime())
-                                        .isZero());
-        List<ClientResponses.Answer> answers =
-                lab.answers().between(ADDRESS, lost, System.nanoTime()).stream()
-                        .filter(answer -> answer.askedAt() > lost)
-                        .toList();
+                .until(() -> !directProber
+                        .serving()
+                        .onSeveral(ADDRESS, lost, System.nanoTime())
+                        .isZero());
+        List<ClientResponses.Answer> answers = lab.answers().between(ADDRESS, lost, System.nanoTime()).stream()
+                .filter(answer -> answer.askedAt() > lost)
+                .toList();
         assertThat(answers).isEmpty();
 
         lab.segment().lose(0);

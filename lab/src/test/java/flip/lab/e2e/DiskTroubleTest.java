@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A disk that forgets, or cannot be written, is told of and costs the others nothing. */
 @NeedsNamespaces
 class DiskTroubleTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aTruncatedPromiseFileIsToldOfAndTheServerComesBack() throws IOException {
@@ -71,13 +72,11 @@ class DiskTroubleTest {
         fixture.rebootWithoutAgent("flip1");
 
         Path dir = fixture.agents().dataDir("flip1");
-        Daemon agent =
-                startOn(
-                        "mount -t tmpfs -o mode=700,size=64k lab "
-                                + dir
-                                + " && { cat /dev/zero > "
-                                + dir
-                                + "/filler 2>/dev/null || true; }");
+        Daemon agent = startOn("mount -t tmpfs -o mode=700,size=64k lab "
+                + dir
+                + " && { cat /dev/zero > "
+                + dir
+                + "/filler 2>/dev/null || true; }");
 
         assertEndsSaying(agent, LogPatterns.DISK_FULL, dir);
         fixture.awaitAnswer(FIRST, "flip");

@@ -7,24 +7,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Seven addresses on five servers of two priorities, with tables worked out by hand. Sorted by
- * priority, then by name, the servers are charlie, echo, alpha, bravo, delta. The addresses go
- * round them in that order. The last one goes to echo, so alpha is next.
+ * Seven addresses on five servers of two priorities, with tables worked out by hand. Sorted by priority, then by name,
+ * the servers are charlie, echo, alpha, bravo, delta. The addresses go round them in that order. The last one goes to
+ * echo, so alpha is next.
  */
 @NeedsNamespaces
 class DistributionTest {
-    private static final List<String> SERVERS =
-            List.of("alpha", "bravo", "charlie", "delta", "echo");
+    private static final List<String> SERVERS = List.of("alpha", "bravo", "charlie", "delta", "echo");
 
-    private static final List<String> ADDRESSES =
-            List.of(
-                    "192.168.0.1",
-                    "192.168.0.2",
-                    "192.168.0.3",
-                    "192.168.0.4",
-                    "192.168.0.5",
-                    "192.168.0.6",
-                    "192.168.0.7");
+    private static final List<String> ADDRESSES = List.of(
+            "192.168.0.1", "192.168.0.2", "192.168.0.3", "192.168.0.4", "192.168.0.5", "192.168.0.6", "192.168.0.7");
 
     private static final Map<String, String> ALL_UP =
             table("charlie", "echo", "alpha", "bravo", "delta", "charlie", "echo");
@@ -37,7 +29,8 @@ class DistributionTest {
     private static final Map<String, String> WITHOUT_CHARLIE_AND_BRAVO =
             table("alpha", "echo", "alpha", "alpha", "delta", "delta", "echo");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void everyAddressIsWhereTheRuleSays() {

@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NeedsNamespaces
 class DoctorTest {
     /** In a file system of its own, in which there is no such program. */
-    private static final String WITHOUT_NFT =
-            "mount --bind /dev/null \"$(PATH=$PATH:/usr/sbin:/sbin command -v nft)\"";
+    private static final String WITHOUT_NFT = "mount --bind /dev/null \"$(PATH=$PATH:/usr/sbin:/sbin command -v nft)\"";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** Tried again and again, because a round trip may be late on a busy machine. */
     @Test
@@ -34,10 +34,8 @@ class DoctorTest {
                 .anyMatch(line -> line.matches("ok +privileges .*may change addresses"))
                 .anyMatch(line -> line.matches("ok +interface eth0 .*"))
                 .anyMatch(line -> line.matches("ok +agent +runs, as process \\d+"))
-                .anyMatch(
-                        line -> line.matches("ok +server flip +is reached: a round trip takes .*"))
-                .anyMatch(
-                        line -> line.matches("ok +server flip2 +is reached: a round trip takes .*"))
+                .anyMatch(line -> line.matches("ok +server flip +is reached: a round trip takes .*"))
+                .anyMatch(line -> line.matches("ok +server flip2 +is reached: a round trip takes .*"))
                 .anyMatch(line -> line.matches("ok +data_dir +a write is durable after .*"))
                 .anyMatch(line -> line.matches("warn +system ip +is held by scripts.*"))
                 .noneMatch(line -> line.startsWith("fail") || line.matches("warn +voters .*"));
@@ -50,10 +48,7 @@ class DoctorTest {
         file.server("flip").addProperty("voter", false);
 
         assertThat(doctor("flip1", "true", 0))
-                .anyMatch(
-                        line ->
-                                line.matches(
-                                        "warn +voters .*lacks these voters: flip\\..*--save.*"));
+                .anyMatch(line -> line.matches("warn +voters .*lacks these voters: flip\\..*--save.*"));
     }
 
     @Test
@@ -85,8 +80,7 @@ class DoctorTest {
     void aPathMtuThatStrangersCanLowerIsNamedUntilItHasALimit() {
         fixture.documented(Timings.TOLERANT);
 
-        assertThat(doctor("flip1", "true", 0))
-                .anyMatch(line -> line.matches("warn +path MTU .* 552.*min_pmtu=1280.*"));
+        assertThat(doctor("flip1", "true", 0)).anyMatch(line -> line.matches("warn +path MTU .* 552.*min_pmtu=1280.*"));
         assertThat(doctor("flip1", "echo 1280 >/proc/sys/net/ipv4/route/min_pmtu", 0))
                 .anyMatch(line -> line.matches("ok +path MTU .*"));
     }
@@ -96,9 +90,7 @@ class DoctorTest {
         fixture.documented(Timings.TOLERANT);
         Netns other = fixture.host("flip2").namespace();
         other.ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
-        fixture.host("flip1")
-                .namespace()
-                .ip("route", "replace", "192.168.0.0/24", "dev", Host.INTERFACE);
+        fixture.host("flip1").namespace().ip("route", "replace", "192.168.0.0/24", "dev", Host.INTERFACE);
 
         assertThat(doctor("flip1", "true", 0))
                 .filteredOn(line -> line.matches("warn +address 192.*"))
@@ -129,10 +121,7 @@ class DoctorTest {
     /** With nft, the kernel accepts the rules. */
     @Test
     void withoutNftThereIsNoKernelLease() {
-        fixture.documented(Timings.TOLERANT)
-                .driver("ip_driver")
-                .system("ip")
-                .addProperty("kernel_lease", true);
+        fixture.documented(Timings.TOLERANT).driver("ip_driver").system("ip").addProperty("kernel_lease", true);
 
         assertThat(doctor("flip1", "true", 0))
                 .anyMatch(line -> line.matches("ok +kernel lease +the kernel accepts its rules"));
@@ -152,11 +141,7 @@ class DoctorTest {
                 %s one.example.org
                 %s two.example.org
                 %s two.example.org
-                """
-                        .formatted(
-                                fixture.host("flip").ip(),
-                                fixture.host("flip2").ip(),
-                                Hosts.NET + 200);
+                """.formatted(fixture.host("flip").ip(), fixture.host("flip2").ip(), Hosts.NET + 200);
         String hosts = fixture.script("hosts", names, "rw-r--r--");
 
         assertThat(doctor("flip1", "mount --bind " + hosts + " /etc/hosts", 0))
@@ -166,9 +151,7 @@ class DoctorTest {
                 .contains("two.example.org has several addresses");
     }
 
-    /**
-     * Findings on that host, each on one line, after a shell has prepared something for it alone.
-     */
+    /** Findings on that host, each on one line, after a shell has prepared something for it alone. */
     private List<String> doctor(String host, String shell, int exitCode) {
         Daemon doctor = fixture.agents().look(host, shell, "doctor");
         assertThat(doctor.awaitEnd(TIMEOUT)).as("it ends").isTrue();

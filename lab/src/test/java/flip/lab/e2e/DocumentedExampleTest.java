@@ -42,14 +42,12 @@ class DocumentedExampleTest {
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void threeAgentsOnOneMachineYieldTheDocumentedTables() throws IOException {
-        fixture.cluster(
-                List.of(MACHINE),
-                List.of(FIRST, SECOND),
-                hosts -> ClusterFile.bare(Timings.DOCUMENTED));
+        fixture.cluster(List.of(MACHINE), List.of(FIRST, SECOND), hosts -> ClusterFile.bare(Timings.DOCUMENTED));
         Path folder = Files.createDirectory(fixture.agents().folder().resolve("config"));
         // Scripts are looked for beside the file's folder, as in the project itself.
         Files.createSymbolicLink(
@@ -58,12 +56,11 @@ class DocumentedExampleTest {
         try (InputStream bytes = getClass().getResourceAsStream("/flip-documented.json")) {
             Files.write(file, Objects.requireNonNull(bytes).readAllBytes());
         }
-        Daemon machine =
-                Daemon.start(
-                        fixture.host(MACHINE),
-                        List.of("sh", "-c", OWN_FOLDERS),
-                        Map.of(),
-                        fixture.agents().folder().resolve("machine.log"));
+        Daemon machine = Daemon.start(
+                fixture.host(MACHINE),
+                List.of("sh", "-c", OWN_FOLDERS),
+                Map.of(),
+                fixture.agents().folder().resolve("machine.log"));
         assertThat(machine.awaitLine(Pattern.compile("ready"), TIMEOUT)).isTrue();
 
         SERVERS.forEach(server -> start(machine, server, file));
@@ -123,13 +120,10 @@ class DocumentedExampleTest {
     private void awaitOnLoopback(String... addresses) {
         await().atMost(TIMEOUT)
                 .pollInterval(POLL_PERIOD)
-                .untilAsserted(
-                        () ->
-                                assertThat(loopback())
-                                        .contains(
-                                                Stream.of(addresses)
-                                                        .map(address -> address + "/32")
-                                                        .toList()));
+                .untilAsserted(() -> assertThat(loopback())
+                        .contains(Stream.of(addresses)
+                                .map(address -> address + "/32")
+                                .toList()));
     }
 
     private String loopback() {
@@ -140,10 +134,9 @@ class DocumentedExampleTest {
         await().atMost(TIMEOUT)
                 .pollInterval(POLL_PERIOD)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .untilAsserted(
-                        () -> {
-                            assertThat(held(machine)).isEqualTo(new TreeMap<>(table));
-                        });
+                .untilAsserted(() -> {
+                    assertThat(held(machine)).isEqualTo(new TreeMap<>(table));
+                });
     }
 
     /** Data that the agents on the machine say they hold. */
@@ -160,8 +153,7 @@ class DocumentedExampleTest {
     }
 
     /**
-     * Status of each agent that runs. An agent's status names its server, so it does not matter
-     * whose socket is asked.
+     * Status of each agent that runs. An agent's status names its server, so it does not matter whose socket is asked.
      */
     private static List<AgentStatus> statuses(Daemon machine) throws IOException {
         List<AgentStatus> statuses = new ArrayList<>();

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The documented cluster with its addresses held by the resident driver. */
 @NeedsNamespaces
 class DrivenClusterTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     private void allUp(String policy) {
         fixture.documented(Timings.TOLERANT).policy(policy).driver("ip_driver");
@@ -33,9 +34,8 @@ class DrivenClusterTest {
 
     private long driver(String host) {
         try {
-            String lock =
-                    Files.readString(fixture.agents().dataDir(host).resolve("ip_driver.lock"))
-                            .strip();
+            String lock = Files.readString(fixture.agents().dataDir(host).resolve("ip_driver.lock"))
+                    .strip();
             return lock.isEmpty() ? 0 : Long.parseLong(lock);
         } catch (IOException e) {
             return 0;
@@ -43,7 +43,8 @@ class DrivenClusterTest {
     }
 
     private void killDriver(String host) {
-        assertThat(ProcessHandle.of(driver(host)).orElseThrow().destroyForcibly()).isTrue();
+        assertThat(ProcessHandle.of(driver(host)).orElseThrow().destroyForcibly())
+                .isTrue();
     }
 
     @Test
@@ -94,8 +95,8 @@ class DrivenClusterTest {
     }
 
     /**
-     * Under freeze a lease in a driver ends a little after the others take over, so for that time
-     * an address may be on two.
+     * Under freeze a lease in a driver ends a little after the others take over, so for that time an address may be on
+     * two.
      */
     @Test
     void underFreezeWhatAnAgentHoldsThatHangsIsGivenBackAndItComesBackWhenItGoesOn() {
@@ -121,7 +122,8 @@ class DrivenClusterTest {
 
         long killed = System.nanoTime();
         killDriver("flip1");
-        assertThat(agent.awaitLine(Pattern.compile("had its last will is gone"), TIMEOUT)).isTrue();
+        assertThat(agent.awaitLine(Pattern.compile("had its last will is gone"), TIMEOUT))
+                .isTrue();
         await().atMost(TIMEOUT).until(() -> driver("flip1") != former && driver("flip1") != 0);
         fixture.awaitStatus(
                 "flip1", status -> status.here(ClusterFile.SYSTEM, FIRST).equals("alive"));
@@ -129,14 +131,8 @@ class DrivenClusterTest {
         fixture.awaitAnswer(FIRST, "flip1");
 
         await().atMost(TIMEOUT)
-                .until(
-                        () ->
-                                !agent.lines(
-                                                Pattern.compile(
-                                                        "ip_watch, process "
-                                                                + driver("flip1")
-                                                                + ", is ready"))
-                                        .isEmpty());
+                .until(() -> !agent.lines(Pattern.compile("ip_watch, process " + driver("flip1") + ", is ready"))
+                        .isEmpty());
         assertThat(ProcessHandle.of(agent.pid()).orElseThrow().children()).hasSize(1);
         // It is held by the new one: that gives it back.
         agent.kill();
@@ -165,21 +161,17 @@ class DrivenClusterTest {
         allUp("stop");
         fixture.awaitAnswer(FIRST, "flip1");
         Netns clientHost = fixture.lab().hosts().client().namespace();
-        try (ServerSocket listener =
-                        fixture.host("flip1").namespace().call(() -> new ServerSocket(0));
+        try (ServerSocket listener = fixture.host("flip1").namespace().call(() -> new ServerSocket(0));
                 Socket client = clientHost.call(() -> new Socket(FIRST, listener.getLocalPort()));
                 Socket server = listener.accept()) {
             server.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
 
             long removed = removeByHand("flip1", FIRST);
-            assertThat(
-                            fixture.lab()
-                                    .timeline()
-                                    .await(
-                                            timeline ->
-                                                    timeline.since(removed).stream()
-                                                            .anyMatch(Timeline.Change::present),
-                                            TIMEOUT))
+            assertThat(fixture.lab()
+                            .timeline()
+                            .await(
+                                    timeline -> timeline.since(removed).stream().anyMatch(Timeline.Change::present),
+                                    TIMEOUT))
                     .isTrue();
             fixture.awaitTable(ALL_UP);
             fixture.assertNeverOnTwoSince(removed);
@@ -205,21 +197,18 @@ class DrivenClusterTest {
     }
 
     /**
-     * Removes an address as an administrator does, and returns the moment before. On a busy machine
-     * a lease may end, and then the agent itself has removed the address for a while.
+     * Removes an address as an administrator does, and returns the moment before. On a busy machine a lease may end,
+     * and then the agent itself has removed the address for a while.
      */
     private long removeByHand(String host, String address) {
         AtomicLong before = new AtomicLong();
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
-                .until(
-                        () -> {
-                            before.set(System.nanoTime());
-                            fixture.host(host)
-                                    .namespace()
-                                    .ip("addr", "del", address + "/32", "dev", Host.INTERFACE);
-                            return true;
-                        });
+                .until(() -> {
+                    before.set(System.nanoTime());
+                    fixture.host(host).namespace().ip("addr", "del", address + "/32", "dev", Host.INTERFACE);
+                    return true;
+                });
         return before.get();
     }
 }

@@ -26,8 +26,7 @@ final class DriverFixture implements AutoCloseable {
     private static final Duration OBSERVATION = Duration.ofMillis(300);
 
     private final Path folder = newFolder();
-    private final Laboratory lab =
-            Laboratory.open(List.of("one"), List.of(ADDRESS), Duration.ofMillis(5));
+    private final Laboratory lab = Laboratory.open(List.of("one"), List.of(ADDRESS), Duration.ofMillis(5));
     private final List<DriverSession> drivers = new ArrayList<>();
 
     private static Path newFolder() {
@@ -59,65 +58,45 @@ final class DriverFixture implements AutoCloseable {
 
     /** See {@link DriverSession#startAfter}. */
     DriverSession startAfter(String shellCommand) {
-        DriverSession driver =
-                DriverSession.startAfter(shellCommand, host(), folder.resolve("driver.lock"));
+        DriverSession driver = DriverSession.startAfter(shellCommand, host(), folder.resolve("driver.lock"));
         drivers.add(driver);
         return driver;
     }
 
     DriverSession start(Map<String, String> environment) {
-        DriverSession driver =
-                DriverSession.start(host(), folder.resolve("driver.lock"), environment);
+        DriverSession driver = DriverSession.start(host(), folder.resolve("driver.lock"), environment);
         drivers.add(driver);
         return driver;
     }
 
     /**
-     * The environment of a helper whose kernel has a fault. The fault finds {@link #folder} in the
-     * variable FAULT_FOLDER, and its argument in FAULT_ARGUMENT.
+     * The environment of a helper whose kernel has a fault. The fault finds {@link #folder} in the variable
+     * FAULT_FOLDER, and its argument in FAULT_ARGUMENT.
      *
-     * @param name a ForwardingKernel in the agent's tests, without "flip.agent.", such as
-     *     "helper.driver.Faults$Slow"
+     * @param name a ForwardingKernel in the agent's tests, without "flip.agent.", such as "helper.driver.Faults$Slow"
      */
     Map<String, String> withFault(String name, String... argument) {
-        return Map.of(
-                "FAULT",
-                name,
-                "FAULT_FOLDER",
-                folder.toString(),
-                "FAULT_ARGUMENT",
-                String.join(" ", argument));
+        return Map.of("FAULT", name, "FAULT_FOLDER", folder.toString(), "FAULT_ARGUMENT", String.join(" ", argument));
     }
 
     /** The environment of a driver whose nft hangs while there is a file "hang" in the folder. */
     Map<String, String> withNftThatMayHang() throws IOException {
         new Tools(folder)
-                .fake(
-                        "nft",
-                        "[ ! -e \"${0%/*}/hang\" ] || exec sleep 60",
-                        "PATH=${PATH#*:}",
-                        "exec nft \"$@\"");
+                .fake("nft", "[ ! -e \"${0%/*}/hang\" ] || exec sleep 60", "PATH=${PATH#*:}", "exec nft \"$@\"");
         return Map.of("PATH", folder + ":" + System.getenv("PATH"));
     }
 
     /** Waits until the address is on the host, or is not. */
     void awaitHeld(String address, boolean held) {
         Set<String> holders = held ? Set.of("one") : Set.of();
-        assertThat(
-                        lab.timeline()
-                                .await(
-                                        timeline -> timeline.holders(address).equals(holders),
-                                        DriverSession.TIMEOUT))
+        assertThat(lab.timeline().await(timeline -> timeline.holders(address).equals(holders), DriverSession.TIMEOUT))
                 .as("%s is %sheld", address, held ? "" : "not ")
                 .isTrue();
     }
 
     /** Waits until the client is answered. */
     void awaitAnswer() {
-        assertThat(
-                        lab.answers()
-                                .awaitFrom(
-                                        ADDRESS, "one", System.nanoTime(), DriverSession.TIMEOUT))
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", System.nanoTime(), DriverSession.TIMEOUT))
                 .as("an answer")
                 .isPresent();
     }
@@ -126,13 +105,7 @@ final class DriverFixture implements AutoCloseable {
     void assertNobodyIsServedAfter(long end) {
         long from = end + TOLERANCE.toNanos();
         Duration remaining = Duration.ofNanos(Math.max(0, from - System.nanoTime()));
-        assertThat(
-                        lab.answers()
-                                .await(
-                                        ADDRESS,
-                                        from,
-                                        any -> any.askedAt() > from,
-                                        remaining.plus(OBSERVATION)))
+        assertThat(lab.answers().await(ADDRESS, from, any -> any.askedAt() > from, remaining.plus(OBSERVATION)))
                 .as("an answer to a question after the end of the lease")
                 .isEmpty();
     }

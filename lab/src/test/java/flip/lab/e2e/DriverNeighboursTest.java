@@ -34,7 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DriverNeighboursTest {
     private static final int PORT = 7000;
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Path folder = fixture.folder();
 
     @ParameterizedTest
@@ -75,8 +77,7 @@ class DriverNeighboursTest {
             assertThat(driver.ask("alive ip %s %s".formatted(address, ON_ETH0))).isEqualTo("ok");
         }
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> addresses.stream().allMatch(this::clientKnowsHere));
+        await().atMost(Duration.ofSeconds(30)).until(() -> addresses.stream().allMatch(this::clientKnowsHere));
     }
 
     @ParameterizedTest
@@ -88,19 +89,11 @@ class DriverNeighboursTest {
         InetSocketAddress at = new InetSocketAddress(address, PORT);
         // On all addresses of both families, so that one of IPv4 is an IPv4 address written as
         // IPv6.
-        try (ServerSocketChannel server =
-                        fixture.host()
-                                .namespace()
-                                .call(
-                                        () ->
-                                                ServerSocketChannel.open()
-                                                        .bind(new InetSocketAddress(PORT)));
+        try (ServerSocketChannel server = fixture.host()
+                        .namespace()
+                        .call(() -> ServerSocketChannel.open().bind(new InetSocketAddress(PORT)));
                 SocketChannel client =
-                        fixture.lab()
-                                .hosts()
-                                .client()
-                                .namespace()
-                                .call(() -> SocketChannel.open(at));
+                        fixture.lab().hosts().client().namespace().call(() -> SocketChannel.open(at));
                 SocketChannel accepted = server.accept()) {
             assertThat(accepted.isConnected()).isTrue();
 
@@ -116,26 +109,18 @@ class DriverNeighboursTest {
     /** A connection of IPv6 goes on sending after its address is gone. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void connectionsForWhichAReleaseHasNoTimeEndAfterIt(boolean byTheNextDriver)
-            throws IOException {
+    void connectionsForWhichAReleaseHasNoTimeEndAfterIt(boolean byTheNextDriver) throws IOException {
         String address = "fd00:90::1";
         Netns host = fixture.host().namespace();
         DriverSession driver = driverWith("no-time");
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
-        Supplier<String> open = () -> host.run("ss", "-Htn", "state", "established").strip();
+        Supplier<String> open =
+                () -> host.run("ss", "-Htn", "state", "established").strip();
         try (Closer sockets = Closer.create()) {
-            sockets.register(
-                    host.call(
-                            () ->
-                                    ServerSocketChannel.open()
-                                            .bind(new InetSocketAddress(PORT), 200)));
+            sockets.register(host.call(() -> ServerSocketChannel.open().bind(new InetSocketAddress(PORT), 200)));
             for (int each = 0; each < 150; each++) {
-                sockets.register(
-                        client().call(
-                                        () ->
-                                                SocketChannel.open(
-                                                        new InetSocketAddress(address, PORT))));
+                sockets.register(client().call(() -> SocketChannel.open(new InetSocketAddress(address, PORT))));
             }
             await().atMost(DriverSession.TIMEOUT).until(() -> open.get().lines().count() == 150);
 
@@ -144,7 +129,8 @@ class DriverNeighboursTest {
                 assertThat(driver.exitCode()).isNotZero();
                 assertThat(fixture.driver().ask("clock")).startsWith("ok ");
             } else {
-                assertThat(driver.ask("down ip %s %s".formatted(address, GUARDED))).isEqualTo("ok");
+                assertThat(driver.ask("down ip %s %s".formatted(address, GUARDED)))
+                        .isEqualTo("ok");
             }
 
             await().atMost(Duration.ofSeconds(10)).until(() -> open.get().isEmpty());
@@ -154,8 +140,7 @@ class DriverNeighboursTest {
     /** A reset waits for the lock of the socket, and any user can hold that. */
     @ParameterizedTest
     @ValueSource(strings = {"hung-child", "no-process"})
-    void aResetThatHangsOrCannotStartKeepsNeitherTheAddressNorTheLock(String fault)
-            throws IOException {
+    void aResetThatHangsOrCannotStartKeepsNeitherTheAddressNorTheLock(String fault) throws IOException {
         DriverSession driver = driverWith(fault);
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         Netns host = fixture.host().namespace();
@@ -197,8 +182,7 @@ class DriverNeighboursTest {
     }
 
     private DriverSession driverWith(String fault) {
-        DriverSession driver =
-                fixture.start(fixture.withFault("helper.driver.ReleaseFaults", fault));
+        DriverSession driver = fixture.start(fixture.withFault("helper.driver.ReleaseFaults", fault));
         assertThat(driver.next()).startsWith("hello ");
         return driver;
     }
@@ -224,8 +208,7 @@ class DriverNeighboursTest {
 
     @Test
     void noClientConnectsBetweenTheResetAndTheEndOfAnAddress() {
-        DriverSession driver =
-                fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$RulesAtRemoval"));
+        DriverSession driver = fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$RulesAtRemoval"));
         assertThat(driver.next()).startsWith("hello ");
         assertThat(driver.ask("alive ip 192.168.0.1 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive ip fd00:90::1 " + ON_ETH0)).isEqualTo("ok");
@@ -274,9 +257,7 @@ class DriverNeighboursTest {
     void aLabelHasTheRealInterfaceAndNothingThatAShellWouldRun() {
         DriverSession driver = fixture.driver();
 
-        String answer =
-                driver.ask(
-                        "alive ip 192.168.0.1 {\"interface\": \"eth0\", \"label\": \"$(id>/a)0123456789\"}");
+        String answer = driver.ask("alive ip 192.168.0.1 {\"interface\": \"eth0\", \"label\": \"$(id>/a)0123456789\"}");
 
         assertThat(answer).isEqualTo("ok");
         assertThat(fixture.host().namespace().ip("address")).contains(" eth0:ida0123456\n");

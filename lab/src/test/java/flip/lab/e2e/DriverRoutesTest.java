@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 /** Routes of a host while ip_driver holds addresses on it. */
 @NeedsNamespaces
 class DriverRoutesTest {
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
 
     /** Otherwise they break when the address moves. */
     @Test
@@ -23,8 +24,7 @@ class DriverRoutesTest {
         assertThat(driver.ask("alive ip fd00:91::9/64 " + ON_ETH0)).isEqualTo("ok");
         assertThat(driver.ask("alive ip fd00:91::a " + ON_ETH0)).isEqualTo("ok");
 
-        assertThat(host.ip("-j", "route", "get", "fd00:91::b"))
-                .contains("\"prefsrc\":\"fd00:91::2\"");
+        assertThat(host.ip("-j", "route", "get", "fd00:91::b")).contains("\"prefsrc\":\"fd00:91::2\"");
     }
 
     @Test
@@ -40,15 +40,12 @@ class DriverRoutesTest {
         assertThat(host.ip("-j", "route", "get", "10.9.0.77")).contains("\"prefsrc\":\"10.9.0.2\"");
     }
 
-    /**
-     * The host keeps its own address, so the kernel does not delete all routes of the interface.
-     */
+    /** The host keeps its own address, so the kernel does not delete all routes of the interface. */
     @Test
     void routesComeAndGoWithTheAddress() {
         Netns host = fixture.host().namespace();
-        String datum =
-                "ip 10.9.0.9/24 {\"interface\":\"eth0\",\"routes\":\"default via 10.9.0.1 metric 7,"
-                        + " 10.8.0.0/16 table 1000\"}";
+        String datum = "ip 10.9.0.9/24 {\"interface\":\"eth0\",\"routes\":\"default via 10.9.0.1 metric 7,"
+                + " 10.8.0.0/16 table 1000\"}";
         DriverSession driver = fixture.driver();
 
         for (int times = 0; times < 2; times++) {
@@ -59,8 +56,7 @@ class DriverRoutesTest {
                     .containsOnlyOnce("10.8.0.0/16 table 1000 proto static scope link");
 
             assertThat(driver.ask("down " + datum)).isEqualTo("ok");
-            assertThat(host.ip("route", "show", "table", "all", "dev", "eth0"))
-                    .doesNotContain("default", "table 1000");
+            assertThat(host.ip("route", "show", "table", "all", "dev", "eth0")).doesNotContain("default", "table 1000");
         }
     }
 
@@ -81,8 +77,7 @@ class DriverRoutesTest {
                 .containsOnlyOnce("10.8.0.0/16");
 
         assertThat(driver.ask("down ip 10.9.0.9 " + config)).isEqualTo("ok");
-        assertThat(host.ip("route", "show", "table", "all"))
-                .doesNotContain("203.0.113.0", "10.8.0.0");
+        assertThat(host.ip("route", "show", "table", "all")).doesNotContain("203.0.113.0", "10.8.0.0");
         assertThat(driver.ask("alive ip 10.9.0.9 " + config.replace("wan", "gone")))
                 .contains("dev gone", "No such device");
     }
@@ -105,8 +100,7 @@ class DriverRoutesTest {
     void aRestartOfTheNetworkThatTakesEverythingAwayIsMended() {
         Netns host = fixture.host().namespace();
         host.ip("addr", "add", "10.9.0.2/24", "dev", "eth0");
-        String datum =
-                "ip 10.9.0.9/24 {\"interface\":\"eth0\",\"routes\":\"10.8.0.0/16 via 10.9.0.1\"}";
+        String datum = "ip 10.9.0.9/24 {\"interface\":\"eth0\",\"routes\":\"10.8.0.0/16 via 10.9.0.1\"}";
         DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive " + datum)).isEqualTo("ok");
 
@@ -117,13 +111,9 @@ class DriverRoutesTest {
         host.ip("link", "set", "eth0", "up");
         host.ip("addr", "add", "10.9.0.2/24", "dev", "eth0");
 
-        await().atMost(DriverSession.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            assertThat(host.ip("-j", "route", "get", "10.9.0.77"))
-                                    .contains("\"prefsrc\":\"10.9.0.2\"");
-                            assertThat(host.ip("route", "show", "dev", "eth0"))
-                                    .contains("10.8.0.0/16 via 10.9.0.1");
-                        });
+        await().atMost(DriverSession.TIMEOUT).untilAsserted(() -> {
+            assertThat(host.ip("-j", "route", "get", "10.9.0.77")).contains("\"prefsrc\":\"10.9.0.2\"");
+            assertThat(host.ip("route", "show", "dev", "eth0")).contains("10.8.0.0/16 via 10.9.0.1");
+        });
     }
 }

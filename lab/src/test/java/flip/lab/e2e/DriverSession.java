@@ -74,7 +74,8 @@ final class DriverSession implements AutoCloseable {
     /** The shipped script, or the same helper with the fault of {@link DriverFixture#withFault}. */
     private static List<String> program(String role, Map<String, String> environment) {
         if (!environment.containsKey("FAULT")) {
-            return List.of(Repository.root().resolve("scripts/ip_" + role + ".sh").toString());
+            return List.of(
+                    Repository.root().resolve("scripts/ip_" + role + ".sh").toString());
         }
         Path target = Repository.root().resolve("agent/target");
         return List.of(
@@ -99,8 +100,7 @@ final class DriverSession implements AutoCloseable {
     private static DriverSession start(List<String> command, Map<String, String> environment) {
         List<String> words = new ArrayList<>(Daemon.NEW_SESSION);
         words.addAll(command);
-        ProcessBuilder builder =
-                new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(environment);
         try {
             return new DriverSession(builder.start());
@@ -111,8 +111,7 @@ final class DriverSession implements AutoCloseable {
 
     private void read() {
         try (BufferedReader from =
-                new BufferedReader(
-                        new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             // The kernel adds addresses of its own at any time.
             from.lines().filter(line -> !line.equals("addresses")).forEach(lines::add);
         } catch (IOException | UncheckedIOException e) {

@@ -45,7 +45,8 @@ class ElectCommandTest {
     private static final String STUBBORN =
             "sh -c '(trap \"\" TERM; sleep 600 & a=$!; setsid sleep 600 & echo pids $a $!; wait) & wait'";
 
-    @TempDir static Path folder;
+    @TempDir
+    static Path folder;
 
     private static final Deque<Program> programs = new ArrayDeque<>();
     private static int paths;
@@ -73,8 +74,7 @@ class ElectCommandTest {
 
     @ParameterizedTest
     @CsvSource({"KILL, '', 137", "KILL, -, 137", "STOP, '', 75", "STOP, -, 75"})
-    void grandchildrenDieBeforeTheSuccessorStarts(String signal, String group, int exitCode)
-            throws Exception {
+    void grandchildrenDieBeforeTheSuccessorStarts(String signal, String group, int exitCode) throws Exception {
         Program leader = elect("--ttl 2s -- " + STUBBORN);
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
 
@@ -100,9 +100,8 @@ class ElectCommandTest {
 
     @Test
     void theLockIsKeptUntilAllDescendantsHaveEnded() throws Exception {
-        Program leader =
-                elect(
-                        "-- sh -c 'trap \"\" TERM; (while kill -0 $$; do sleep 0.1; done; sleep 0.5) & echo pids $!; read line; exit 3'");
+        Program leader = elect(
+                "-- sh -c 'trap \"\" TERM; (while kill -0 $$; do sleep 0.1; done; sleep 0.5) & echo pids $!; read line; exit 3'");
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
 
         leader.process.getOutputStream().close();
@@ -116,14 +115,10 @@ class ElectCommandTest {
         Program watcher = elect("--watch --json");
         watcher.awaitLine("\"leader\":null");
         Program first =
-                elect(
-                        "--id same --value first -- sh -c 'echo token $FLIP_TOKEN; echo pids $$; exec sleep 600'");
+                elect("--id same --value first -- sh -c 'echo token $FLIP_TOKEN; echo pids $$; exec sleep 600'");
         String token = first.awaitLine("token ");
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(first);
-        watcher.awaitLine(
-                "{\"id\":\"same\",\"value\":\"first\",\"server\":\"dev\",\"token\":\""
-                        + token
-                        + "\"}");
+        watcher.awaitLine("{\"id\":\"same\",\"value\":\"first\",\"server\":\"dev\",\"token\":\"" + token + "\"}");
         assertThat(survivors).isNotDone();
 
         first.signal("TERM", "");
@@ -150,9 +145,8 @@ class ElectCommandTest {
 
     @Test
     void signalsArePassedOn() throws Exception {
-        Program leader =
-                elect(
-                        "-- sh -c 'for s in HUP INT USR1 USR2 WINCH; do trap \"echo got $s\" $s; done; echo ready; while :; do sleep 600 & wait; done'");
+        Program leader = elect(
+                "-- sh -c 'for s in HUP INT USR1 USR2 WINCH; do trap \"echo got $s\" $s; done; echo ready; while :; do sleep 600 & wait; done'");
         leader.awaitLine("ready");
 
         for (String signal : List.of("HUP", "INT", "USR1", "USR2", "WINCH")) {
@@ -164,9 +158,7 @@ class ElectCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"a_b", "a.b"})
     void theCommandSeesWhatItWouldSeeWithoutFlip(String variable) throws Exception {
-        Files.writeString(
-                folder.resolve("describe"),
-                """
+        Files.writeString(folder.resolve("describe"), """
                 tr '\\0' '\\n' </proc/$$/environ | cat -v | grep -Ev '^(FLIP_TOKEN|FLIP_JOB|_|SHLVL)=' | sort | cut -c-200
                 echo ${#big1} ${#big2}
                 umask; ulimit -n; pwd; printf '[%s]' "$@"
@@ -175,8 +167,7 @@ class ElectCommandTest {
                 """);
         // Like journald's, this output is a socket.
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            start(
-                            """
+            start("""
                             exec >/dev/tcp/127.0.0.1/%1$s
                             umask 002; unset LC_ALL; export version=$'it\\'s\\n\\303\\251' FLIP_OWN=1
                             ulimit -Sn 1000; export JAVA_TOOL_OPTIONS=-XX:+UseG1GC
@@ -184,14 +175,10 @@ class ElectCommandTest {
                             export latin=$'\\351' big{1,2}=$(printf %%0100000d 0)
                             exec 3</etc/passwd 7>/dev/null 12</dev/zero
                             env %3$s=1 "$@"; exec env %3$s=1 flip elect %2$s -- "$@"
-                            """
-                                    .formatted(server.getLocalPort(), path, variable))
-                    .expectExit(0);
+                            """.formatted(server.getLocalPort(), path, variable)).expectExit(0);
 
             try (Socket socket = server.accept()) {
-                String[] outputs =
-                        new String(socket.getInputStream().readAllBytes(), UTF_8)
-                                .split("END\n", -1);
+                String[] outputs = new String(socket.getInputStream().readAllBytes(), UTF_8).split("END\n", -1);
                 assertThat(outputs[1]).contains("socket:").isEqualTo(outputs[0]);
             }
         }
@@ -203,11 +190,7 @@ class ElectCommandTest {
         Files.writeString(
                 folder.resolve("ask"),
                 "ulimit -c 0; test -t 0 && test -t 1 && read line </dev/tty && echo \"read $line\" && exec sleep 600");
-        Program terminal =
-                start(
-                        "SHELL=/bin/sh exec script -qec 'exec flip elect "
-                                + path
-                                + " -- sh ask' /dev/null");
+        Program terminal = start("SHELL=/bin/sh exec script -qec 'exec flip elect " + path + " -- sh ask' /dev/null");
         terminal.awaitLine("has a leader on dev");
 
         terminal.type("hello\n");
@@ -271,10 +254,8 @@ class ElectCommandTest {
         Path example = client.resolve("examples/Worker.java");
         assertThat(client.resolve("README.md")).content().contains(Files.readString(example));
 
-        Program worker =
-                start(
-                        "exec '%s/bin/java' -cp '%s/target/classes' '%s'"
-                                .formatted(System.getProperty("java.home"), client, example));
+        Program worker = start("exec '%s/bin/java' -cp '%s/target/classes' '%s'"
+                .formatted(System.getProperty("java.home"), client, example));
         worker.awaitLine("working with token");
         worker.signal("INT", "");
 
@@ -282,42 +263,30 @@ class ElectCommandTest {
         worker.expectExit(130);
     }
 
-    /**
-     * Enters a second candidate. Once that leads, the result lists the printed pids that still run.
-     */
+    /** Enters a second candidate. Once that leads, the result lists the printed pids that still run. */
     private CompletableFuture<List<String>> survivorsAtSuccession(Program leader)
             throws IOException, InterruptedException {
         List<String> pids = List.of(leader.awaitLine("pids ").split(" ", -1));
-        Supplier<List<String>> running =
-                () ->
-                        pids.stream()
-                                .filter(
-                                        pid ->
-                                                ProcessHandle.of(Long.parseLong(pid))
-                                                        .filter(JobDriverTest::isRunning)
-                                                        .isPresent())
-                                .toList();
+        Supplier<List<String>> running = () -> pids.stream()
+                .filter(pid -> ProcessHandle.of(Long.parseLong(pid))
+                        .filter(JobDriverTest::isRunning)
+                        .isPresent())
+                .toList();
         CompletableFuture<List<String>> survivors = new CompletableFuture<>();
         CountDownLatch joined = new CountDownLatch(1);
-        ElectionListener listener =
-                new ElectionListener() {
-                    @Override
-                    public void changed(Leader present) {
-                        joined.countDown();
-                    }
+        ElectionListener listener = new ElectionListener() {
+            @Override
+            public void changed(Leader present) {
+                joined.countDown();
+            }
 
-                    @Override
-                    public void selected(long token) {
-                        survivors.complete(running.get());
-                    }
-                };
-        elections.add(
-                Election.join(
-                        path,
-                        ElectionOptions.defaults()
-                                .withId("same")
-                                .withSocket(folder.resolve("socket")),
-                        listener));
+            @Override
+            public void selected(long token) {
+                survivors.complete(running.get());
+            }
+        };
+        elections.add(Election.join(
+                path, ElectionOptions.defaults().withId("same").withSocket(folder.resolve("socket")), listener));
         joined.await();
         assertThat(running.get()).isEqualTo(pids);
         return survivors;
@@ -335,11 +304,10 @@ class ElectCommandTest {
         List<String> words = new ArrayList<>(Daemon.NEW_SESSION);
         words.addAll(List.of("bash", "-c", script));
         Path log = Files.createTempFile(folder, "output", "");
-        ProcessBuilder builder =
-                new ProcessBuilder(words)
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile());
+        ProcessBuilder builder = new ProcessBuilder(words)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
         builder.environment().put("PATH", Repository.root() + "/bin:" + System.getenv("PATH"));
         builder.environment().put("FLIP_JAR", Repository.root() + "/agent/target/flip.jar");
         builder.environment().put("FLIP_ELECT_SOCKET", folder + "/socket");

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Nine real programs on five servers compete for a path, and write to PostgreSQL. One fault after
- * another hits the leader, and lasts until a successor has written. Each look at the {@link
- * LeaderJournal} checks that leaders never overlap (E1), and that their tokens grow (E2).
+ * Nine real programs on five servers compete for a path, and write to PostgreSQL. One fault after another hits the
+ * leader, and lasts until a successor has written. Each look at the {@link LeaderJournal} checks that leaders never
+ * overlap (E1), and that their tokens grow (E2).
  */
 @NeedsNamespaces
 @Isolated
@@ -43,15 +43,9 @@ class ElectionChaosTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final Duration POLL_PERIOD = Duration.ofMillis(50);
 
-    /**
-     * A long guard would outlast the permits of a lost server, and hide a grant that comes too
-     * early.
-     */
+    /** A long guard would outlast the permits of a lost server, and hide a grant that comes too early. */
     private static final Timings TIMINGS =
-            new Timings(
-                    Timings.TOLERANT.gossipInterval(),
-                    Timings.TOLERANT.pingTimeout(),
-                    Duration.ofMillis(100));
+            new Timings(Timings.TOLERANT.gossipInterval(), Timings.TOLERANT.pingTimeout(), Duration.ofMillis(100));
 
     /** Checks that each leader makes before the next step. Meanwhile a rival would show itself. */
     private static final int MIN_CHECKS = 10;
@@ -60,16 +54,14 @@ class ElectionChaosTest {
     private static final int MAX_HANDOVERS = 5 * PROGRAMS;
 
     /** The fence is locked before a write gets its position, so positions are in commit order. */
-    private static final String SCHEMA =
-            """
+    private static final String SCHEMA = """
             CREATE TABLE writes (position bigserial, token bigint, program text);
             CREATE PROCEDURE fenced_write(bigint, text) AS $$
                 SELECT check_token('/db', $1);
                 INSERT INTO writes (token, program) VALUES ($1, $2);
             $$ LANGUAGE sql""";
 
-    private static final String STALE_WRITES =
-            """
+    private static final String STALE_WRITES = """
             SELECT count(*)
             FROM (SELECT token, max(token) OVER (ORDER BY position) AS highest FROM writes) AS history
             WHERE token < highest""";
@@ -107,9 +99,7 @@ class ElectionChaosTest {
         List<Kind> kinds = List.of(Kind.values());
         for (int i = 0; i < PROGRAMS; i++) {
             Kind kind = kinds.get(i % kinds.size());
-            CompetingProgram program =
-                    new CompetingProgram(
-                            cluster, kind, servers.get(i % SERVERS), journal, database);
+            CompetingProgram program = new CompetingProgram(cluster, kind, servers.get(i % SERVERS), journal, database);
             programs.put(program.id(), program);
         }
         awaitLeaderAbove(0);
@@ -129,11 +119,7 @@ class ElectionChaosTest {
     @Test
     void leadersNeverOverlapAndALateWriteIsRefused() throws IOException {
         for (Fault fault :
-                List.of(
-                        Fault.PAUSE_BEFORE_WRITE,
-                        Fault.KILL_PROGRAM,
-                        Fault.KILL_AGENT,
-                        Fault.CUT_OFF_HOST)) {
+                List.of(Fault.PAUSE_BEFORE_WRITE, Fault.KILL_PROGRAM, Fault.KILL_AGENT, Fault.CUT_OFF_HOST)) {
             inject(fault);
         }
 
@@ -190,13 +176,11 @@ class ElectionChaosTest {
                 killed.add(coordinator);
             }
             case CUT_LINK_AND_LEAVE -> {
-                segment.cut(
-                        List.of(coordinator), List.of(host == coordinator ? others.get(0) : host));
+                segment.cut(List.of(coordinator), List.of(host == coordinator ? others.get(0) : host));
                 leader.signal(Daemon.TERM);
             }
             case CUT_OFF_HOST -> segment.cut(List.of(host), others);
-            case CUT_OFF_TWO_HOSTS ->
-                    segment.cut(List.of(host, others.get(0)), others.subList(1, others.size()));
+            case CUT_OFF_TWO_HOSTS -> segment.cut(List.of(host, others.get(0)), others.subList(1, others.size()));
             case DEAFEN_HOST -> segment.onlyHeard(host, others);
             case PAUSE_PROGRAM -> leader.signal(Daemon.STOP);
             case PAUSE_AGENT -> agentOf(host).signal(Daemon.STOP);
@@ -214,9 +198,7 @@ class ElectionChaosTest {
         if (fault == Fault.PAUSE_AGENT) {
             agentOf(host).signal(Daemon.CONTINUE);
         } else if (fault == Fault.PAUSE_BEFORE_WRITE) {
-            await(
-                    "the refusal of " + tenure,
-                    () -> database.refusedTokens().contains(tenure.token()));
+            await("the refusal of " + tenure, () -> database.refusedTokens().contains(tenure.token()));
         }
         cluster.start(killed);
         injected.merge(fault, 1, Integer::sum);
@@ -261,10 +243,7 @@ class ElectionChaosTest {
                 faults,
                 injected,
                 tenures.size(),
-                tenures.stream()
-                        .collect(
-                                Collectors.groupingBy(
-                                        Tenure::program, TreeMap::new, Collectors.counting())),
+                tenures.stream().collect(Collectors.groupingBy(Tenure::program, TreeMap::new, Collectors.counting())),
                 tenures.stream().mapToInt(Tenure::checks).sum(),
                 database.queryLong("SELECT count(*) FROM writes"),
                 database.refusedTokens().size());
@@ -280,16 +259,9 @@ class ElectionChaosTest {
     private void awaitLeaderAbove(long token) {
         await(
                 "a leader with a token above " + token,
-                () ->
-                        journal.verifiedTenures().stream()
-                                        .anyMatch(
-                                                each ->
-                                                        each.token() > token
-                                                                && each.checks() >= MIN_CHECKS)
-                                && database.queryLong(
-                                                "SELECT count(*) FROM fences WHERE token > "
-                                                        + token)
-                                        > 0);
+                () -> journal.verifiedTenures().stream()
+                                .anyMatch(each -> each.token() > token && each.checks() >= MIN_CHECKS)
+                        && database.queryLong("SELECT count(*) FROM fences WHERE token > " + token) > 0);
     }
 
     private void await(String what, BooleanSupplier condition) {
@@ -297,11 +269,10 @@ class ElectionChaosTest {
                 .atMost(TIMEOUT)
                 .pollInterval(POLL_PERIOD)
                 .pollInSameThread()
-                .until(
-                        () -> {
-                            programs.values().forEach(CompetingProgram::supervise);
-                            return condition.getAsBoolean();
-                        });
+                .until(() -> {
+                    programs.values().forEach(CompetingProgram::supervise);
+                    return condition.getAsBoolean();
+                });
     }
 
     private Tenure latestTenure() {

@@ -32,15 +32,15 @@ class ElectionFloodTest {
             "{'op':'join','ref':%d,'path':'/%0127d','ttl':60,'value':'" + "v".repeat(512) + "'}";
 
     /** Each makes the line with that number. */
-    private static final List<IntFunction<String>> FLOODS =
-            List.of(
-                    n -> JOIN.formatted(n, n),
-                    n -> n % 2 == 0 ? JOIN.formatted(n, 0) : "{'op':'leave','ref':" + (n - 1) + "}",
-                    n -> "{'op':'watch','ref':%d,'path':'/%0127d'}".formatted(n, 0),
-                    n -> "%4096s".formatted("{'op':'ping','n':1}"),
-                    n -> "{}");
+    private static final List<IntFunction<String>> FLOODS = List.of(
+            n -> JOIN.formatted(n, n),
+            n -> n % 2 == 0 ? JOIN.formatted(n, 0) : "{'op':'leave','ref':" + (n - 1) + "}",
+            n -> "{'op':'watch','ref':%d,'path':'/%0127d'}".formatted(n, 0),
+            n -> "%4096s".formatted("{'op':'ping','n':1}"),
+            n -> "{}");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     private final Closer closer = Closer.create();
 
@@ -54,12 +54,10 @@ class ElectionFloodTest {
             SocketChannel leader = closer.register(SocketChannel.open(socket));
             BufferedReader events = reader(leader);
             leader.write(encode("{'op':'join','ref':1,'path':'/db','ttl':10}"));
-            await().atMost(ClusterExtension.TIMEOUT)
-                    .until(
-                            () -> {
-                                leader.write(encode("{'op':'ping','n':0}"));
-                                return events.readLine().contains("selected");
-                            });
+            await().atMost(ClusterExtension.TIMEOUT).until(() -> {
+                leader.write(encode("{'op':'ping','n':0}"));
+                return events.readLine().contains("selected");
+            });
             long epoch = epoch();
 
             List<SocketChannel> flooders = new ArrayList<>();
@@ -98,7 +96,10 @@ class ElectionFloodTest {
     }
 
     private long epoch() throws IOException {
-        return AgentStatus.ask(fixture.agents().socket("flip1")).json().get("epoch").getAsLong();
+        return AgentStatus.ask(fixture.agents().socket("flip1"))
+                .json()
+                .get("epoch")
+                .getAsLong();
     }
 
     /** Writes lines until the kernel takes no more. They outlast the test. */

@@ -36,18 +36,13 @@ final class ElectionWriter {
         String id = arguments[0];
         Path journal = Path.of(arguments[1]);
         Path pauseRequest = Path.of(arguments[2]);
-        Process psql =
-                new ProcessBuilder(List.of(arguments).subList(3, arguments.length))
-                        .inheritIO()
-                        .redirectInput(ProcessBuilder.Redirect.PIPE)
-                        .start();
-        PrintStream database =
-                new PrintStream(psql.getOutputStream(), true, StandardCharsets.UTF_8);
-        Election election =
-                Election.join(
-                        "/db",
-                        ElectionOptions.defaults().withId(id).withTtl(Duration.ofSeconds(2)),
-                        new ElectionListener() {});
+        Process psql = new ProcessBuilder(List.of(arguments).subList(3, arguments.length))
+                .inheritIO()
+                .redirectInput(ProcessBuilder.Redirect.PIPE)
+                .start();
+        PrintStream database = new PrintStream(psql.getOutputStream(), true, StandardCharsets.UTF_8);
+        Election election = Election.join(
+                "/db", ElectionOptions.defaults().withId(id).withTtl(Duration.ofSeconds(2)), new ElectionListener() {});
         Runtime.getRuntime().addShutdownHook(new Thread(election::close));
 
         while (psql.isAlive()) {

@@ -20,20 +20,22 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class EverydayTest {
     private static final String THIRD = "192.168.0.3";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
     private ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
 
     @BeforeEach
     void start() {
         List<String> hosts = List.of("flip", "flip1", "flip2");
-        file =
-                fixture.cluster(
-                        hosts,
-                        List.of(FIRST, SECOND, THIRD),
-                        all -> ClusterFile.documented(all, Timings.TOLERANT).policy("stop"));
+        file = fixture.cluster(
+                hosts,
+                List.of(FIRST, SECOND, THIRD),
+                all -> ClusterFile.documented(all, Timings.TOLERANT).policy("stop"));
         fixture.agents().startAll();
         awaitOwners("flip1", "flip", "");
-        hosts.forEach(host -> fixture.awaitStatus(host, status -> status.problems().isEmpty()));
+        hosts.forEach(
+                host -> fixture.awaitStatus(host, status -> status.problems().isEmpty()));
     }
 
     private void awaitOwners(String first, String second, String third) {
@@ -59,16 +61,11 @@ class EverydayTest {
         flip("undrain flip1");
         awaitOwners("flip1", "flip", "");
 
-        assertThat(flip("move " + SECOND + " flip1 --dry-run"))
-                .contains("would move from flip to flip1");
+        assertThat(flip("move " + SECOND + " flip1 --dry-run")).contains("would move from flip to flip1");
         long banned = System.nanoTime();
         flip("ban flip1 ip --for 4s");
-        fixture.awaitTimeline(
-                it ->
-                        it.since(banned).stream()
-                                .anyMatch(
-                                        change ->
-                                                change.present() && change.host().equals("flip")));
+        fixture.awaitTimeline(it -> it.since(banned).stream()
+                .anyMatch(change -> change.present() && change.host().equals("flip")));
         awaitOwners("flip1", "flip", "");
 
         flip("pause");
@@ -98,9 +95,8 @@ class EverydayTest {
     void settingsThatChangeInAPauseAreShownAsPending() throws IOException {
         ClusterFile changed = file.copy().driver("ip_driver");
         changed.system("ip").addProperty("kernel_lease", true);
-        Path next =
-                Files.writeString(
-                        fixture.agents().folder().resolve("next.json"), changed.json().toString());
+        Path next = Files.writeString(
+                fixture.agents().folder().resolve("next.json"), changed.json().toString());
         flip("pause");
 
         String answer = flip("apply " + next + " --yes");
@@ -116,11 +112,10 @@ class EverydayTest {
     @Test
     void aStaleFileTakesNoAddressAway() throws IOException {
         long begun = System.nanoTime();
-        assertThat(
-                        JsonParser.parseString(flip("data add ip " + THIRD + " --json"))
-                                .getAsJsonObject()
-                                .get("undo")
-                                .getAsString())
+        assertThat(JsonParser.parseString(flip("data add ip " + THIRD + " --json"))
+                        .getAsJsonObject()
+                        .get("undo")
+                        .getAsString())
                 .isEqualTo("flip data remove ip " + THIRD);
         awaitOwners("flip1", "flip", "flip1");
 
@@ -141,9 +136,7 @@ class EverydayTest {
         awaitOwners("flip1", "flip", "");
     }
 
-    /**
-     * Pings are short, and still arrive. The server keeps its lease, and the former configuration.
-     */
+    /** Pings are short, and still arrive. The server keeps its lease, and the former configuration. */
     @Test
     void aChangeIsNotCompleteWhileAServerHasNotHeardOfIt() {
         Netns deaf = fixture.host("flip1").namespace();
@@ -153,17 +146,13 @@ class EverydayTest {
                         + " udp dport 2200 ip length > 150 drop; tcp dport 2200 drop; }; }");
 
         Command.Result result =
-                Command.attempt(
-                        "",
-                        ClusterExtension.TIMEOUT,
-                        fixture.command("flip", "data", "remove", "ip", FIRST));
+                Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "data", "remove", "ip", FIRST));
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("flip1 may still act on the former configuration");
         fixture.awaitProblem("flip", "flip1 has not carried out the last agreement");
         fixture.awaitProblem("flip1", "flip1 has not heard of the last agreement");
-        Command.Result paused =
-                Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "pause"));
+        Command.Result paused = Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "pause"));
         assertThat(paused.exitCode()).isEqualTo(2);
         assertThat(paused.output()).contains("flip1 may still act on the former configuration");
         deaf.run("nft", "delete table ip deaf");

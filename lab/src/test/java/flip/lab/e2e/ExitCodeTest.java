@@ -27,7 +27,8 @@ class ExitCodeTest {
     /** Much longer than flip1 takes to ask. */
     private static final Duration MATURE = Duration.ofSeconds(10);
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aMachineHaltsWhenAnotherHasComeInUnderItsId() throws IOException {
@@ -50,7 +51,9 @@ class ExitCodeTest {
         Daemon agent = fixture.agents().agent("flip1");
         assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).isEqualTo(HALTED);
-        assertThat(agent.lines(LogPatterns.HALTED)).as("lines of %s", agent.lines()).hasSize(1);
+        assertThat(agent.lines(LogPatterns.HALTED))
+                .as("lines of %s", agent.lines())
+                .hasSize(1);
         assertThat(agent.lines()).noneMatch(line -> line.startsWith("\tat "));
         fixture.assertNothingMoves();
         fixture.awaitTable(FLIP_HAS_BOTH);
@@ -62,9 +65,9 @@ class ExitCodeTest {
     }
 
     /**
-     * The lie is on the disk of an arbiter. That one is not mature yet, so it does not ask to be up
-     * meanwhile. Whichever of the two first asks about flip, which is gone, reads the other view in
-     * the answer. Both agree to the next view all the same.
+     * The lie is on the disk of an arbiter. That one is not mature yet, so it does not ask to be up meanwhile.
+     * Whichever of the two first asks about flip, which is gone, reads the other view in the answer. Both agree to the
+     * next view all the same.
      */
     @Test
     void aServerThatIsToldOfAnotherViewOfAnEpochSaysSoAndGoesOn() throws IOException {
@@ -97,7 +100,8 @@ class ExitCodeTest {
         fixture.crash("flip");
         fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, ""));
 
-        InvariantBreaker.breaks(fixture.agents().agent("flip1"), fixture.agents().folder());
+        InvariantBreaker.breaks(
+                fixture.agents().agent("flip1"), fixture.agents().folder());
 
         Daemon agent = fixture.agents().agent("flip1");
         assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
@@ -117,15 +121,9 @@ class ExitCodeTest {
 
     /** All that it did before, and why it stopped. */
     private static void assertReplayed(Path dump) {
-        Command.Result replay =
-                Command.attempt(
-                        "",
-                        TIMEOUT,
-                        Repository.root().resolve("bin/sim").toString(),
-                        "--replay-dump",
-                        dump.toString());
-        assertThat(replay.output())
-                .contains(BrokenInvariant.CAUSE, "flip2 down", "run Run[", "all calls are equal");
+        Command.Result replay = Command.attempt(
+                "", TIMEOUT, Repository.root().resolve("bin/sim").toString(), "--replay-dump", dump.toString());
+        assertThat(replay.output()).contains(BrokenInvariant.CAUSE, "flip2 down", "run Run[", "all calls are equal");
         assertThat(replay.exitCode()).isZero();
     }
 
@@ -149,10 +147,7 @@ class ExitCodeTest {
     /** Dumps that a broken agent wrote of its last events. */
     private Stream<Path> dumps(String host) throws IOException {
         try (Stream<Path> files = Files.list(fixture.agents().dataDir(host))) {
-            return files
-                    .filter(each -> each.getFileName().toString().startsWith("broken-"))
-                    .toList()
-                    .stream();
+            return files.filter(each -> each.getFileName().toString().startsWith("broken-")).toList().stream();
         }
     }
 }

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The documented cluster when machines go and come. */
 @NeedsNamespaces
 class FailoverTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void withAllUpEachServerKeepsItsAddressAndStatusShowsThat() {
@@ -27,15 +28,14 @@ class FailoverTest {
         fixture.assertNothingMoves();
         fixture.assertNeverOnTwoSince(0);
 
-        Command.Result result =
-                Command.attempt(
-                        "",
-                        TIMEOUT,
-                        Repository.launcher().toString(),
-                        "status",
-                        "--json",
-                        "-s",
-                        fixture.agents().socket("flip1").toString());
+        Command.Result result = Command.attempt(
+                "",
+                TIMEOUT,
+                Repository.launcher().toString(),
+                "status",
+                "--json",
+                "-s",
+                fixture.agents().socket("flip1").toString());
 
         assertThat(result.exitCode()).as(result.output()).isZero();
         AgentStatus status =
@@ -146,12 +146,9 @@ class FailoverTest {
         fixture.useSharedCluster();
 
         fixture.agents().agent("flip1").kill();
-        assertThat(
-                        fixture.lab()
-                                .timeline()
-                                .await(
-                                        timeline -> timeline.holders(FIRST).contains("flip"),
-                                        TIMEOUT))
+        assertThat(fixture.lab()
+                        .timeline()
+                        .await(timeline -> timeline.holders(FIRST).contains("flip"), TIMEOUT))
                 .as("the others take over from an agent that is dead")
                 .isTrue();
         fixture.agents().start("flip1");
@@ -168,10 +165,7 @@ class FailoverTest {
         fixture.segment().pullCable(fixture.host("flip1"));
         fixture.awaitTable(FLIP_HAS_BOTH);
         fixture.awaitStatus(
-                "flip1",
-                status ->
-                        status.problems().stream()
-                                .anyMatch(it -> it.contains("not reached: no carrier")));
+                "flip1", status -> status.problems().stream().anyMatch(it -> it.contains("not reached: no carrier")));
 
         fixture.segment().plugCable(fixture.host("flip1"));
         fixture.awaitTable(ALL_UP);

@@ -19,12 +19,15 @@ class FencingExampleTest {
                 PostgresServer database = new PostgresServer(hosts.client())) {
             database.execute("CREATE TABLE writes (token bigint)");
             database.execute(write("/db", TOKEN));
-            Process paused = new ProcessBuilder(database.psql()).redirectErrorStream(true).start();
+            Process paused = new ProcessBuilder(database.psql())
+                    .redirectErrorStream(true)
+                    .start();
 
-            try (PrintStream statements =
-                    new PrintStream(paused.getOutputStream(), true, StandardCharsets.UTF_8)) {
+            try (PrintStream statements = new PrintStream(paused.getOutputStream(), true, StandardCharsets.UTF_8)) {
                 statements.println("BEGIN; " + write("/db", TOKEN));
-                assertThat(paused.inputReader().readLine()).as("result of the check").isEmpty();
+                assertThat(paused.inputReader().readLine())
+                        .as("result of the check")
+                        .isEmpty();
                 database.execute(write("/db", TOKEN + 1));
                 statements.println("COMMIT;");
             }
@@ -39,7 +42,6 @@ class FencingExampleTest {
     }
 
     private static String write(String path, long token) {
-        return "SELECT check_token('%s', %d); INSERT INTO writes VALUES (%d);"
-                .formatted(path, token, token);
+        return "SELECT check_token('%s', %d); INSERT INTO writes VALUES (%d);".formatted(path, token, token);
     }
 }

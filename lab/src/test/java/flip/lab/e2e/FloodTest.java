@@ -17,7 +17,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("A flood needs a processor to reach its rate.")
 class FloodTest {
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void datagramsWithAWrongChecksumAreLimitedLikeOthers() {

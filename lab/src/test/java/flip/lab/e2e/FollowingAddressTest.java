@@ -13,7 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Real addresses follow real candidates. The arbiter flip2 does not carry them. */
 @NeedsNamespaces
 class FollowingAddressTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theAddressesFollowTheLeaderThroughLeaveKillAndDrain() {

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Addresses that are in use on a host when flip comes there: somebody set them by hand. */
 @NeedsNamespaces
 class ForeignAddressTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
@@ -26,9 +27,7 @@ class ForeignAddressTest {
             file.driver("ip_driver");
         }
         for (String address : Set.of(FIRST, SECOND)) {
-            fixture.host("flip")
-                    .namespace()
-                    .ip("address", "add", address + "/24", "dev", Host.INTERFACE);
+            fixture.host("flip").namespace().ip("address", "add", address + "/24", "dev", Host.INTERFACE);
         }
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
@@ -37,10 +36,8 @@ class ForeignAddressTest {
         fixture.agents().start("flip");
         fixture.awaitStatus(
                 "flip",
-                status ->
-                        status.stateOf("flip").equals("unknown")
-                                && status.warnings().stream()
-                                        .anyMatch(it -> it.contains("is on this host already")));
+                status -> status.stateOf("flip").equals("unknown")
+                        && status.warnings().stream().anyMatch(it -> it.contains("is on this host already")));
         fixture.assertNothingMoves();
 
         fixture.agents().start("flip1");
@@ -68,9 +65,7 @@ class ForeignAddressTest {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         file.system("ip").add("config", JsonParser.parseString("{\"interface\": \"front0\"}"));
         for (String host : List.of("flip", "flip1", "flip2")) {
-            fixture.host(host)
-                    .namespace()
-                    .ip("link", "property", "add", "dev", Host.INTERFACE, "altname", "front0");
+            fixture.host(host).namespace().ip("link", "property", "add", "dev", Host.INTERFACE, "altname", "front0");
             fixture.agents().start(host);
         }
         fixture.awaitTable(ALL_UP);
@@ -84,9 +79,7 @@ class ForeignAddressTest {
     @Test
     void theyAreFoundOnAServerThatOnlyVotes() {
         fixture.documented(Timings.TOLERANT).policy("stop");
-        fixture.host("flip2")
-                .namespace()
-                .ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
+        fixture.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
 
         fixture.agents().startAll();
 
@@ -100,9 +93,7 @@ class ForeignAddressTest {
         ClusterFile both = file.copy();
         both.json().addProperty("version", 2);
         file.addresses(SECOND);
-        fixture.host("flip2")
-                .namespace()
-                .ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
+        fixture.host("flip2").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
         fixture.agents().startAll();
         fixture.awaitTimeline(it -> it.holders(SECOND).size() == 1);
         fixture.awaitStatus("flip2", status -> status.stateOf("flip2").equals("up"));
@@ -117,6 +108,7 @@ class ForeignAddressTest {
     private void putOnASecondServer() {
         long begun = System.nanoTime();
         fixture.host("flip").namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
-        fixture.awaitTimeline(it -> !it.onSeveral(FIRST, begun, System.nanoTime()).isZero());
+        fixture.awaitTimeline(
+                it -> !it.onSeveral(FIRST, begun, System.nanoTime()).isZero());
     }
 }

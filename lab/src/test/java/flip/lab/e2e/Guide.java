@@ -26,13 +26,10 @@ record Guide(String text, Map<String, SystemdHost> hosts) {
                 Command.run("cp", "-r", example + "/.", "/proc/" + host.pid() + "/root" + FOLDER);
             }
             host.write("/etc/flip/key", key);
-            host.write(
-                    "/etc/default/flip",
-                    "FLIP_ARCHIVE=no\nJAVA_HOME=" + System.getProperty("java.home"));
+            host.write("/etc/default/flip", "FLIP_ARCHIVE=no\nJAVA_HOME=" + System.getProperty("java.home"));
         }
         hosts.forEach((id, host) -> host.run("hostname " + id));
-        return new Guide(
-                Files.readString(Repository.root().resolve("docs/guides/" + name + ".md")), hosts);
+        return new Guide(Files.readString(Repository.root().resolve("docs/guides/" + name + ".md")), hosts);
     }
 
     Guide replace(String written, String actual) {
@@ -48,8 +45,7 @@ record Guide(String text, Map<String, SystemdHost> hosts) {
         assertThat(blocks).as(heading).isNotEmpty();
         for (MatchResult block : blocks) {
             for (String id : block.group(1).split(", ", -1)) {
-                Objects.requireNonNull(hosts.get(id), id)
-                        .run("cd " + FOLDER + "\n" + block.group(2));
+                Objects.requireNonNull(hosts.get(id), id).run("cd " + FOLDER + "\n" + block.group(2));
             }
         }
     }

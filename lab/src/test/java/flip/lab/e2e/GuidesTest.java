@@ -19,12 +19,18 @@ class GuidesTest {
     private static final String SHARED_ADDRESS = "10.0.0.50";
     private static final String ROUTED_ADDRESS = "192.0.2.50";
 
-    @RegisterExtension private final SystemdHost first = new SystemdHost();
-    @RegisterExtension private final SystemdHost second = new SystemdHost();
-    @RegisterExtension private final SystemdHost arbiter = new SystemdHost();
+    @RegisterExtension
+    private final SystemdHost first = new SystemdHost();
+
+    @RegisterExtension
+    private final SystemdHost second = new SystemdHost();
+
+    @RegisterExtension
+    private final SystemdHost arbiter = new SystemdHost();
 
     /** Also the switch and the client. */
-    @RegisterExtension private final SystemdHost router = new SystemdHost();
+    @RegisterExtension
+    private final SystemdHost router = new SystemdHost();
 
     private final List<SystemdHost> owners = List.of(first, second);
     private final List<SystemdHost> servers = List.of(first, second, arbiter);
@@ -32,12 +38,11 @@ class GuidesTest {
     @Test
     void threeAgentsOnOneMachineFailOverAndLeaveNoAddress() throws IOException {
         String page = Files.readString(Repository.root().resolve("docs/start/one-machine.md"));
-        String commands =
-                Pattern.compile("(?s)```sh\n(.*?)```")
-                        .matcher(page)
-                        .results()
-                        .map(block -> block.group(1))
-                        .collect(Collectors.joining());
+        String commands = Pattern.compile("(?s)```sh\n(.*?)```")
+                .matcher(page)
+                .results()
+                .map(block -> block.group(1))
+                .collect(Collectors.joining());
 
         assertThat(first.run(commands))
                 .contains("192.168.0.1 moved from flip1 to flip, because flip1 is down")
@@ -96,12 +101,10 @@ class GuidesTest {
         for (SystemdHost host : owners) {
             installUnit(host, "postgresql@");
             host.run("rm -rf /etc/postgresql/*; ln -sfn /run /var/run");
-            host.run(
-                    "install -d -o postgres /var/lib/postgresql /var/log/postgresql /run/postgresql");
+            host.run("install -d -o postgres /var/lib/postgresql /var/log/postgresql /run/postgresql");
             host.run("pg_createcluster " + version + " main -- --no-sync");
         }
-        String client =
-                "psql -XAt 'postgresql://replicator:CHANGE-ME@10.0.0.50/postgres?connect_timeout=5' -c ";
+        String client = "psql -XAt 'postgresql://replicator:CHANGE-ME@10.0.0.50/postgres?connect_timeout=5' -c ";
 
         guide.follow("Set up replication");
         first.run(sql("CREATE TABLE orders (id int); GRANT ALL ON orders TO replicator"));
@@ -156,8 +159,7 @@ class GuidesTest {
         awaitRoutedTo("web1");
 
         // The carrier stays, so only the hold time ends the old route.
-        first.run(
-                "nft 'add table cut; add chain cut out { type filter hook output priority 0; policy drop; }'");
+        first.run("nft 'add table cut; add chain cut out { type filter hook output priority 0; policy drop; }'");
         awaitRoutedTo("web2");
         assertThat(first.run("ip address; birdc show route")).doesNotContain(ROUTED_ADDRESS);
 
@@ -190,17 +192,7 @@ class GuidesTest {
     }
 
     private Guide prepare(String name, String prefix) throws IOException {
-        return Guide.prepare(
-                name,
-                Map.of(
-                        prefix + 1,
-                        first,
-                        prefix + 2,
-                        second,
-                        "arbiter",
-                        arbiter,
-                        "router",
-                        router));
+        return Guide.prepare(name, Map.of(prefix + 1, first, prefix + 2, second, "arbiter", arbiter, "router", router));
     }
 
     private void connectBySwitch() {
@@ -215,9 +207,8 @@ class GuidesTest {
         router.run("sysctl net.ipv4.ip_forward=1");
         for (int port = 1; port <= servers.size(); port++) {
             plugIn(port)
-                    .run(
-                            "ip address add 10.0.%1$d.1/24 dev eth0; ip route add default via 10.0.%1$d.254"
-                                    .formatted(port));
+                    .run("ip address add 10.0.%1$d.1/24 dev eth0; ip route add default via 10.0.%1$d.254"
+                            .formatted(port));
             router.run("ip address add 10.0.%1$d.254/24 dev eth%1$d".formatted(port));
         }
         serve(first, "web1");
@@ -227,32 +218,26 @@ class GuidesTest {
     /** Connects a server to the router's port of the same number, from 1, and returns it. */
     private SystemdHost plugIn(int port) {
         SystemdHost server = servers.get(port - 1);
-        Command.run(
-                "ip link add eth0 netns %d type veth peer name eth%d netns %d"
-                        .formatted(server.pid(), port, router.pid())
-                        .split(" ", -1));
+        Command.run("ip link add eth0 netns %d type veth peer name eth%d netns %d"
+                .formatted(server.pid(), port, router.pid())
+                .split(" ", -1));
         server.run("ip link set eth0 up");
         router.run("ip link set eth%d up".formatted(port));
         return server;
     }
 
     private static void installUnit(SystemdHost host, String name) {
-        host.run(
-                "cp /lib/systemd/system/%s.service /etc/systemd/system; systemctl daemon-reload"
-                        .formatted(name));
+        host.run("cp /lib/systemd/system/%s.service /etc/systemd/system; systemctl daemon-reload".formatted(name));
     }
 
     /** Starts a web server on port 8080. */
     private static void serve(SystemdHost host, String answer) {
-        host.write(
-                "/run/app.cfg",
-                """
+        host.write("/run/app.cfg", """
                 frontend app
                     mode http
                     bind :8080
                     http-request return content-type text/plain string %s
-                """
-                        .formatted(answer));
+                """.formatted(answer));
         host.run("systemd-run haproxy -n 100 -f /run/app.cfg");
     }
 
@@ -262,8 +247,7 @@ class GuidesTest {
 
     private static void awaitWorkers(SystemdHost host, String queues) {
         host.awaitSuccess(
-                "test \"$(systemctl --state=active | grep -Po '^ *worker@\\K\\w+' | xargs)\" = '%s'"
-                        .formatted(queues));
+                "test \"$(systemctl --state=active | grep -Po '^ *worker@\\K\\w+' | xargs)\" = '%s'".formatted(queues));
     }
 
     private void awaitHealthy() {
@@ -271,8 +255,7 @@ class GuidesTest {
     }
 
     private void awaitBalancer(String id) {
-        router.awaitSuccess(
-                "curl -fsSI -m 2 %s | grep 'x-balancer: %s'".formatted(SHARED_ADDRESS, id));
+        router.awaitSuccess("curl -fsSI -m 2 %s | grep 'x-balancer: %s'".formatted(SHARED_ADDRESS, id));
     }
 
     private void awaitRoutedTo(String id) {

@@ -20,22 +20,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NeedsNamespaces
 class HealthTest {
     private static final List<String> HOSTS = List.of("flip", "flip1", "flip2");
-    private static final Map<Trouble, String> REASONS =
-            Map.of(
-                    Trouble.STOPPED,
-                    "http http://127.0.0.1/: Connection refused",
-                    Trouble.KILLED,
-                    "http http://127.0.0.1/: Connection refused",
-                    Trouble.HUNG,
-                    "http http://127.0.0.1/: no answer within 500 ms",
-                    Trouble.CABLE,
-                    "flip has no carrier on interface eth0",
-                    Trouble.GATEWAY,
-                    "ping 10.90.0.254: no answer");
+    private static final Map<Trouble, String> REASONS = Map.of(
+            Trouble.STOPPED,
+            "http http://127.0.0.1/: Connection refused",
+            Trouble.KILLED,
+            "http http://127.0.0.1/: Connection refused",
+            Trouble.HUNG,
+            "http http://127.0.0.1/: no answer within 500 ms",
+            Trouble.CABLE,
+            "flip has no carrier on interface eth0",
+            Trouble.GATEWAY,
+            "ping 10.90.0.254: no answer");
 
     /** Plugin that holds a datum as a folder, named after server and datum. */
-    private static final String MARKS =
-            """
+    private static final String MARKS = """
         import java.io.File;
         import java.util.*;
         public class Marks implements flip.plugin.Plugin.Driver {
@@ -54,15 +52,13 @@ class HealthTest {
         }
         """;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void eachFaultMovesTheAddressUntilNoServerIsFit() {
         long begun = System.nanoTime();
-        fixture.cluster(
-                        HOSTS,
-                        List.of(ClusterExtension.FIRST),
-                        hosts -> WebServers.file(hosts, Duration.ofMillis(500)))
+        fixture.cluster(HOSTS, List.of(ClusterExtension.FIRST), hosts -> WebServers.file(hosts, Duration.ofMillis(500)))
                 .with("ip", "{'failback': 'manual'}");
         WebServers web = new WebServers(fixture.lab());
         fixture.agents().startAll();
@@ -74,21 +70,17 @@ class HealthTest {
         for (Trouble trouble : Trouble.values()) {
             web.cause(trouble, order.get(0));
             web.awaitAnswer(order.get(1));
-            fixture.awaitProblem(
-                    "flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
+            fixture.awaitProblem("flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
             assertThat(fixture.ask("flip2", "explain", "ip", ClusterExtension.FIRST))
                     .contains(REASONS.get(trouble));
             assertThat(fixture.ask(order.get(1), "events", "--details"))
                     .containsSubsequence(
                             order.get(0) + " is unfit for ip: " + REASONS.get(trouble),
-                            "from %1$s to %2$s, because %1$s is unfit"
-                                    .formatted(order.get(0), order.get(1)),
+                            "from %1$s to %2$s, because %1$s is unfit".formatted(order.get(0), order.get(1)),
                             "alive of ip/192.168.0.1 took");
             web.mend(trouble, order.get(0));
             fixture.awaitStatus(
-                    "flip2",
-                    status ->
-                            status.problems().stream().allMatch(it -> it.contains("is held back")));
+                    "flip2", status -> status.problems().stream().allMatch(it -> it.contains("is held back")));
             Collections.reverse(order);
         }
         web.cause(Trouble.KILLED, "flip1");
@@ -104,22 +96,16 @@ class HealthTest {
     @Test
     void aCrashIsFencedEverybodyIsToldAndTheFailbackWaits() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
-        String hook =
-                fixture.script(
-                        "hook",
-                        "#!/bin/sh\necho \"$1 from $FLIP_PREVIOUS_OWNER to $FLIP_OWNER.\"\n",
-                        "rwxr-xr-x");
-        file.with(
-                "ip", "{'failback': 'manual', 'fence': '%1$s', 'change': '%1$s'}".formatted(hook));
+        String hook = fixture.script(
+                "hook", "#!/bin/sh\necho \"$1 from $FLIP_PREVIOUS_OWNER to $FLIP_OWNER.\"\n", "rwxr-xr-x");
+        file.with("ip", "{'failback': 'manual', 'fence': '%1$s', 'change': '%1$s'}".formatted(hook));
         fixture.agents().startAll();
         fixture.awaitAllUp();
 
         fixture.crash("flip1");
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         fixture.bootAndStart("flip1");
-        fixture.awaitStatus(
-                "flip1",
-                status -> status.warnings().toString().contains("flip1 waits for the failback"));
+        fixture.awaitStatus("flip1", status -> status.warnings().toString().contains("flip1 waits for the failback"));
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         fixture.ask("flip1", "failback");
 
@@ -131,35 +117,26 @@ class HealthTest {
                         "alive of ip/192.168.0.1",
                         "change says: 192.168.0.1 from flip1 to flip.");
         assertThat(fixture.ask("flip1", "events", "--details", "--json"))
-                .containsSubsequence(
-                        "the agent starts",
-                        "the agent starts",
-                        "change says: 192.168.0.1 from  to flip.");
+                .containsSubsequence("the agent starts", "the agent starts", "change says: 192.168.0.1 from  to flip.");
     }
 
     @Test
     void aDatumWhoseCheckFailsTwiceGoesElsewhere() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
-        file.with(
-                "ip",
-                "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]']}");
+        file.with("ip", "{'check_interval': 200, 'check': ['/bin/sh', '-c', 'echo gone; [ $FLIP_SERVER = flip ]']}");
 
         fixture.agents().startAll();
 
         fixture.awaitProblem("flip2", "is not given to flip1, because it failed there");
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         assertThat(fixture.ask("flip1", "events", "--details"))
-                .containsSubsequence(
-                        "gone (exit code 1); it is started again",
-                        "gone (exit code 1); another server");
+                .containsSubsequence("gone (exit code 1); it is started again", "gone (exit code 1); another server");
     }
 
     @Test
     void aCheckThatPrintsWithoutEndHasFailed() {
         fixture.documented(Timings.TOLERANT)
-                .with(
-                        "ip",
-                        "{'health': [{'command': '/usr/bin/yes y', 'timeout': 1000, 'then': 'avoid'}]}");
+                .with("ip", "{'health': [{'command': '/usr/bin/yes y', 'timeout': 1000, 'then': 'avoid'}]}");
 
         fixture.agents().startAll();
 
@@ -171,15 +148,12 @@ class HealthTest {
     void checksThatHangForkOrPrintWithoutEndHoldUpNothingElse() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         Path trouble = fixture.agents().folder().resolve("trouble");
-        file.with(
-                "ip",
-                """
+        file.with("ip", """
                 {'health': [
                 {'command': ['/bin/sh', '-c', 'sleep 600 & sleep 600'], 'interval': '5 min'},
                 {'command': '/usr/bin/yes y', 'timeout': 100, 'then': 'avoid'},
                 {'file': '%s', 'exists': false, 'interval': 200}]}
-                """
-                        .formatted(trouble));
+                """.formatted(trouble));
         fixture.agents().startAll();
         fixture.awaitAllUp();
 
@@ -194,8 +168,7 @@ class HealthTest {
         fixture.documented(Timings.TOLERANT).driver("plugin/marks").policy("stop");
         Path folder = fixture.agents().folder();
         Files.writeString(folder.resolve("Marks.java"), MARKS.formatted(folder));
-        build(
-                """
+        build("""
                 mkdir -p build/META-INF/services plugins
                 echo Marks >build/META-INF/services/flip.plugin.Plugin
                 javac -cp /usr/lib/flip/lib/flip.jar -d build Marks.java
@@ -221,8 +194,7 @@ class HealthTest {
                 "sh",
                 "-ec",
                 "PATH=%s/bin:$PATH; cd %s; cp -r %s/examples .\n"
-                                .formatted(
-                                        System.getProperty("java.home"), folder, Repository.root())
+                                .formatted(System.getProperty("java.home"), folder, Repository.root())
                         + commands.replace("/usr/lib/flip/lib", Repository.root() + "/agent/target")
                                 .replace("/etc/flip", folder.toString()));
     }
@@ -230,24 +202,17 @@ class HealthTest {
     @Test
     void theExamplePluginIsBuiltAsDocumentedAndKeepsDataAway() throws IOException {
         fixture.documented(Timings.TOLERANT).with("ip", "{'health': [{'plugin': 'free_space'}]}");
-        build(
-                Files.readString(Repository.root().resolve("docs/reference/plugins.md"))
-                        .split("```(sh)?", 3)[1]);
+        build(Files.readString(Repository.root().resolve("docs/reference/plugins.md"))
+                .split("```(sh)?", 3)[1]);
 
         Daemon fit = fixture.agents().start("flip");
         fixture.agents().start("flip2");
-        fixture.agents()
-                .startAfter(
-                        "flip1", "export FLIP_JAVA_OPTIONS=-Dfree_space.megabytes=999999999999");
+        fixture.agents().startAfter("flip1", "export FLIP_JAVA_OPTIONS=-Dfree_space.megabytes=999999999999");
 
         fixture.awaitProblem("flip2", "flip1 is unfit for ip: plugin free_space: only");
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
-        assertThat(
-                        fit.awaitLine(
-                                Pattern.compile("free_space: 192.168.0.1 is here"),
-                                ClusterExtension.TIMEOUT))
+        assertThat(fit.awaitLine(Pattern.compile("free_space: 192.168.0.1 is here"), ClusterExtension.TIMEOUT))
                 .isTrue();
-        assertThat(fit.lines())
-                .anyMatch(it -> it.matches("free_space: 192.168.0.1 goes from .* to .flip."));
+        assertThat(fit.lines()).anyMatch(it -> it.matches("free_space: 192.168.0.1 goes from .* to .flip."));
     }
 }

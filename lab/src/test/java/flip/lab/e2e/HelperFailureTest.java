@@ -22,7 +22,8 @@ class HelperFailureTest {
     private static final String HANGS = "read -r never; exit 1";
     private static final String FAILS = "exit 1";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void anAgentThatIsCutOffReleasesBeforeTheTakeover() throws IOException {
@@ -30,9 +31,7 @@ class HelperFailureTest {
         long killed = System.nanoTime();
 
         fixture.segment()
-                .cut(
-                        List.of(fixture.host("flip1")),
-                        fixture.lab().hosts().others(fixture.host("flip1")));
+                .cut(List.of(fixture.host("flip1")), fixture.lab().hosts().others(fixture.host("flip1")));
         helper.destroyForcibly();
 
         assertMovedSince(killed);
@@ -52,11 +51,10 @@ class HelperFailureTest {
     @Test
     @Tag("long")
     void theAgentRemovesTheLinkOfAVirtualMac() throws IOException {
-        ProcessHandle helper =
-                startWithSuccessorThat(
-                        HANGS,
-                        "{'data': [{'id': '%s', 'prefer': 'flip1', 'config': {'mac': '%s'}}, {'id': '%s', 'prefer': 'flip'}]}"
-                                .formatted(FIRST, VirtualMacTest.MAC, ClusterExtension.SECOND));
+        ProcessHandle helper = startWithSuccessorThat(
+                HANGS,
+                "{'data': [{'id': '%s', 'prefer': 'flip1', 'config': {'mac': '%s'}}, {'id': '%s', 'prefer': 'flip'}]}"
+                        .formatted(FIRST, VirtualMacTest.MAC, ClusterExtension.SECOND));
         long killed = System.nanoTime();
 
         helper.destroyForcibly();
@@ -82,27 +80,21 @@ class HelperFailureTest {
     @Tag("long")
     void aBrokenWatchGetsAProcessOfItsOwnAndTheDriverGoesOn(String fault) throws IOException {
         Path target = Repository.root().resolve("agent/target");
-        ProcessHandle helper =
-                start(
-                        "FAULT=helper.BrokenWatch exec \"$FLIP_JAVA\" -cp \"$FLIP_JAR\":"
-                                + target
-                                + "/test-classes flip.agent.helper.FaultyHelper driver \"$1\"",
-                        FAILS,
-                        "{}");
+        ProcessHandle helper = start(
+                "FAULT=helper.BrokenWatch exec \"$FLIP_JAVA\" -cp \"$FLIP_JAR\":"
+                        + target
+                        + "/test-classes flip.agent.helper.FaultyHelper driver \"$1\"",
+                FAILS,
+                "{}");
         Daemon agent = fixture.agents().agent("flip1");
-        assertThat(
-                        agent.awaitLine(
-                                Pattern.compile("ip_watch, process " + helper.pid() + ","),
-                                TIMEOUT))
+        assertThat(agent.awaitLine(Pattern.compile("ip_watch, process " + helper.pid() + ","), TIMEOUT))
                 .isTrue();
         long broken = System.nanoTime();
 
         Files.createFile(fixture.agents().dataDir("flip1").resolve(fault));
 
-        assertThat(
-                        agent.awaitLine(
-                                Pattern.compile("ip_watch, process (?!" + helper.pid() + ",)"),
-                                TIMEOUT.multipliedBy(2)))
+        assertThat(agent.awaitLine(
+                        Pattern.compile("ip_watch, process (?!" + helper.pid() + ",)"), TIMEOUT.multipliedBy(2)))
                 .isTrue();
         assertThat(helper.isAlive()).isTrue();
         assertThat(fixture.lab().timeline().since(broken)).isEmpty();
@@ -113,8 +105,7 @@ class HelperFailureTest {
         return startWithSuccessorThat(commands, "{}");
     }
 
-    private ProcessHandle startWithSuccessorThat(String commands, String systemKeys)
-            throws IOException {
+    private ProcessHandle startWithSuccessorThat(String commands, String systemKeys) throws IOException {
 
         return start("exec \"$FLIP_HOME/bin/flip\" helper driver \"$1\"", commands, systemKeys);
     }

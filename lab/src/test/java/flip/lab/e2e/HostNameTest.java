@@ -14,10 +14,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Names and addresses of the hosts themselves, which may mean loopback, or go. */
 @NeedsNamespaces
 class HostNameTest {
-    private static final Pattern GONE =
-            Pattern.compile("the address on which this agent listens is gone");
+    private static final Pattern GONE = Pattern.compile("the address on which this agent listens is gone");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** The installer of Debian writes such a line. */
     @Test
@@ -35,9 +35,7 @@ class HostNameTest {
         fixture.awaitTable(ALL_UP);
     }
 
-    /**
-     * The others keep no room for packets from another address, so a flood would crowd them out.
-     */
+    /** The others keep no room for packets from another address, so a flood would crowd them out. */
     @Test
     void aServerWithANameSendsFromItsAddressWhateverItsRoutesPrefer() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
@@ -48,9 +46,7 @@ class HostNameTest {
         host.ip("route", "replace", Hosts.NET + "0/24", "dev", Host.INTERFACE, "src", second);
         host.run(
                 "nft",
-                "add table ip t { chain c { type filter hook output priority 0; ip saddr "
-                        + second
-                        + " drop; }; }");
+                "add table ip t { chain c { type filter hook output priority 0; ip saddr " + second + " drop; }; }");
         String hosts = fixture.script("hosts", hostsOf("none"), "rw-r--r--");
 
         for (String server : file.serverIds()) {
@@ -93,10 +89,7 @@ class HostNameTest {
         assertThat(fixture.agents().agent("flip1").awaitLine(GONE, TIMEOUT)).isTrue();
         fixture.awaitStatus(
                 "flip1",
-                status ->
-                        status.problems()
-                                .toString()
-                                .contains(flip1.ip() + ", on which this agent listens, is gone"));
+                status -> status.problems().toString().contains(flip1.ip() + ", on which this agent listens, is gone"));
 
         flip1.namespace().ip("addr", "add", own, "dev", Host.INTERFACE);
         fixture.awaitTable(ALL_UP);

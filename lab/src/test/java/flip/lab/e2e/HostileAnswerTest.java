@@ -12,19 +12,20 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NeedsNamespaces
 class HostileAnswerTest {
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aCertificateThatFillsAnyHeapOnlyFailsTheCheck() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
-        String check = "[{\"http\": \"https://%s/\"}]".formatted(fixture.host("flip2").ip());
+        String check =
+                "[{\"http\": \"https://%s/\"}]".formatted(fixture.host("flip2").ip());
         file.system(ClusterFile.SYSTEM).add("health", JsonParser.parseString(check));
-        Daemon target =
-                Daemon.start(
-                        fixture.host("flip2"),
-                        JavaCommand.of(HostileTlsServer.class),
-                        Map.of(),
-                        fixture.agents().folder().resolve("target.log"));
+        Daemon target = Daemon.start(
+                fixture.host("flip2"),
+                JavaCommand.of(HostileTlsServer.class),
+                Map.of(),
+                fixture.agents().folder().resolve("target.log"));
 
         fixture.agents().startAll();
 

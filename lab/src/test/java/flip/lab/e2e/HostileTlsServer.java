@@ -12,9 +12,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Program that answers each connection with the start of a handshake of TLS 1.2. A name in its
- * certificate has 8,140 sets of indefinite length. Java 17 keeps a copy of the remaining bytes for
- * each: 130 MB.
+ * Program that answers each connection with the start of a handshake of TLS 1.2. A name in its certificate has 8,140
+ * sets of indefinite length. Java 17 keeps a copy of the remaining bytes for each: 130 MB.
  */
 final class HostileTlsServer {
     private static final int MAX_RECORD_BYTES = 16_000;
@@ -48,20 +47,11 @@ final class HostileTlsServer {
     /** The messages ServerHello and Certificate. */
     private static byte[] records() {
         byte[] hello = hex("0303" + "01".repeat(32) + "00c02f000005ff01000100");
-        byte[] handshake =
-                concat(
-                        hex("02"),
-                        sized24(hello),
-                        hex("0b"),
-                        sized24(sized24(sized24(certificate()))));
+        byte[] handshake = concat(hex("02"), sized24(hello), hex("0b"), sized24(sized24(sized24(certificate()))));
         byte[] records = {};
         for (int from = 0; from < handshake.length; from += MAX_RECORD_BYTES) {
             int to = Math.min(handshake.length, from + MAX_RECORD_BYTES);
-            records =
-                    concat(
-                            records,
-                            hex("160303"),
-                            sized16(Arrays.copyOfRange(handshake, from, to)));
+            records = concat(records, hex("160303"), sized16(Arrays.copyOfRange(handshake, from, to)));
         }
         return records;
     }
@@ -72,19 +62,17 @@ final class HostileTlsServer {
         byte[] name = hex("300c310a300806035504030c0178");
         byte[] time = der(UTC_TIME, "200101000000Z".getBytes(US_ASCII));
         byte[] key = hex("300a300406022a0303020000");
-        byte[] sets =
-                der(SEQUENCE, der(DIRECTORY_NAME, der(SEQUENCE, hex("31800000".repeat(8140)))));
+        byte[] sets = der(SEQUENCE, der(DIRECTORY_NAME, der(SEQUENCE, hex("31800000".repeat(8140)))));
         byte[] subjectAltName = der(SEQUENCE, hex("0603551d11"), der(OCTET_STRING, sets));
-        byte[] signed =
-                der(
-                        SEQUENCE,
-                        versionAndSerial,
-                        algorithm,
-                        name,
-                        der(SEQUENCE, time, time),
-                        name,
-                        key,
-                        der(EXTENSIONS, der(SEQUENCE, subjectAltName)));
+        byte[] signed = der(
+                SEQUENCE,
+                versionAndSerial,
+                algorithm,
+                name,
+                der(SEQUENCE, time, time),
+                name,
+                key,
+                der(EXTENSIONS, der(SEQUENCE, subjectAltName)));
         return der(SEQUENCE, signed, algorithm, hex("03020000"));
     }
 

@@ -14,12 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * ip_up and ip_down on hosts without {@code ip}. The ifconfig of this test shows a listing, and
- * writes down what it is asked to do in the words of each system.
+ * ip_up and ip_down on hosts without {@code ip}. The ifconfig of this test shows a listing, and writes down what it is
+ * asked to do in the words of each system.
  */
 class IfconfigScriptsTest {
-    private static final String NET_TOOLS =
-            """
+    private static final String NET_TOOLS = """
             eth0: flags=4163<UP,BROADCAST,RUNNING,MULTICAST>  mtu 1500
                     inet 10.0.0.2  netmask 255.255.255.0  broadcast 10.0.0.255
                     inet6 fe80::1  prefixlen 64  scopeid 0x20<link>
@@ -28,8 +27,7 @@ class IfconfigScriptsTest {
                     inet 127.0.0.1  netmask 255.0.0.0
             """;
 
-    private static final String BSD =
-            """
+    private static final String BSD = """
             em0: flags=8863<UP,BROADCAST,SMART,RUNNING,SIMPLEX,MULTICAST> mtu 1500
             \tether 02:00:00:00:00:01
             \tinet 10.0.0.2 netmask 0xffffff00 broadcast 10.0.0.255
@@ -38,8 +36,7 @@ class IfconfigScriptsTest {
             \tinet 127.0.0.1 netmask 0xff000000
             """;
 
-    private static final String ILLUMOS =
-            """
+    private static final String ILLUMOS = """
             lo0: flags=2001000849<UP,LOOPBACK,RUNNING,MULTICAST,IPv4,VIRTUAL> mtu 8232 index 1
                     inet 127.0.0.1 netmask ff000000
             net0: flags=1000843<UP,BROADCAST,RUNNING,MULTICAST,IPv4> mtu 1500 index 2
@@ -69,10 +66,7 @@ class IfconfigScriptsTest {
 
     @Test
     void netToolsReleaseTheAliasThatHasIt() throws IOException {
-        host(
-                "Linux",
-                NET_TOOLS
-                        + """
+        host("Linux", NET_TOOLS + """
                         eth0:7: flags=4163<UP,BROADCAST,RUNNING,MULTICAST>  mtu 1500
                                 inet 10.0.0.9  netmask 255.255.255.255  broadcast 0.0.0.0
                         """);
@@ -96,9 +90,7 @@ class IfconfigScriptsTest {
 
     @Test
     void busyboxSaysTheSameInOtherWords() throws IOException {
-        host(
-                "Linux",
-                """
+        host("Linux", """
                 net9      Link encap:Ethernet  HWaddr 02:00:00:00:00:01
                           inet addr:10.0.0.9  Bcast:10.0.0.255  Mask:255.255.255.0
                           inet6 addr: 2001:db8::9/64 Scope:Global
@@ -112,13 +104,11 @@ class IfconfigScriptsTest {
         // prevent that on.
         assertThat(down.exitCode()).isZero();
         assertThat(down.output())
-                .isEqualTo(
-                        "ip_down: other addresses of the subnet of 10.0.0.9 may have left net9 with"
-                                + " it: set net.ipv4.conf.net9.promote_secondaries to 1\n");
+                .isEqualTo("ip_down: other addresses of the subnet of 10.0.0.9 may have left net9 with"
+                        + " it: set net.ipv4.conf.net9.promote_secondaries to 1\n");
 
         assertThat(tools.calls())
-                .containsExactly(
-                        "net9 del 2001:DB8:0::9/64", "net9 add 2001:DB8:0::9/128", "net9 0.0.0.0");
+                .containsExactly("net9 del 2001:DB8:0::9/64", "net9 add 2001:DB8:0::9/128", "net9 0.0.0.0");
     }
 
     @Test
@@ -127,8 +117,7 @@ class IfconfigScriptsTest {
 
         assertSilent(run("ip_up.sh", "192.168.0.1", "lo0"));
 
-        assertThat(tools.calls())
-                .containsExactly("lo:c0a80001 192.168.0.1 netmask 255.255.255.255 up");
+        assertThat(tools.calls()).containsExactly("lo:c0a80001 192.168.0.1 netmask 255.255.255.255 up");
     }
 
     @ParameterizedTest
@@ -169,24 +158,19 @@ class IfconfigScriptsTest {
         assertSilent(run("ip_up.sh", "10.0.0.9", "em0"));
 
         assertThat(tools.calls())
-                .containsExactly(
-                        "em0 inet 10.0.0.9 -alias",
-                        "em0 inet 10.0.0.9 netmask 255.255.255.255 alias");
+                .containsExactly("em0 inet 10.0.0.9 -alias", "em0 inet 10.0.0.9 netmask 255.255.255.255 alias");
     }
 
     @Test
     void theBsdsRelease() throws IOException {
         host(
                 "FreeBSD",
-                BSD.replace(
-                        "lo0:",
-                        "\tinet 10.0.0.9 netmask 0xffffffff\n\tinet6 2001:db8::9 prefixlen 128\nlo0:"));
+                BSD.replace("lo0:", "\tinet 10.0.0.9 netmask 0xffffffff\n\tinet6 2001:db8::9 prefixlen 128\nlo0:"));
 
         assertSilent(run("ip_down.sh", "10.0.0.9", "em0"));
         assertSilent(run("ip_down.sh", "2001:db8::9", "em0"));
 
-        assertThat(tools.calls())
-                .containsExactly("em0 inet 10.0.0.9 -alias", "em0 inet6 2001:db8::9 -alias");
+        assertThat(tools.calls()).containsExactly("em0 inet 10.0.0.9 -alias", "em0 inet6 2001:db8::9 -alias");
     }
 
     @Test
@@ -195,10 +179,7 @@ class IfconfigScriptsTest {
         assertSilent(run("ip_up.sh", "10.0.0.9", "net0"));
         assertSilent(run("ip_up.sh", "2001:db8::9/64", "net0"));
 
-        host(
-                "SunOS",
-                ILLUMOS
-                        + """
+        host("SunOS", ILLUMOS + """
                         net0:1: flags=1000843<UP,BROADCAST,RUNNING,MULTICAST,IPv4> mtu 1500 index 2
                                 inet 10.0.0.9 netmask ffffffff broadcast 10.0.0.9
                         net0:2: flags=20002080841<UP,RUNNING,MULTICAST,IPv6> mtu 1500 index 2
@@ -235,10 +216,9 @@ class IfconfigScriptsTest {
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
-                .isEqualTo(
-                        "ip_down: cannot look at the interface \"em7\", and "
-                                + address
-                                + " is on em0: remove it there by hand\n");
+                .isEqualTo("ip_down: cannot look at the interface \"em7\", and "
+                        + address
+                        + " is on em0: remove it there by hand\n");
         assertThat(tools.calls()).isEmpty();
     }
 
@@ -250,9 +230,8 @@ class IfconfigScriptsTest {
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
-                .isEqualTo(
-                        "ip_up: this host has no interface \"em7\": correct \"interface\" in the"
-                                + " config (or for this server alone, in servers.ID.config)\n");
+                .isEqualTo("ip_up: this host has no interface \"em7\": correct \"interface\" in the"
+                        + " config (or for this server alone, in servers.ID.config)\n");
     }
 
     @ParameterizedTest
@@ -267,8 +246,7 @@ class IfconfigScriptsTest {
         CommandResult ran = run(script, datum, "em0");
 
         assertThat(ran.exitCode()).isEqualTo(1);
-        assertThat(ran.output())
-                .isEqualTo(what + ": ifconfig: permission denied; run the agent as root\n");
+        assertThat(ran.output()).isEqualTo(what + ": ifconfig: permission denied; run the agent as root\n");
     }
 
     @Test
@@ -278,8 +256,7 @@ class IfconfigScriptsTest {
 
         assertSilent(run("ip_up.sh", "10.0.0.9", "lo"));
 
-        assertThat(tools.calls())
-                .containsExactly("lo:0a000009 10.0.0.9 netmask 255.255.255.255 up");
+        assertThat(tools.calls()).containsExactly("lo:0a000009 10.0.0.9 netmask 255.255.255.255 up");
     }
 
     @Test
@@ -290,14 +267,13 @@ class IfconfigScriptsTest {
 
         assertThat(ran.exitCode()).isEqualTo(1);
         assertThat(ran.output())
-                .isEqualTo(
-                        "ip_up: cannot list the addresses of lo: \"ip -j\" said: ip: invalid option"
-                                + " -- 'j'; install iproute2\n");
+                .isEqualTo("ip_up: cannot list the addresses of lo: \"ip -j\" said: ip: invalid option"
+                        + " -- 'j'; install iproute2\n");
     }
 
     /**
-     * Makes a host of that system. Outside Linux, ifconfig announces by itself. On Linux no tool
-     * here can, and that is reported once.
+     * Makes a host of that system. Outside Linux, ifconfig announces by itself. On Linux no tool here can, and that is
+     * reported once.
      */
     private void host(String system, String listing) throws IOException {
         Files.writeString(tools.folder().resolve("listing"), listing);
@@ -321,10 +297,7 @@ class IfconfigScriptsTest {
     private CommandResult run(String script, String datum, String device) throws IOException {
         return CommandResult.command(
                 Map.of("PATH", tools.folder().toString()),
-                List.of(
-                        TwoHosts.script(script).toString(),
-                        datum,
-                        "{\"interface\":\"%s\"}".formatted(device)));
+                List.of(TwoHosts.script(script).toString(), datum, "{\"interface\":\"%s\"}".formatted(device)));
     }
 
     private static void assertSilent(CommandResult ran) {

@@ -22,25 +22,27 @@ class ImportTest {
     private static final List<String> PAIR = List.of("10.8.99.149", "10.8.3.196");
     private static final List<String> HOSTS = List.of("node1", "node2", "arbiter");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
-    @TempDir private Path folder;
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    @TempDir
+    private Path folder;
 
     /** Imports a file for two routers and an arbiter, and returns the notes. */
     static String runImport(String program, Path file, Path out) {
-        Command.Result result =
-                Command.attempt(
-                        "",
-                        ClusterExtension.TIMEOUT,
-                        Repository.launcher().toString(),
-                        "import",
-                        program,
-                        file.toString(),
-                        "node1=10.90.0.1",
-                        "node2=10.90.0.2",
-                        "--arbiter",
-                        "arbiter=10.90.0.3",
-                        "-o",
-                        out.toString());
+        Command.Result result = Command.attempt(
+                "",
+                ClusterExtension.TIMEOUT,
+                Repository.launcher().toString(),
+                "import",
+                program,
+                file.toString(),
+                "node1=10.90.0.1",
+                "node2=10.90.0.2",
+                "--arbiter",
+                "arbiter=10.90.0.3",
+                "-o",
+                out.toString());
         assertThat(out).as(result.output()).exists();
         return result.output();
     }
@@ -50,12 +52,10 @@ class ImportTest {
         return fixture.agents().startAfter(host, "export RUNTIME_DIRECTORY='" + folder + "'");
     }
 
-    private ClusterFile imported(String program, Path file, List<String> addresses)
-            throws IOException {
+    private ClusterFile imported(String program, Path file, List<String> addresses) throws IOException {
         Path out = folder.resolve("flip.json");
         runImport(program, file, out);
-        ClusterFile written =
-                ClusterFile.of(Files.readString(out)).withScripts(folder.resolve("scripts"));
+        ClusterFile written = ClusterFile.of(Files.readString(out)).withScripts(folder.resolve("scripts"));
         return fixture.cluster(HOSTS, addresses, hosts -> written);
     }
 
@@ -66,41 +66,16 @@ class ImportTest {
                 Repository.root().resolve("lab/src/test/resources/vippy-documented.json"),
                 List.of(ALONE, PREFERRED, PAIR.get(0), PAIR.get(1)));
         HOSTS.forEach(
-                it ->
-                        fixture.host(it)
-                                .namespace()
-                                .ip(
-                                        "link",
-                                        "property",
-                                        "add",
-                                        "dev",
-                                        "eth0",
-                                        "altname",
-                                        "e1000g0"));
+                it -> fixture.host(it).namespace().ip("link", "property", "add", "dev", "eth0", "altname", "e1000g0"));
         Host listed = neighbour("listed", 201, "10.8.3.5");
         Host known = neighbour("known", 202, "10.8.3.100");
         Host stranger = neighbour("stranger", 203, "10.8.3.101");
         fixture.host("node2")
                 .namespace()
-                .ip(
-                        "neighbour",
-                        "add",
-                        "10.8.3.100",
-                        "lladdr",
-                        RivalHost.hardware(known),
-                        "dev",
-                        "eth0");
+                .ip("neighbour", "add", "10.8.3.100", "lladdr", RivalHost.hardware(known), "dev", "eth0");
         fixture.agents().startAll();
         Map<String, String> home =
-                Map.of(
-                        ALONE,
-                        "node1",
-                        PREFERRED,
-                        "node2",
-                        PAIR.get(0),
-                        "node2",
-                        PAIR.get(1),
-                        "node2");
+                Map.of(ALONE, "node1", PREFERRED, "node2", PAIR.get(0), "node2", PAIR.get(1), "node2");
         fixture.awaitTable(home);
         fixture.awaitStatus("node1", status -> status.problems().isEmpty());
         await().atMost(ClusterExtension.TIMEOUT)
@@ -113,17 +88,13 @@ class ImportTest {
                 .as("stale, less one interval")
                 .isGreaterThan(Duration.ofMillis(4500));
         await().atMost(ClusterExtension.TIMEOUT)
-                .until(
-                        () ->
-                                knows(listed, PAIR.get(1), "node1")
-                                        && knows(known, PAIR.get(1), "node1"));
+                .until(() -> knows(listed, PAIR.get(1), "node1") && knows(known, PAIR.get(1), "node1"));
         assertThat(knows(stranger, PAIR.get(1), "node1")).isFalse();
 
         fixture.bootAndStart("node2");
         fixture.awaitTable(home);
-        assertThat(
-                        Duration.ofNanos(
-                                System.nanoTime() - fixture.agents().agent("node2").startedAt()))
+        assertThat(Duration.ofNanos(
+                        System.nanoTime() - fixture.agents().agent("node2").startedAt()))
                 .as("mature")
                 .isGreaterThan(Duration.ofSeconds(5));
     }
@@ -132,24 +103,17 @@ class ImportTest {
     private Host neighbour(String name, int number, String address) {
         Host host = fixture.lab().hosts().visitor(name, number);
         host.namespace().ip("address", "add", address + "/16", "dev", "eth0");
-        host.namespace()
-                .run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/drop_gratuitous_arp");
+        host.namespace().run("sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/drop_gratuitous_arp");
         return host;
     }
 
     private boolean knows(Host neighbour, String address, String owner) {
-        return neighbour
-                .namespace()
-                .ip("neighbour", "show", address)
-                .contains(RivalHost.hardware(fixture.host(owner)));
+        return neighbour.namespace().ip("neighbour", "show", address).contains(RivalHost.hardware(fixture.host(owner)));
     }
 
     @Test
     void aSyncGroupOfKeepalivedFollowsItsTrackedScriptAndInterface() throws IOException {
-        Path file =
-                Files.writeString(
-                        folder.resolve("keepalived.conf"),
-                        """
+        Path file = Files.writeString(folder.resolve("keepalived.conf"), """
         vrrp_script well {
             script "sh -c 'test ! -e %1$s/$FLIP_SERVER'"
         }
@@ -169,11 +133,8 @@ class ImportTest {
             interface eth0
             virtual_ipaddress { fd00:90::51/64 }
         }
-        """
-                                .formatted(folder));
-        imported("keepalived", file, List.of(ClusterExtension.FIRST))
-                .json()
-                .addProperty("mature", 0);
+        """.formatted(folder));
+        imported("keepalived", file, List.of(ClusterExtension.FIRST)).json().addProperty("mature", 0);
         fixture.segment().secondNetwork(fixture.lab().hosts().servers());
         HOSTS.forEach(it -> start(fixture, it, folder));
         awaitBothOn("node1");
@@ -185,17 +146,15 @@ class ImportTest {
         fixture.host("node1").namespace().ip("link", "set", "eth1", "down");
         awaitBothOn("node2");
 
-        assertThat(fixture.ask("node2", "events", "--details"))
-                .contains("interface eth1: it has no carrier");
+        assertThat(fixture.ask("node2", "events", "--details")).contains("interface eth1: it has no carrier");
         await().atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(Files.readAllLines(folder.resolve("node1.log")))
-                                        .containsSubsequence("master", "fault", "master", "fault"));
+                .untilAsserted(() -> assertThat(Files.readAllLines(folder.resolve("node1.log")))
+                        .containsSubsequence("master", "fault", "master", "fault"));
     }
 
     private void awaitBothOn(String host) {
         fixture.awaitTable(Map.of(ClusterExtension.FIRST, host));
-        fixture.awaitStatus(host, status -> status.here("both", "fd00:90::51/64").equals("alive"));
+        fixture.awaitStatus(
+                host, status -> status.here("both", "fd00:90::51/64").equals("alive"));
     }
 }

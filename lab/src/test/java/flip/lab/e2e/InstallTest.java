@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 class InstallTest {
     private static final Path UNIT = Repository.root().resolve("packaging/flip.service");
 
-    @TempDir Path root;
+    @TempDir
+    Path root;
 
     @BeforeEach
     void unpack() {
@@ -31,9 +32,7 @@ class InstallTest {
         Path file = root.resolve("etc/flip/flip.json");
         assertThat(file).doesNotExist();
 
-        flip(
-                "init a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.50 --interface eth0 -o "
-                        + file);
+        flip("init a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.50 --interface eth0 -o " + file);
 
         assertThat(flip("validate --strict " + file)).doesNotContain("warning");
         assertThat(root.resolve("usr/share/flip/scripts/ip_up.sh")).isExecutable();
@@ -44,7 +43,8 @@ class InstallTest {
     void theVersionNamesTheCommitIfTheSourcesComeFromGit() {
         assertThat(flip("--version").strip())
                 .startsWith("flip " + Packages.VERSION)
-                .isEqualTo(Command.run(Repository.launcher().toString(), "--version").strip())
+                .isEqualTo(Command.run(Repository.launcher().toString(), "--version")
+                        .strip())
                 .matches(
                         Files.exists(Repository.root().resolve(".git"))
                                 ? "flip \\S+ \\(commit [0-9a-f]{12}(-dirty)?\\)"
@@ -69,12 +69,11 @@ class InstallTest {
     void eachAlertNamesAPageOfThePackage() throws IOException {
         String rules = Files.readString(root.resolve("usr/share/flip/prometheus-rules.yml"));
 
-        List<Path> pages =
-                Pattern.compile("file:///([^#\\s]+)")
-                        .matcher(rules)
-                        .results()
-                        .map(link -> root.resolve(link.group(1)))
-                        .toList();
+        List<Path> pages = Pattern.compile("file:///([^#\\s]+)")
+                .matcher(rules)
+                .results()
+                .map(link -> root.resolve(link.group(1)))
+                .toList();
 
         assertThat(pages).isNotEmpty().allMatch(Files::isRegularFile);
     }
@@ -83,10 +82,10 @@ class InstallTest {
     void systemdFindsNothingWrongWithTheUnit() throws IOException {
         assumeTrue(Command.exists("systemd-analyze"), "systemd is not installed");
         Path unit = root.resolve("flip.service");
-        Files.writeString(
-                unit, Files.readString(UNIT).replace("/usr/bin/flip", root + "/usr/bin/flip"));
+        Files.writeString(unit, Files.readString(UNIT).replace("/usr/bin/flip", root + "/usr/bin/flip"));
 
-        assertThat(Command.run("systemd-analyze", "--man=no", "verify", unit.toString())).isEmpty();
+        assertThat(Command.run("systemd-analyze", "--man=no", "verify", unit.toString()))
+                .isEmpty();
     }
 
     @Test
@@ -107,7 +106,6 @@ class InstallTest {
     }
 
     private String flip(String arguments) {
-        return Command.run(
-                "sh", "-c", "FLIP_ARCHIVE=no \"$0\"/usr/bin/flip " + arguments, root.toString());
+        return Command.run("sh", "-c", "FLIP_ARCHIVE=no \"$0\"/usr/bin/flip " + arguments, root.toString());
     }
 }

@@ -37,8 +37,7 @@ final class InvariantBreaker {
         Path file = folder.resolve("broken-invariant.jar");
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes()
-                .put(new Attributes.Name("Agent-Class"), BrokenInvariant.class.getName());
+        manifest.getMainAttributes().put(new Attributes.Name("Agent-Class"), BrokenInvariant.class.getName());
         String name = BrokenInvariant.class.getName().replace('.', '/') + ".class";
         try (InputStream program = BrokenInvariant.class.getResourceAsStream("/" + name);
                 JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifest)) {

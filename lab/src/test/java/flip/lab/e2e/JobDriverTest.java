@@ -24,21 +24,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class JobDriverTest {
     /** Ignores TERM, and writes its id to the file $1. */
-    private static final String STUBBORN =
-            "trap '' TERM; echo $$ >$1.new; mv $1.new $1; exec sleep 600";
+    private static final String STUBBORN = "trap '' TERM; echo $$ >$1.new; mv $1.new $1; exec sleep 600";
 
     private static final String NO_CGROUPS = "mount -t tmpfs none /sys/fs/cgroup";
 
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
-    private final Path cgroup =
-            Path.of(
-                            Command.run(
-                                            "sh",
-                                            "-c",
-                                            "echo $(findmnt -nf -t cgroup2 -o TARGET)$(sed -n 's/^0:://p' /proc/self/cgroup)")
-                                    .strip())
-                    .resolve("flip-test-" + System.nanoTime());
+    private final Path cgroup = Path.of(Command.run(
+                            "sh",
+                            "-c",
+                            "echo $(findmnt -nf -t cgroup2 -o TARGET)$(sed -n 's/^0:://p' /proc/self/cgroup)")
+                    .strip())
+            .resolve("flip-test-" + System.nanoTime());
     private final List<DriverSession> drivers = new ArrayList<>();
     private final List<ProcessHandle> processes = new ArrayList<>();
 
@@ -54,15 +52,7 @@ class JobDriverTest {
         processes.forEach(ProcessHandle::destroyForcibly);
         await().atMost(DriverSession.TIMEOUT)
                 .ignoreExceptions()
-                .untilAsserted(
-                        () ->
-                                Command.run(
-                                        "find",
-                                        cgroup.toString(),
-                                        "-depth",
-                                        "-type",
-                                        "d",
-                                        "-delete"));
+                .untilAsserted(() -> Command.run("find", cgroup.toString(), "-depth", "-type", "d", "-delete"));
     }
 
     @ParameterizedTest
@@ -70,17 +60,13 @@ class JobDriverTest {
     void aDownEndsTheProcessesOfItsJobAndNoOthers(boolean cgroups) throws IOException {
         DriverSession driver = start(cgroups ? joinCgroup() : NO_CGROUPS);
         run(driver, "other", "(setsid sh stubborn other &); sleep 600");
-        run(
-                driver,
-                "job",
-                """
+        run(driver, "job", """
     (env -i sh stubborn grouped &); (setsid sh stubborn marked &); (setsid env -i sh stubborn hidden &)
     setsid env -i sh stubborn child & wait
     """);
         ProcessHandle other = process("other");
         ProcessHandle hidden = process("hidden");
-        List<ProcessHandle> found =
-                List.of(process("grouped"), process("marked"), process("child"));
+        List<ProcessHandle> found = List.of(process("grouped"), process("marked"), process("child"));
 
         assertThat(driver.ask("down s job {}")).isEqualTo("ok");
 
@@ -100,12 +86,7 @@ class JobDriverTest {
     @ValueSource(booleans = {true, false})
     void theGroupDiesWithTheDriverAndTheNextOneKillsTheRest(boolean cgroups) throws IOException {
         DriverSession driver = start(cgroups ? joinCgroup() : NO_CGROUPS);
-        run(
-                driver,
-                "job",
-                "sh stubborn child & setsid "
-                        + (cgroups ? "env -i" : "")
-                        + " sh stubborn detached & wait");
+        run(driver, "job", "sh stubborn child & setsid " + (cgroups ? "env -i" : "") + " sh stubborn detached & wait");
         ProcessHandle child = process("child");
         ProcessHandle detached = process("detached");
 
@@ -120,17 +101,11 @@ class JobDriverTest {
 
     @Test
     void aJobInheritsNothingThatIsMeantForTheDriver() {
-        DriverSession driver =
-                start(
-                        joinCgroup()
-                                + """
+        DriverSession driver = start(joinCgroup() + """
     ; trap '' HUP QUIT; echo 500 >/proc/self/oom_score_adj; renice -n -5 $$ >&2
     unset MALLOC_ARENA_MAX; export JAVA_TOOL_OPTIONS=-Xmine""");
 
-        run(
-                driver,
-                "job",
-                """
+        run(driver, "job", """
     echo $(grep -E 'Sig(Ign|Blk)' /proc/self/status) oom $(cat /proc/self/oom_score_adj) nice $(nice) \
     $JAVA_TOOL_OPTIONS $(env | grep -E '^(MALLOC|FLIP_SAVED)') fds $(ls /proc/self/fd); exit 3
     """);
@@ -143,13 +118,7 @@ class JobDriverTest {
     @Test
     void aSlowStartDelaysNoEndAndRunsNothingAfterTheLease() throws IOException {
         DriverSession driver =
-                start(
-                        joinCgroup(),
-                        Map.of(
-                                "FAULT",
-                                "helper.jobs.SlowSpawn",
-                                "FAULT_FOLDER",
-                                folder.toString()));
+                start(joinCgroup(), Map.of("FAULT", "helper.jobs.SlowSpawn", "FAULT_FOLDER", folder.toString()));
         run(driver, "job", "sh stubborn first");
         ProcessHandle first = process("first");
 
@@ -170,12 +139,10 @@ class JobDriverTest {
             assertThat(driver.next()).isEqualTo("refused " + line);
         }
         assertThat(driver.ask("alive s job []")).startsWith("failed this is no job");
-        assertThat(driver.ask(alive("job", "x".repeat(200_000))))
-                .endsWith("Argument list too long");
+        assertThat(driver.ask(alive("job", "x".repeat(200_000)))).endsWith("Argument list too long");
         run(driver, "job", "yes '' & setsid sh stubborn detached");
         ProcessHandle detached = process("detached");
-        assertThat(driver.ask(alive("job", "true")))
-                .isEqualTo("failed the former job has not ended");
+        assertThat(driver.ask(alive("job", "true"))).isEqualTo("failed the former job has not ended");
 
         driver.hangUp();
 
@@ -186,14 +153,10 @@ class JobDriverTest {
     /** In a namespace whose process ids the test chooses. */
     @Test
     void aProcessThatGotTheIdOfAnEndedJobIsNotKilledWithItsOrphans() throws IOException {
-        DriverSession driver =
-                start(NO_CGROUPS + "; set -- unshare --pid --kill-child --mount-proc \"$@\"");
+        DriverSession driver = start(NO_CGROUPS + "; set -- unshare --pid --kill-child --mount-proc \"$@\"");
         driver.renew("t", Duration.ofHours(1));
-        String job =
-                "setsid sh stubborn orphan & until [ -e orphan -a -e go ]; do sleep 0.01; done";
-        String id =
-                driver.ask("alive t job " + spec(job, Duration.ofHours(1)))
-                        .substring("ok ".length());
+        String job = "setsid sh stubborn orphan & until [ -e orphan -a -e go ]; do sleep 0.01; done";
+        String id = driver.ask("alive t job " + spec(job, Duration.ofHours(1))).substring("ok ".length());
         Files.createFile(folder.resolve("go"));
         assertThat(driver.next()).startsWith("finished t job");
         run(
@@ -223,17 +186,10 @@ class JobDriverTest {
 
     /** Starts a driver after some shell commands, and gives it a lease for the system "s". */
     private DriverSession start(String setup, Map<String, String> environment) {
-        DriverSession driver =
-                DriverSession.jobs(
-                        List.of(
-                                "unshare",
-                                "--mount",
-                                "sh",
-                                "-ec",
-                                "cd \"$0\"; " + setup + "; exec \"$@\"",
-                                folder.toString()),
-                        folder.resolve("lock"),
-                        environment);
+        DriverSession driver = DriverSession.jobs(
+                List.of("unshare", "--mount", "sh", "-ec", "cd \"$0\"; " + setup + "; exec \"$@\"", folder.toString()),
+                folder.resolve("lock"),
+                environment);
         drivers.add(driver);
         assertThat(driver.nextNews()).isEqualTo("hello 1");
         driver.say("guard 200");
@@ -251,16 +207,15 @@ class JobDriverTest {
 
     private static String spec(String script, Duration grace) {
         return new Gson()
-                .toJson(
-                        Map.of(
-                                "command",
-                                List.of("sh", "-c", script),
-                                "environment",
-                                Map.of(),
-                                "restart",
-                                "never",
-                                "grace",
-                                grace.toMillis()));
+                .toJson(Map.of(
+                        "command",
+                        List.of("sh", "-c", script),
+                        "environment",
+                        Map.of(),
+                        "restart",
+                        "never",
+                        "grace",
+                        grace.toMillis()));
     }
 
     private String awaitText(String file) throws IOException {
@@ -271,7 +226,8 @@ class JobDriverTest {
     }
 
     private ProcessHandle process(String file) throws IOException {
-        ProcessHandle process = ProcessHandle.of(Long.parseLong(awaitText(file))).orElseThrow();
+        ProcessHandle process =
+                ProcessHandle.of(Long.parseLong(awaitText(file))).orElseThrow();
         processes.add(process);
         return process;
     }

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @NeedsNamespaces
 class JobTest {
     /** Writes "VERDICT TOKEN SERVER PID ALONE". Nothing but KILL ends it. */
-    private static final String WRITER =
-            """
+    private static final String WRITER = """
         #!/bin/bash
         trap '' TERM
         exec 3>"$0.only" 5<> <(:)
@@ -38,23 +37,19 @@ class JobTest {
         done
         """;
 
-    /**
-     * Waits until the job has stopped, and its children have ended. One might take the lock for it.
-     */
+    /** Waits until the job has stopped, and its children have ended. One might take the lock for it. */
     private static final String AWAIT_IDLE =
             "while ps -o state= -p JOB --ppid JOB | grep -qv '[TZ]'; do sleep 0.01; done";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     private record Write(boolean accepted, long token, String server, int pid, boolean alone) {}
 
     private ClusterFile job(String script) {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         List.of("alive", "down", "data", "config").forEach(file.system("ip")::remove);
-        return file.with(
-                "ip",
-                "{'timeout': 300, 'run': '%s'}"
-                        .formatted(fixture.script("job", script, "rwxr-xr-x")));
+        return file.with("ip", "{'timeout': 300, 'run': '%s'}".formatted(fixture.script("job", script, "rwxr-xr-x")));
     }
 
     private Path out() {
@@ -65,31 +60,22 @@ class JobTest {
         return Files.readAllLines(out()).stream()
                 .map(line -> line.split(" ", -1))
                 .filter(it -> it.length == 5)
-                .map(
-                        it ->
-                                new Write(
-                                        it[0].equals("accepted"),
-                                        Long.parseLong(it[1]),
-                                        it[2],
-                                        Integer.parseInt(it[3]),
-                                        it[4].equals("alone")))
+                .map(it -> new Write(
+                        it[0].equals("accepted"),
+                        Long.parseLong(it[1]),
+                        it[2],
+                        Integer.parseInt(it[3]),
+                        it[4].equals("alone")))
                 .toList();
     }
 
     /** Waits for a hundred writes of a new process on that server, and returns its number. */
     private int awaitWriter(String server, int former) throws IOException {
         await().atMost(ClusterExtension.TIMEOUT)
-                .until(
-                        () ->
-                                Lists.reverse(writes()).stream()
-                                                .takeWhile(
-                                                        it ->
-                                                                it.accepted()
-                                                                        && it.server()
-                                                                                .equals(server)
-                                                                        && it.pid() != former)
-                                                .count()
-                                        >= 100);
+                .until(() -> Lists.reverse(writes()).stream()
+                                .takeWhile(it -> it.accepted() && it.server().equals(server) && it.pid() != former)
+                                .count()
+                        >= 100);
         return Lists.reverse(writes()).get(0).pid();
     }
 
@@ -109,10 +95,9 @@ class JobTest {
 
         int first = awaitWriter("flip1", 0);
         Netns.signal(first, Netns.KILL);
-        ProcessHandle driver =
-                ProcessHandle.of(awaitWriter("flip1", first))
-                        .flatMap(ProcessHandle::parent)
-                        .orElseThrow();
+        ProcessHandle driver = ProcessHandle.of(awaitWriter("flip1", first))
+                .flatMap(ProcessHandle::parent)
+                .orElseThrow();
         failsOverAndBack(
                 () -> {
                     driver.destroyForcibly();
@@ -124,23 +109,18 @@ class JobTest {
                 () -> fixture.agents().agent("flip1").signal(Daemon.CONTINUE));
         failsOverAndBack(() -> fixture.crash("flip1"), () -> fixture.bootAndStart("flip1"));
         failsOverAndBack(
-                () -> fixture.segment().pullCable(owner), () -> fixture.segment().plugCable(owner));
-        assertThat(writes())
-                .as("without a pause of the host")
-                .allMatch(it -> it.alone() && it.accepted());
+                () -> fixture.segment().pullCable(owner),
+                () -> fixture.segment().plugCable(owner));
+        assertThat(writes()).as("without a pause of the host").allMatch(it -> it.alone() && it.accepted());
         pauseAndWakeTheJobFirst(owner);
         assertThatTheEventsTellEachFault();
 
         List<Write> accepted = writes().stream().filter(Write::accepted).toList();
         assertThat(accepted).hasSizeGreaterThan(1000).extracting(Write::token).isSorted();
-        assertThat(
-                        accepted.stream()
-                                .collect(
-                                        Collectors.groupingBy(
-                                                Write::token,
-                                                Collectors.mapping(
-                                                        Write::server, Collectors.toSet())))
-                                .values())
+        assertThat(accepted.stream()
+                        .collect(Collectors.groupingBy(
+                                Write::token, Collectors.mapping(Write::server, Collectors.toSet())))
+                        .values())
                 .as("the servers of each token")
                 .allMatch(it -> it.size() == 1);
     }
@@ -168,25 +148,19 @@ class JobTest {
         int job = awaitWriter("flip1", 0);
         List<Integer> all = new ArrayList<>(owner.namespace().processes());
         // Not the job's short-lived children. The job could not wake without them.
-        all.removeIf(
-                pid ->
-                        ProcessHandle.of(pid)
-                                .flatMap(ProcessHandle::parent)
-                                .filter(it -> it.pid() != job)
-                                .isEmpty());
+        all.removeIf(pid -> ProcessHandle.of(pid)
+                .flatMap(ProcessHandle::parent)
+                .filter(it -> it.pid() != job)
+                .isEmpty());
         // Under the lock: a job that was paused with it would block its successor.
         Command.run(
                 "flock",
                 out().toString(),
                 "-c",
-                "kill -STOP "
-                        + Joiner.on(' ').join(all)
-                        + "; "
-                        + AWAIT_IDLE.replace("JOB", "" + job));
+                "kill -STOP " + Joiner.on(' ').join(all) + "; " + AWAIT_IDLE.replace("JOB", "" + job));
         awaitWriter("flip", 0);
         Netns.signal(job, Daemon.CONTINUE);
-        await().atMost(ClusterExtension.TIMEOUT)
-                .until(() -> writes().stream().anyMatch(it -> !it.accepted()));
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> writes().stream().anyMatch(it -> !it.accepted()));
         all.forEach(it -> Netns.signal(it, Daemon.CONTINUE));
         awaitWriter("flip1", job);
     }
@@ -230,12 +204,10 @@ class JobTest {
                         "another server is asked")
                 .containsOnlyOnce("goes from flip1 to flip");
         assertThat(fixture.host("flip1").namespace().processes())
-                .noneMatch(
-                        pid ->
-                                ProcessHandle.of(pid)
-                                        .flatMap(it -> it.info().command())
-                                        .orElse("")
-                                        .endsWith("sleep"));
+                .noneMatch(pid -> ProcessHandle.of(pid)
+                        .flatMap(it -> it.info().command())
+                        .orElse("")
+                        .endsWith("sleep"));
     }
 
     @Test
@@ -267,9 +239,9 @@ class JobTest {
         return await().atMost(ClusterExtension.TIMEOUT)
                 .ignoreExceptions()
                 .until(
-                        () ->
-                                ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
-                                        .orElseThrow(),
+                        () -> ProcessHandle.of(
+                                        Long.parseLong(Files.readString(file).strip()))
+                                .orElseThrow(),
                         JobDriverTest::isRunning);
     }
 
@@ -280,8 +252,7 @@ class JobTest {
     @Test
     void aJobWhoseProgramIsMissingGoesElsewhere() {
         ClusterFile file =
-                job("#!/bin/sh\nexec sleep 600\n")
-                        .with("ip", "{'run': 'job', 'retries': 1, 'retry_delay': 100}");
+                job("#!/bin/sh\nexec sleep 600\n").with("ip", "{'run': 'job', 'retries': 1, 'retry_delay': 100}");
         ClusterFile withScript = file.copy();
         withScript.json().addProperty("scripts_dir", fixture.agents().folder().toString());
 
@@ -296,13 +267,11 @@ class JobTest {
     void aFinishedJobIsToldAndAReloadWithAMissingProgramIsRefused() {
         ClusterFile file = job("#!/bin/sh\n").with("ip", "{'restart': 'on-failure'}");
         fixture.agents().startAll();
-        assertThat(
-                        fixture.agents()
-                                .agent("flip1")
-                                .awaitLine(
-                                        Pattern.compile(
-                                                "is not started again: the job ended with exit code 0"),
-                                        ClusterExtension.TIMEOUT))
+        assertThat(fixture.agents()
+                        .agent("flip1")
+                        .awaitLine(
+                                Pattern.compile("is not started again: the job ended with exit code 0"),
+                                ClusterExtension.TIMEOUT))
                 .isTrue();
 
         file.with("ip", "{'run': '/nosuch x'}").json().addProperty("version", 2);

@@ -26,15 +26,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs a file under keepalived and then, imported, under flip. After each event, the owners and the
- * scripts that ran must be the same, unless a note has named the difference.
+ * Runs a file under keepalived and then, imported, under flip. After each event, the owners and the scripts that ran
+ * must be the same, unless a note has named the difference.
  */
 @NeedsNamespaces
 @Tag("long")
 class KeepalivedComparisonTest {
     private static final List<String> ROUTERS = List.of("node1", "node2");
-    private static final String STANDBY_NOTE =
-            "a standby runs none when it fails, recovers, stops or restarts";
+    private static final String STANDBY_NOTE = "a standby runs none when it fails, recovers, stops or restarts";
     private static final String PRIORITY_NOTE = "without weights";
     private static final String WEIGHT_NOTE = "flip chooses node2, unlike keepalived";
 
@@ -54,8 +53,12 @@ class KeepalivedComparisonTest {
     /** The owner of each address, and the sorted calls of scripts since the last event. */
     private record Outcome(List<String> owners, List<String> scripts) {}
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
-    @TempDir private Path folder;
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    @TempDir
+    private Path folder;
+
     private final Map<String, Daemon> daemons = new HashMap<>();
     private String notes = "";
     private String subject = "";
@@ -99,10 +102,8 @@ class KeepalivedComparisonTest {
                     .atMost(ClusterExtension.TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))
                     .during(SETTLE_TIME)
-                    .untilAsserted(
-                            () ->
-                                    assertThat(comparable(observe(), step.getKey()))
-                                            .isEqualTo(comparable(step.getValue(), step.getKey())));
+                    .untilAsserted(() -> assertThat(comparable(observe(), step.getKey()))
+                            .isEqualTo(comparable(step.getValue(), step.getKey())));
         }
         assertThat(Files.exists(folder.resolve("finished"))).isEqualTo(slowScriptEnded);
     }
@@ -110,43 +111,34 @@ class KeepalivedComparisonTest {
     private Path prepare(String name) throws IOException {
         Path resources = Repository.root().resolve("lab/src/test/resources/keepalived");
         for (String each : List.of(name, "common.inc", "probe")) {
-            Files.copy(
-                    resources.resolve(each),
-                    folder.resolve(each),
-                    StandardCopyOption.COPY_ATTRIBUTES);
+            Files.copy(resources.resolve(each), folder.resolve(each), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         Files.setPosixFilePermissions(
-                Files.createFile(folder.resolve("log")),
-                PosixFilePermissions.fromString("rw-rw-rw-"));
+                Files.createFile(folder.resolve("log")), PosixFilePermissions.fromString("rw-rw-rw-"));
         Path target = folder.resolve("flip.json");
         notes = ImportTest.runImport("keepalived", folder.resolve(name), target);
-        ClusterFile imported =
-                ClusterFile.of(Files.readString(target)).withScripts(folder.resolve("scripts"));
+        ClusterFile imported = ClusterFile.of(Files.readString(target)).withScripts(folder.resolve("scripts"));
         imported.json().addProperty("mature", 0);
         imported.json().addProperty("ping_timeout", "4 s"); // The machine may be loaded.
-        fixture.cluster(
-                List.of("node1", "node2", "arbiter"),
-                List.of(ClusterExtension.FIRST),
-                hosts -> imported);
+        fixture.cluster(List.of("node1", "node2", "arbiter"), List.of(ClusterExtension.FIRST), hosts -> imported);
         fixture.segment().secondNetwork(fixture.lab().hosts().servers());
         return folder.resolve(name);
     }
 
     private Daemon startKeepalived(String host, Path file) {
         Path prefix = folder.resolve(host);
-        Daemon daemon =
-                Daemon.start(
-                        fixture.host(host),
-                        List.of(
-                                "/usr/sbin/keepalived",
-                                "-nlP",
-                                "--config-id=" + host,
-                                "--use-file=" + file,
-                                "--pid=" + prefix + ".pid",
-                                "--vrrp_pid=" + prefix + ".vrrp.pid"),
-                        Map.of(),
-                        folder.resolve(host + ".out"));
+        Daemon daemon = Daemon.start(
+                fixture.host(host),
+                List.of(
+                        "/usr/sbin/keepalived",
+                        "-nlP",
+                        "--config-id=" + host,
+                        "--use-file=" + file,
+                        "--pid=" + prefix + ".pid",
+                        "--vrrp_pid=" + prefix + ".vrrp.pid"),
+                Map.of(),
+                folder.resolve(host + ".out"));
         // Otherwise the second router might be master for a moment.
         Pattern ready = Pattern.compile(host.equals("node1") ? "MASTER STATE" : "BACKUP STATE");
         assertThat(daemon.awaitLine(ready, ClusterExtension.TIMEOUT)).isTrue();
@@ -189,13 +181,11 @@ class KeepalivedComparisonTest {
         return await().atMost(ClusterExtension.TIMEOUT)
                 .pollInterval(Duration.ofMillis(500))
                 .during(SETTLE_TIME)
-                .until(
-                        this::observe,
-                        now -> {
-                            previous.add(now);
-                            return previous.remove().equals(now)
-                                    && Set.copyOf(now.owners()).size() == 1;
-                        });
+                .until(this::observe, now -> {
+                    previous.add(now);
+                    return previous.remove().equals(now)
+                            && Set.copyOf(now.owners()).size() == 1;
+                });
     }
 
     private Outcome observe() throws IOException {
@@ -208,31 +198,19 @@ class KeepalivedComparisonTest {
                     .forEach(it -> owners.add(host));
         }
         return new Outcome(
-                owners, Files.readAllLines(folder.resolve("log")).stream().sorted().toList());
+                owners,
+                Files.readAllLines(folder.resolve("log")).stream().sorted().toList());
     }
 
-    /**
-     * Leaves out what the notes name: the BACKUP of a server that starts or recovers, and the
-     * priority.
-     */
+    /** Leaves out what the notes name: the BACKUP of a server that starts or recovers, and the priority. */
     private Outcome comparable(Outcome outcome, Event event) {
-        boolean excused =
-                notes.contains(STANDBY_NOTE)
-                        && Set.of(Event.START, Event.PASSED_CHECK, Event.PLUGGED_CABLE)
-                                .contains(event);
+        boolean excused = notes.contains(STANDBY_NOTE)
+                && Set.of(Event.START, Event.PASSED_CHECK, Event.PLUGGED_CABLE).contains(event);
         return new Outcome(
                 outcome.owners(),
                 outcome.scripts().stream()
-                        .filter(
-                                it ->
-                                        !(excused
-                                                && it.startsWith(subject)
-                                                && it.contains("[BACKUP]")))
-                        .map(
-                                it ->
-                                        notes.contains(PRIORITY_NOTE)
-                                                ? it.replaceFirst("\\[\\d+]$", "")
-                                                : it)
+                        .filter(it -> !(excused && it.startsWith(subject) && it.contains("[BACKUP]")))
+                        .map(it -> notes.contains(PRIORITY_NOTE) ? it.replaceFirst("\\[\\d+]$", "") : it)
                         .toList());
     }
 }

@@ -26,7 +26,9 @@ class KernelLeaseTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Path folder = fixture.folder();
 
     @Test
@@ -75,13 +77,9 @@ class KernelLeaseTest {
 
         assertThat(driver.ask(ALIVE)).isEqualTo("failed kernel_lease of ip: renew its lease first");
         long unused = driver.renew("ip", LONG);
-        assertThat(
-                        driver.ask(
-                                "alive ip 192.168.0.2"
-                                        + " {\"interface\": \"lo0\", \"kernel_lease\": true}"))
-                .isEqualTo(
-                        "failed kernel_lease of ip: no packet of another host passes the interface lo:"
-                                + " choose another");
+        assertThat(driver.ask("alive ip 192.168.0.2" + " {\"interface\": \"lo0\", \"kernel_lease\": true}"))
+                .isEqualTo("failed kernel_lease of ip: no packet of another host passes the interface lo:"
+                        + " choose another");
 
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
         fixture.awaitAnswer();
@@ -139,9 +137,9 @@ class KernelLeaseTest {
     }
 
     /**
-     * The driver stands still after a renewal was worked out but not handed over, or was handed
-     * over but is not yet in force. When it continues, the lease is over. It is killed before it
-     * can release the address, so that only the kernel can stop clients from being served.
+     * The driver stands still after a renewal was worked out but not handed over, or was handed over but is not yet in
+     * force. When it continues, the lease is over. It is killed before it can release the address, so that only the
+     * kernel can stop clients from being served.
      */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
@@ -168,9 +166,7 @@ class KernelLeaseTest {
 
     private DriverSession withFault(String name, int argument) {
         DriverSession driver =
-                fixture.start(
-                        fixture.withFault(
-                                "helper.driver.PacketFilterFaults$" + name, "" + argument));
+                fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$" + name, "" + argument));
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         return driver;
     }
@@ -185,8 +181,7 @@ class KernelLeaseTest {
         long end = driver.renew("ip", LEASE);
         Path paused = folder.resolve("paused");
         await().atMost(DriverSession.TIMEOUT).until(() -> Files.exists(paused));
-        await().atMost(DriverSession.TIMEOUT)
-                .until(() -> System.nanoTime() > end + DriverFixture.TOLERANCE.toNanos());
+        await().atMost(DriverSession.TIMEOUT).until(() -> System.nanoTime() > end + DriverFixture.TOLERANCE.toNanos());
         Files.delete(paused);
         return end;
     }
@@ -239,12 +234,7 @@ class KernelLeaseTest {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).isEqualTo("ok");
-        fixture.host()
-                .namespace()
-                .run(
-                        "sh",
-                        "-ec",
-                        "table=$(nft list tables | grep -o 'inet .*_leases.*'); " + change);
+        fixture.host().namespace().run("sh", "-ec", "table=$(nft list tables | grep -o 'inet .*_leases.*'); " + change);
         fixture.awaitAnswer();
 
         long end = driver.renew("ip", LEASE);
@@ -283,9 +273,7 @@ class KernelLeaseTest {
         String[] list = {"sh", "-c", "nft --handle list ruleset | grep '_leases.*handle'"};
         String before = fixture.host().namespace().run(list);
 
-        fixture.host()
-                .namespace()
-                .run("nft", "add table netdev t; add chain netdev t c; add rule netdev t c drop");
+        fixture.host().namespace().run("nft", "add table netdev t; add chain netdev t c; add rule netdev t c drop");
         unused = driver.renew("ip", LONG);
         assertThat(driver.ask("clock")).startsWith("ok ");
 
@@ -335,12 +323,11 @@ class KernelLeaseTest {
         DriverSession driver = fixture.driver();
 
         // The nice value is the 17th field after the name of a thread.
-        String values =
-                Command.run(
-                        "sh",
-                        "-c",
-                        "sed -nE 's/.*(java|VM Thread). //p' /proc/$0/task/*/stat 2>/dev/null | cut -d' ' -f17",
-                        "" + driver.pid());
+        String values = Command.run(
+                "sh",
+                "-c",
+                "sed -nE 's/.*(java|VM Thread). //p' /proc/$0/task/*/stat 2>/dev/null | cut -d' ' -f17",
+                "" + driver.pid());
 
         assertThat(values.lines()).containsOnly("-15");
     }
@@ -376,8 +363,7 @@ class KernelLeaseTest {
     @Test
     void twoDriversOnOneHostLeaveEachOtherAlone() {
         DriverSession one = fixture.driver();
-        DriverSession other =
-                DriverSession.start(fixture.host(), folder.resolve("other.lock"), Map.of());
+        DriverSession other = DriverSession.start(fixture.host(), folder.resolve("other.lock"), Map.of());
         assertThat(other.next()).startsWith("hello 1 ");
         for (DriverSession each : List.of(one, other)) {
             long unused = each.renew("ip", LONG);

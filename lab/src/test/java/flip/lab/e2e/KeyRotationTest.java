@@ -23,12 +23,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class KeyRotationTest {
     private static final String FIRST_KEY = "the key of the laboratory";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void nothingMovesWhilePacketsAreLostAndNobodyIsCutOff() throws IOException {
-        fixture.allUp(
-                new Timings(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofMillis(750)));
+        fixture.allUp(new Timings(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofMillis(750)));
         long begun = System.nanoTime();
         fixture.segment().lose(10);
 
@@ -42,9 +42,7 @@ class KeyRotationTest {
         assertOnlyInDataDir();
 
         fixture.crash("flip2");
-        Command.Result late =
-                Command.attempt(
-                        "", ClusterExtension.TIMEOUT, fixture.command("flip", "key", "add"));
+        Command.Result late = Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "key", "add"));
         assertThat(late.output()).contains("flip2 does not answer");
         String third = next(late.output());
         assertThat(fixture.refused("flip", "key", "use", third))
@@ -92,15 +90,12 @@ class KeyRotationTest {
             Path dump = fixture.agents().folder().resolve(host + ".dump");
             fixture.ask(host, "debug", "dump", "-o", dump.toString());
             try (InputStream steps = new GZIPInputStream(Files.newInputStream(dump))) {
-                assertThat(
-                                List.of(
-                                        new String(
-                                                steps.readAllBytes(), StandardCharsets.ISO_8859_1),
-                                        Files.readString(
-                                                fixture.agents().dataDir(host).resolve("promise"),
-                                                StandardCharsets.ISO_8859_1),
-                                        fixture.ask(host, "config", "--json"),
-                                        fixture.agents().agent(host).lines().toString()))
+                assertThat(List.of(
+                                new String(steps.readAllBytes(), StandardCharsets.ISO_8859_1),
+                                Files.readString(
+                                        fixture.agents().dataDir(host).resolve("promise"), StandardCharsets.ISO_8859_1),
+                                fixture.ask(host, "config", "--json"),
+                                fixture.agents().agent(host).lines().toString()))
                         .noneMatch(text -> text.contains(secret) || text.contains(FIRST_KEY));
             }
         }

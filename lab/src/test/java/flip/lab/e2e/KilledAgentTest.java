@@ -11,15 +11,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * An agent that is killed hands over like one that is asked to end: its driver gives everything
- * back, and says its last will.
+ * An agent that is killed hands over like one that is asked to end: its driver gives everything back, and says its last
+ * will.
  */
 @NeedsNamespaces
 class KilledAgentTest {
     private static final int KILLS = 2;
     private static final Pattern WILL_IS_OUT = Pattern.compile("ip_driver has the last will");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theSuccessorAnswersLongBeforeTheLeaseWouldHaveEnded() {
@@ -45,6 +46,7 @@ class KilledAgentTest {
         fixture.awaitAllUp();
         fixture.awaitAnswer(FIRST, "flip1");
         fixture.awaitAnswer(SECOND, "flip");
-        assertThat(fixture.agents().agent("flip1").awaitLine(WILL_IS_OUT, TIMEOUT)).isTrue();
+        assertThat(fixture.agents().agent("flip1").awaitLine(WILL_IS_OUT, TIMEOUT))
+                .isTrue();
     }
 }

@@ -91,13 +91,15 @@ class LaboratoryTest {
         long cut = System.nanoTime();
         long receivedBefore = packetsReceived(one);
 
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", cut + SETTLED, A_WHILE)).isEmpty();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", cut + SETTLED, A_WHILE))
+                .isEmpty();
         assertThat(packetsReceived(one)).isGreaterThan(receivedBefore);
 
         lab.segment().onlyHeard(one, List.of(lab.hosts().client()));
         receivedBefore = packetsReceived(one);
 
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", cut + SETTLED, A_WHILE)).isEmpty();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", cut + SETTLED, A_WHILE))
+                .isEmpty();
         assertThat(packetsReceived(one)).isEqualTo(receivedBefore);
 
         lab.segment().heal();
@@ -108,8 +110,7 @@ class LaboratoryTest {
     void aCrashedHostIsSilentAndBareAndComesBackWithoutTheAddress() {
         Host one = lab.host("one");
         add("one", ADDRESS + "/32");
-        Daemon sleeper =
-                Daemon.start(one, List.of("sleep", "60"), Map.of(), folder.resolve("sleep.log"));
+        Daemon sleeper = Daemon.start(one, List.of("sleep", "60"), Map.of(), folder.resolve("sleep.log"));
         assertThat(lab.answers().awaitFrom(ADDRESS, "one", 0, RETRY_DELAY)).isPresent();
 
         one.crash();
@@ -117,7 +118,8 @@ class LaboratoryTest {
 
         assertThat(sleeper.awaitEnd(RETRY_DELAY)).isTrue();
         assertThat(lab.timeline().await(on(), RETRY_DELAY)).isTrue();
-        assertThat(lab.answers().awaitFrom(ADDRESS, "one", gone + SETTLED, A_WHILE)).isEmpty();
+        assertThat(lab.answers().awaitFrom(ADDRESS, "one", gone + SETTLED, A_WHILE))
+                .isEmpty();
 
         one.boot();
         add("one", ADDRESS + "/32");
@@ -126,15 +128,11 @@ class LaboratoryTest {
 
     @Test
     void aDaemonIsStoppedGoesOnAndEndsOnSignals() {
-        Daemon counter =
-                Daemon.start(
-                        lab.host("one"),
-                        List.of(
-                                "sh",
-                                "-c",
-                                "trap 'echo ended; exit 3' TERM; echo began; sleep 60 & wait"),
-                        Map.of(),
-                        folder.resolve("counter.log"));
+        Daemon counter = Daemon.start(
+                lab.host("one"),
+                List.of("sh", "-c", "trap 'echo ended; exit 3' TERM; echo began; sleep 60 & wait"),
+                Map.of(),
+                folder.resolve("counter.log"));
         assertThat(counter.awaitLine(Pattern.compile("began"), RETRY_DELAY)).isTrue();
 
         counter.signal(Daemon.STOP);
@@ -172,6 +170,7 @@ class LaboratoryTest {
     /** Counts IPv4 only, because other hosts send IPv6 multicasts at any time. */
     private static long packetsReceived(Host host) {
         String inReceives = "/^Ip: [0-9]/ { print $4 }";
-        return Long.parseLong(host.namespace().run("awk", inReceives, "/proc/net/snmp").trim());
+        return Long.parseLong(
+                host.namespace().run("awk", inReceives, "/proc/net/snmp").trim());
     }
 }

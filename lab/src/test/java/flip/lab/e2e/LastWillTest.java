@@ -23,7 +23,8 @@ class LastWillTest {
 
     private static final String SECOND = "7365636F6E64";
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
 
     @AutoClose
     private final Sniffer sniffer =
@@ -77,8 +78,7 @@ class LastWillTest {
         assertThat(driver.next()).isEqualTo("released ip");
         assertThat(driver.next()).isEqualTo("released other");
 
-        assertThat(nextWill(DriverSession.TIMEOUT).orElseThrow().at())
-                .isGreaterThan(later - 1_000_000);
+        assertThat(nextWill(DriverSession.TIMEOUT).orElseThrow().at()).isGreaterThan(later - 1_000_000);
         assertThat(fixture.addresses()).isEmpty();
         assertThat(driver.exitCode()).isZero();
     }
@@ -90,9 +90,8 @@ class LastWillTest {
 
     private Optional<Sniffer.Frame> nextWill(Duration timeout) {
         return sniffer.await(
-                frame ->
-                        frame.targetPort() == PORT
-                                && frame.target().equals(fixture.lab().hosts().client().ip()),
+                frame -> frame.targetPort() == PORT
+                        && frame.target().equals(fixture.lab().hosts().client().ip()),
                 timeout);
     }
 }

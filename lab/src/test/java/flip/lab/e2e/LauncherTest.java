@@ -27,14 +27,14 @@ class LauncherTest {
             Path.of(System.getProperty("flip.repository", "..")).resolve("bin/flip");
 
     /** A fake Java that prints its arguments, and counts the archives that it makes. */
-    private static final String DUMPING_JAVA =
-            """
+    private static final String DUMPING_JAVA = """
             echo "$@"
             [ "$1" != -Xshare:dump ] || echo archive | tee "${3#*=}" >>"$JAVA_HOME/dumps"
             """;
 
     /** The file that the launched process writes to, so that no child of its can hold us. */
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     private record Outcome(int code, String said) {}
 
@@ -61,7 +61,8 @@ class LauncherTest {
 
     @Test
     void aJarThatCannotBeReadIsNamed() throws Exception {
-        Outcome outcome = launch(LAUNCHER, Map.of("FLIP_JAR", folder.resolve("no.jar").toString()));
+        Outcome outcome =
+                launch(LAUNCHER, Map.of("FLIP_JAR", folder.resolve("no.jar").toString()));
 
         assertThat(outcome.code()).isEqualTo(1);
         assertThat(outcome.said()).contains("FLIP_JAR is " + folder).hasLineCount(1);
@@ -94,12 +95,12 @@ class LauncherTest {
 
     @Test
     void javaHasNoWarningForTheArchiveOfTheHelper() throws Exception {
-        Map<String, String> environment =
-                Map.of(
-                        "JAVA_HOME", System.getProperty("java.home"),
-                        "FLIP_ARCHIVE", "now",
-                        "FLIP_ARCHIVE_DIR", folder.toString());
-        assertThat(outcome(start(List.of(LAUNCHER.toString(), "--version"), environment)).code())
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME", System.getProperty("java.home"),
+                "FLIP_ARCHIVE", "now",
+                "FLIP_ARCHIVE_DIR", folder.toString());
+        assertThat(outcome(start(List.of(LAUNCHER.toString(), "--version"), environment))
+                        .code())
                 .isZero();
         assertThat(folder).isDirectoryContaining("glob:**/flip-helper-*.jsa");
 
@@ -118,11 +119,9 @@ class LauncherTest {
 
     @Test
     void theStatusCommandDoesNotLoadLogback() throws Exception {
-        Outcome outcome =
-                outcome(
-                        start(
-                                List.of(LAUNCHER.toString(), "status", "-s", folder + "/none"),
-                                Map.of("FLIP_JAVA_OPTIONS", "-verbose:class")));
+        Outcome outcome = outcome(start(
+                List.of(LAUNCHER.toString(), "status", "-s", folder + "/none"),
+                Map.of("FLIP_JAVA_OPTIONS", "-verbose:class")));
 
         assertThat(outcome.said()).contains("StatusCommand").doesNotContain("ch.qos.logback");
     }
@@ -152,8 +151,7 @@ class LauncherTest {
         launch(LAUNCHER, environment);
         assertThat(folder.resolve("dumps")).content().hasLineCount(3);
 
-        Files.setLastModifiedTime(
-                folder.resolve("some.jar"), FileTime.fromMillis(0)); // A rollback.
+        Files.setLastModifiedTime(folder.resolve("some.jar"), FileTime.fromMillis(0)); // A rollback.
         launch(LAUNCHER, environment);
         assertThat(folder.resolve("dumps")).content().hasLineCount(4);
     }
@@ -178,45 +176,29 @@ class LauncherTest {
         Path jar = Files.createFile(folder.resolve("some.jar"));
         Files.setLastModifiedTime(jar, FileTime.fromMillis(0));
         Files.createFile(folder.resolve("some.classlist"));
-        return Map.of(
-                "JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString(), "FLIP_ARCHIVE", "now");
+        return Map.of("JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString(), "FLIP_ARCHIVE", "now");
     }
 
     /** Runs the real Java. Its standard error goes to the file "errors". */
     private CommandResult version(String javaOptions) throws Exception {
         return CommandResult.command(
-                Map.of(
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "FLIP_JAVA_OPTIONS",
-                        javaOptions),
-                List.of(
-                        "sh",
-                        "-c",
-                        "exec \"$0\" --version 2>\"$1/errors\"",
-                        LAUNCHER.toString(),
-                        folder.toString()));
+                Map.of("JAVA_HOME", System.getProperty("java.home"), "FLIP_JAVA_OPTIONS", javaOptions),
+                List.of("sh", "-c", "exec \"$0\" --version 2>\"$1/errors\"", LAUNCHER.toString(), folder.toString()));
     }
 
     private CommandResult launchWithJavaThatRuns(String shell) throws Exception {
         javaHome("JAVA_VERSION=\"17.0.1\"\n", shell);
         Path jar = Files.createFile(folder.resolve("some.jar"));
         return CommandResult.command(
-                Map.of(
-                        "JAVA_HOME",
-                        folder.toString(),
-                        "FLIP_JAR",
-                        jar.toString(),
-                        "FLIP_ARCHIVE",
-                        "no"),
+                Map.of("JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString(), "FLIP_ARCHIVE", "no"),
                 List.of(LAUNCHER.toString()));
     }
 
     /** The list of the archive names classes that some versions of Java do not have. */
     @Test
     void theArchiveTakesNoClassFromTheCurrentFolder() throws Exception {
-        Path flip =
-                Files.copy(LAUNCHER, Files.createDirectory(folder.resolve("bin")).resolve("flip"));
+        Path flip = Files.copy(
+                LAUNCHER, Files.createDirectory(folder.resolve("bin")).resolve("flip"));
         Files.copy(LAUNCHER.resolveSibling("class-archive"), flip.resolveSibling("class-archive"));
         Path lib = Files.createDirectory(folder.resolve("lib"));
         Files.copy(LAUNCHER.resolveSibling("../agent/target/flip.jar"), lib.resolve("flip.jar"));
@@ -225,15 +207,9 @@ class LauncherTest {
         assertThat(current.resolve("flip/lab/e2e/Netns.class")).exists();
         Path loaded = folder.resolve("loaded");
 
-        Outcome outcome =
-                outcome(
-                        start(
-                                List.of("env", "-C", current.toString(), flip.toString(), "help"),
-                                Map.of(
-                                        "FLIP_ARCHIVE",
-                                        "now",
-                                        "_JAVA_OPTIONS",
-                                        "-Xlog:class+load:file=" + loaded)));
+        Outcome outcome = outcome(start(
+                List.of("env", "-C", current.toString(), flip.toString(), "help"),
+                Map.of("FLIP_ARCHIVE", "now", "_JAVA_OPTIONS", "-Xlog:class+load:file=" + loaded)));
 
         assertThat(outcome.code()).as(outcome.said()).isZero();
         // The second Java process renames the log of the first.
@@ -246,10 +222,7 @@ class LauncherTest {
     void noUmaskLetsOthersWriteWhatFlipMakes() throws Exception {
         javaHome("JAVA_VERSION=\"17.0.1\"\n", "umask >>" + folder + "/masks");
 
-        outcome(
-                start(
-                        List.of("sh", "-c", "umask 004 && exec \"$0\"", LAUNCHER.toString()),
-                        jarWithClassList()));
+        outcome(start(List.of("sh", "-c", "umask 004 && exec \"$0\"", LAUNCHER.toString()), jarWithClassList()));
 
         // One Java process makes the archive, and one is flip.
         assertThat(folder.resolve("masks")).hasContent("0026\n0026");
@@ -257,14 +230,11 @@ class LauncherTest {
 
     @Test
     void javaTakesThePlaceOfTheShellWithTheArgumentsAsTheyWere() throws Exception {
-        javaHome(
-                "JAVA_VERSION=\"17.0.1\"\n",
-                "echo $$; for word; do echo \"[$word]\"; done; exit 7");
+        javaHome("JAVA_VERSION=\"17.0.1\"\n", "echo $$; for word; do echo \"[$word]\"; done; exit 7");
         Path jar = Files.createFile(folder.resolve("some.jar"));
         Path link = Files.createSymbolicLink(folder.resolve("link"), LAUNCHER.toRealPath());
 
-        Process process =
-                start(link, Map.of("JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString()));
+        Process process = start(link, Map.of("JAVA_HOME", folder.toString(), "FLIP_JAR", jar.toString()));
         Outcome outcome = outcome(process);
 
         assertThat(outcome.code()).isEqualTo(7);
@@ -277,8 +247,8 @@ class LauncherTest {
     /** The service manager takes 2 for an agent that is not to be started again. */
     @Test
     void aHostThatHasNoProcessLeftIsNoReasonToStayDown() throws Exception {
-        Path flip =
-                Files.copy(LAUNCHER, Files.createDirectory(folder.resolve("bin")).resolve("flip"));
+        Path flip = Files.copy(
+                LAUNCHER, Files.createDirectory(folder.resolve("bin")).resolve("flip"));
         assertThat(folder.toFile().setExecutable(true, false)).isTrue();
         List<String> command = new ArrayList<>(List.of("prlimit", "--nproc=0", flip.toString()));
         if (TwoHosts.isRoot()) { // Whom no such limit concerns.
@@ -291,10 +261,7 @@ class LauncherTest {
         assertThat(outcome.code()).isEqualTo(1);
     }
 
-    /**
-     * A Java that was updated while it ran: the program by which it would start others is no more
-     * what it was.
-     */
+    /** A Java that was updated while it ran: the program by which it would start others is no more what it was. */
     @Test
     void processesAreStartedThoughJavaWasUpdatedMeanwhile() throws Exception {
         assumeTrue(TwoHosts.isRoot(), "needs root: it mounts, in a namespace of its own");
@@ -302,19 +269,9 @@ class LauncherTest {
         assertThat(helper).exists();
         String release = releasing("x").stream().collect(Collectors.joining(" "));
 
-        Outcome outcome =
-                outcome(
-                        start(
-                                List.of(
-                                        "unshare",
-                                        "-m",
-                                        "sh",
-                                        "-c",
-                                        "mount --bind /bin/false "
-                                                + helper
-                                                + " && exec "
-                                                + release),
-                                Map.of("JAVA_HOME", System.getProperty("java.home"))));
+        Outcome outcome = outcome(start(
+                List.of("unshare", "-m", "sh", "-c", "mount --bind /bin/false " + helper + " && exec " + release),
+                Map.of("JAVA_HOME", System.getProperty("java.home"))));
 
         assertThat(outcome.said()).contains("released");
         assertThat(outcome.code()).isZero();
@@ -325,10 +282,7 @@ class LauncherTest {
     @ValueSource(strings = {"", "C", "POSIX", "xx_XX"})
     void namesAreUtf8WhateverTheLocale(String locale) throws Exception {
         Outcome outcome =
-                outcome(
-                        start(
-                                releasing("Jörg-€"),
-                                Map.of("LC_ALL", locale, "LC_CTYPE", locale, "LANG", locale)));
+                outcome(start(releasing("Jörg-€"), Map.of("LC_ALL", locale, "LC_CTYPE", locale, "LANG", locale)));
 
         assertThat(outcome.code()).as(outcome.said()).isZero();
         assertThat(folder.resolve("lowered")).hasContent("Jörg-€\n");
@@ -337,21 +291,16 @@ class LauncherTest {
     /** The command that has a script lower that datum, which writes its name into a file. */
     private List<String> releasing(String datum) throws IOException {
         Path down = Files.createDirectory(folder.resolve("scripts")).resolve("down");
-        Files.writeString(
-                down, "#!/bin/sh\nprintf '%s\\n' \"$FLIP_DATUM\" >>" + folder + "/lowered\n");
+        Files.writeString(down, "#!/bin/sh\nprintf '%s\\n' \"$FLIP_DATUM\" >>" + folder + "/lowered\n");
         assertThat(down.toFile().setExecutable(true)).isTrue();
         // With a damaged state file, all that is configured is released.
-        Files.writeString(
-                Files.createDirectory(folder.resolve("state")).resolve("promise"), "damaged");
+        Files.writeString(Files.createDirectory(folder.resolve("state")).resolve("promise"), "damaged");
         Path file = folder.resolve("flip.json");
-        Files.writeString(
-                file,
-                """
+        Files.writeString(file, """
                 {"key": "a key of this test only", "data_dir": "%s", "quorum": 1,
                  "servers": {"a": {"ip": "127.0.0.1", "port": 2200, "systems": ["job"]}},
                  "cluster": {"system": {"job": {"alive": "down", "down": "down", "data": ["%s"]}}}}
-                """
-                        .formatted(folder.resolve("state"), datum));
+                """.formatted(folder.resolve("state"), datum));
         return List.of(LAUNCHER.toString(), "release", "-c", file.toString(), "-n", "a");
     }
 
@@ -370,12 +319,10 @@ class LauncherTest {
         return start(List.of(launcher.toString(), "two words", "*"), environment);
     }
 
-    private Process start(List<String> command, Map<String, String> environment)
-            throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(folder.resolve("said").toFile());
+    private Process start(List<String> command, Map<String, String> environment) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("said").toFile());
         builder.environment().put("FLIP_ARCHIVE", "no");
         builder.environment().putAll(environment);
         return builder.start();
@@ -387,8 +334,6 @@ class LauncherTest {
         } finally {
             process.destroyForcibly();
         }
-        return new Outcome(
-                process.exitValue(),
-                Files.readString(folder.resolve("said"), StandardCharsets.UTF_8));
+        return new Outcome(process.exitValue(), Files.readString(folder.resolve("said"), StandardCharsets.UTF_8));
     }
 }

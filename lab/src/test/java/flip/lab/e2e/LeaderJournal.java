@@ -13,12 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * File in which programs record each check that found them leading. A line is {@code ID TOKEN
- * BEFORE AFTER}. The last two are readings of the monotonic clock around the check, in nanoseconds.
- * All hosts of the laboratory share that clock.
+ * File in which programs record each check that found them leading. A line is {@code ID TOKEN BEFORE AFTER}. The last
+ * two are readings of the monotonic clock around the check, in nanoseconds. All hosts of the laboratory share that
+ * clock.
  *
- * <p>A program may be delayed between a reading and its check. So a tenure counts from the end of
- * its first check to the start of its last one. No delay can make that look like an overlap.
+ * <p>A program may be delayed between a reading and its check. So a tenure counts from the end of its first check to
+ * the start of its last one. No delay can make that look like an overlap.
  */
 final class LeaderJournal {
     /** The time in which a program surely led with one token. */
@@ -55,8 +55,7 @@ final class LeaderJournal {
         for (Tenure tenure : tenures) {
             long end = lastToEnd.map(Tenure::untilNanos).orElse(Long.MIN_VALUE);
             if (end > tenure.fromNanos()) {
-                throw new AssertionError(
-                        lastToEnd.orElseThrow() + " led after the start of " + tenure);
+                throw new AssertionError(lastToEnd.orElseThrow() + " led after the start of " + tenure);
             }
             if (tenure.untilNanos() > end) {
                 lastToEnd = Optional.of(tenure);

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaderJournalTest {
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -29,8 +30,7 @@ class LeaderJournalTest {
     void aPauseAfterTheCheckIsNoOverlap() throws IOException {
         assertThat(journal("a 1 10 11;b 2 20 21;a 1 12 99;b 2 3").verifiedTenures())
                 .containsExactly(
-                        new LeaderJournal.Tenure("a", 1, 11, 12, 2),
-                        new LeaderJournal.Tenure("b", 2, 21, 20, 1));
+                        new LeaderJournal.Tenure("a", 1, 11, 12, 2), new LeaderJournal.Tenure("b", 2, 21, 20, 1));
     }
 
     private LeaderJournal journal(String lines) throws IOException {

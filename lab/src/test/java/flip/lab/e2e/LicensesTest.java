@@ -37,13 +37,10 @@ class LicensesTest {
                 }
             }
 
-            Stream<String> unlicensed =
-                    entries.map(
-                                    entry ->
-                                            entry.toString()
-                                                    .replaceFirst("^/META-INF/versions/\\d+", ""))
-                            .filter(name -> name.endsWith(".class"))
-                            .filter(name -> licensed.stream().noneMatch(name::startsWith));
+            Stream<String> unlicensed = entries.map(
+                            entry -> entry.toString().replaceFirst("^/META-INF/versions/\\d+", ""))
+                    .filter(name -> name.endsWith(".class"))
+                    .filter(name -> licensed.stream().noneMatch(name::startsWith));
 
             assertThat(unlicensed).as("classes without a row in %s", index).isEmpty();
             assertThat(index.resolveSibling("flip/LICENSE")).isNotEmptyFile();

@@ -3,8 +3,8 @@ package flip.lab.e2e;
 import java.util.regex.Pattern;
 
 /**
- * Patterns for the lines in which an agent reports trouble: any line with these words counts. All
- * patterns are in this file, so that a reworded line is a change of one file.
+ * Patterns for the lines in which an agent reports trouble: any line with these words counts. All patterns are in this
+ * file, so that a reworded line is a change of one file.
  */
 final class LogPatterns {
     static final Pattern WRONG_KEY = line("key");

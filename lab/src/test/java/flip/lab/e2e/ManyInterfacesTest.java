@@ -15,15 +15,17 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
- * A router has a system for each of many interfaces. A run of nft takes 20 ms, and so does the
- * closing of a packet socket. One for each interface would outlast a lease.
+ * A router has a system for each of many interfaces. A run of nft takes 20 ms, and so does the closing of a packet
+ * socket. One for each interface would outlast a lease.
  */
 @NeedsNamespaces
 class ManyInterfacesTest {
     private static final int MANY = 12;
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Path folder = fixture.folder();
 
     /** Makes an interface, and returns the config of a guarded address on it. */
@@ -52,12 +54,7 @@ class ManyInterfacesTest {
     @Test
     void noKernelLeaseWaitsForARunOfNft() throws IOException {
         Tools tools =
-                new Tools(folder)
-                        .fake(
-                                "nft",
-                                "echo nft >> \"${0%/*}/calls\"",
-                                "PATH=${PATH#*:}",
-                                "exec nft \"$@\"");
+                new Tools(folder).fake("nft", "echo nft >> \"${0%/*}/calls\"", "PATH=${PATH#*:}", "exec nft \"$@\"");
         DriverSession driver = fixture.start(Map.of("PATH", folder + ":" + System.getenv("PATH")));
         assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
         int before = tools.calls().size();
@@ -101,8 +98,7 @@ class ManyInterfacesTest {
     void aTableThatSomebodyHasChangedGoesWithTheLastAddress() {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
-        List<String> requests =
-                List.of(" ip %s %s".formatted(ADDRESS, GUARDED), " ip 192.168.1.1 " + another(1));
+        List<String> requests = List.of(" ip %s %s".formatted(ADDRESS, GUARDED), " ip 192.168.1.1 " + another(1));
         requests.forEach(request -> assertThat(driver.ask("alive" + request)).isEqualTo("ok"));
         String table = fixture.rules().replaceAll("(?s).*table arp (\\S+).*", "$1");
 

@@ -24,15 +24,15 @@ class MissingCardTest {
 
     private static final String OTHER = "other";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** The host comes back without its card, and with the address on its loopback. */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void theServerServesEverythingElse(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        fixture.cluster(
-                servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
+        fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         servers.forEach(this::addCard);
         fixture.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
@@ -59,10 +59,7 @@ class MissingCardTest {
     void aServerThatWorksKeepsTheAddress(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
         ClusterFile file =
-                fixture.cluster(
-                        servers,
-                        List.of(FIRST, SECOND),
-                        hosts -> file(hosts, Timings.TOLERANT, tools));
+                fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         file.json().addProperty("mature", "1 s");
         JsonObject system = file.system(ClusterFile.SYSTEM);
         system.addProperty("retries", 0);
@@ -72,13 +69,9 @@ class MissingCardTest {
         fixture.agents().startAll();
         awaitAlive("flip1", OTHER, SECOND);
         fixture.awaitStatus(
-                "flip2",
-                status ->
-                        status.problems().stream()
-                                .anyMatch(it -> it.contains("flip1 is unfit for ip")));
+                "flip2", status -> status.problems().stream().anyMatch(it -> it.contains("flip1 is unfit for ip")));
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
-        fixture.awaitStatus(
-                "flip1", status -> status.json().toString().contains("flip1 has no interface"));
+        fixture.awaitStatus("flip1", status -> status.json().toString().contains("flip1 has no interface"));
 
         fixture.assertNothingMovesFor(Duration.ofSeconds(5));
         fixture.crash("flip1");
@@ -100,8 +93,7 @@ class MissingCardTest {
     @ValueSource(strings = {"scripts", "driver"})
     void theAddressGoesToAServerWhoseCardHasACarrier(String tools) {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        fixture.cluster(
-                servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
+        fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, tools));
         servers.forEach(this::addCard);
         fixture.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
@@ -110,9 +102,7 @@ class MissingCardTest {
         awaitAlive("flip", ClusterFile.SYSTEM, FIRST);
         fixture.awaitStatus(
                 "flip1",
-                status ->
-                        status.problems().stream()
-                                .anyMatch(it -> it.contains("no carrier on interface " + CARD)));
+                status -> status.problems().stream().anyMatch(it -> it.contains("no carrier on interface " + CARD)));
 
         // Where no server has one, the address stays where it is.
         pullCable("flip");
@@ -128,16 +118,15 @@ class MissingCardTest {
         owners.forEach(this::pullCable);
         fixture.awaitStatus("flip2", status -> owners.stream().allMatch(it -> isUnfit(status, it)));
         owners.forEach(this::plugCable);
-        fixture.awaitStatus(
-                "flip2", status -> owners.stream().noneMatch(it -> isUnfit(status, it)));
+        fixture.awaitStatus("flip2", status -> owners.stream().noneMatch(it -> isUnfit(status, it)));
         assertThat(fixture.lab().timeline().since(failed))
                 .as("what a switch that fails and comes back has moved")
                 .noneMatch(change -> change.address().equals(FIRST));
     }
 
     /**
-     * Here the agents talk over the same network. They once asked for fewer data when it was back.
-     * At short timings, a driver on a busy machine may be too slow, and is replaced.
+     * Here the agents talk over the same network. They once asked for fewer data when it was back. At short timings, a
+     * driver on a busy machine may be too slow, and is replaced.
      */
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
@@ -159,11 +148,10 @@ class MissingCardTest {
         fixture.awaitAnswer(FIRST, "flip1");
         // A driver takes an agent for hung that is 40 ms late, as on a busy machine. That is a real
         // failover.
-        boolean seemedHung =
-                !fixture.agents()
-                        .agent("flip1")
-                        .lines(Pattern.compile("the driver that had its last will is gone"))
-                        .isEmpty();
+        boolean seemedHung = !fixture.agents()
+                .agent("flip1")
+                .lines(Pattern.compile("the driver that had its last will is gone"))
+                .isEmpty();
         assertThat(fixture.lab().timeline().since(failed))
                 .as("what came to a server meanwhile")
                 .filteredOn(change -> change.address().equals(FIRST))
@@ -174,8 +162,7 @@ class MissingCardTest {
     @Test
     void theAddressLeavesACardThatHasLostItsOwnAddress() {
         List<String> servers = List.of("flip", "flip1", "flip2");
-        fixture.cluster(
-                servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, "driver"));
+        fixture.cluster(servers, List.of(FIRST, SECOND), hosts -> file(hosts, Timings.TOLERANT, "driver"));
         servers.forEach(this::addCard);
         Netns owner = fixture.host("flip1").namespace();
         owner.ip("address", "add", "198.51.100.1/24", "dev", CARD);

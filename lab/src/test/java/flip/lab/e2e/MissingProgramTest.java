@@ -15,7 +15,8 @@ class MissingProgramTest {
 
     private static final String WITHOUT_NFT = "mount --bind /dev/null \"$(command -v nft)\"";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** Its release failed as well, so the address counted as held there, and was on nobody. */
     @Test
@@ -30,10 +31,7 @@ class MissingProgramTest {
         fixture.agents().startAfter("flip1", WITHOUT_HELPER);
 
         fixture.awaitStatus(
-                "flip2",
-                status ->
-                        status.problems().stream()
-                                .anyMatch(it -> it.contains("is not given to flip1")));
+                "flip2", status -> status.problems().stream().anyMatch(it -> it.contains("is not given to flip1")));
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
         fixture.awaitProblem("flip1", "no native library for linux-unknown: use scripts");

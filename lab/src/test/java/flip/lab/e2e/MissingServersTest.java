@@ -15,7 +15,8 @@ class MissingServersTest {
     private static final int MISSING = 60;
     private static final Pattern USED_AND_LIMIT = Pattern.compile(",t(\\d+),tb(\\d+),");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     /** The kernel keeps packets for them, and counts those against the buffer of the sender. */
     @Test

@@ -22,24 +22,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class MonitoringTest {
     private static final String SYSLOG_PROBLEMS = "sum(flip_problems{code='syslog_unreachable'})";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theRulesAreValidAndEachHasItsRunbookEntry() throws IOException {
-        Command.run(
-                "promtool", "check", "rules", "--lint-fatal", PrometheusServer.RULES.toString());
+        Command.run("promtool", "check", "rules", "--lint-fatal", PrometheusServer.RULES.toString());
 
         String rules = Files.readString(PrometheusServer.RULES);
         String runbook = read("docs/on-call/problems.md");
-        assertThat(matches("alert: (\\w+)", rules))
-                .isNotEmpty()
-                .allSatisfy(
-                        alert -> {
-                            assertThat(rules)
-                                    .contains(
-                                            "problems.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
-                            assertThat(runbook).contains("### " + alert + "\n");
-                        });
+        assertThat(matches("alert: (\\w+)", rules)).isNotEmpty().allSatisfy(alert -> {
+            assertThat(rules).contains("problems.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
+            assertThat(runbook).contains("### " + alert + "\n");
+        });
     }
 
     @Test
@@ -70,8 +65,7 @@ class MonitoringTest {
         prometheus.awaitData("count(flip_datum_owner{datum='192.168.0.1',server='flip'}) == 2");
         prometheus.awaitData("flip_moves_total{cause='server_down'} > 0");
         prometheus.awaitData("flip_unowned_seconds_total > 1");
-        for (String timed :
-                List.of("script_duration", "check_duration", "fsync_duration", "loop_lag")) {
+        for (String timed : List.of("script_duration", "check_duration", "fsync_duration", "loop_lag")) {
             prometheus.awaitData("flip_" + timed + "_seconds_sum > 0");
         }
         awaitSyslog("imuxsock daemon.warning flip ");
@@ -97,28 +91,14 @@ class MonitoringTest {
 
     /** Starts each agent with another way to syslog. */
     private void startAgents(ClusterFile file) {
-        file.with(
-                "ip",
-                "{when_all_fail: release, health: [{file: '%s', exists: false}]}"
-                        .formatted(path("unfit")));
+        file.with("ip", "{when_all_fail: release, health: [{file: '%s', exists: false}]}".formatted(path("unfit")));
         file.json()
                 .add(
                         "admin",
-                        JsonParser.parseString(
-                                "{http: {ip: '0.0.0.0', port: "
-                                        + PrometheusServer.AGENT_PORT
-                                        + "}}"));
+                        JsonParser.parseString("{http: {ip: '0.0.0.0', port: " + PrometheusServer.AGENT_PORT + "}}"));
         String host = "host: '" + fixture.lab().hosts().client().ip() + "'";
-        start(
-                "flip",
-                file,
-                "socket: '"
-                        + path("log")
-                        + "', facility: daemon, mask: {warning: true, notice: true}");
-        start(
-                "flip1",
-                file,
-                host + ", facility: local3, mask: {notice: false, info: true, debug: true}");
+        start("flip", file, "socket: '" + path("log") + "', facility: daemon, mask: {warning: true, notice: true}");
+        start("flip1", file, host + ", facility: local3, mask: {notice: false, info: true, debug: true}");
         start("flip2", file, host + ", protocol: tcp, format: json");
     }
 
@@ -129,9 +109,7 @@ class MonitoringTest {
     }
 
     private Daemon startRsyslog() throws IOException {
-        Files.writeString(
-                path("rsyslog.conf"),
-                """
+        Files.writeString(path("rsyslog.conf"), """
                 module(load="imuxsock" SysSock.Name="FOLDER/log")
                 module(load="imudp")
                 module(load="imtcp")
@@ -139,8 +117,8 @@ class MonitoringTest {
                 input(type="imtcp" port="514")
                 template(name="line" type="string" string="%inputname% %pri-text% %programname% %msgid% %msg%\\n")
                 action(type="omfile" file="FOLDER/syslog" template="line")
-                """
-                        .replace("FOLDER", fixture.agents().folder().toString()));
+                """.replace(
+                        "FOLDER", fixture.agents().folder().toString()));
         Files.createFile(path("syslog"));
         return Daemon.start(
                 fixture.lab().hosts().client(),
@@ -161,22 +139,18 @@ class MonitoringTest {
 
     private void assertMasksHeld() throws IOException {
         String lines = Files.readString(path("syslog"));
-        assertThat(matches("imuxsock (\\S+) flip", lines))
-                .containsOnly("daemon.warning", "daemon.notice");
+        assertThat(matches("imuxsock (\\S+) flip", lines)).containsOnly("daemon.warning", "daemon.notice");
         assertThat(matches("imudp (\\S+) flip", lines)).containsOnly("local3.info", "local3.debug");
-        assertThat(matches("imtcp (\\S+) flip", lines))
-                .contains("local7.info")
-                .doesNotContain("local7.debug");
+        assertThat(matches("imtcp (\\S+) flip", lines)).contains("local7.info").doesNotContain("local7.debug");
     }
 
     private void assertMetricsAreValid() throws IOException {
-        String metrics =
-                Command.run(
-                        "curl",
-                        "-fsS",
-                        "--unix-socket",
-                        fixture.agents().socket("flip").toString(),
-                        "http://localhost/metrics");
+        String metrics = Command.run(
+                "curl",
+                "-fsS",
+                "--unix-socket",
+                fixture.agents().socket("flip").toString(),
+                "http://localhost/metrics");
         Command.feed(metrics, "promtool", "check", "metrics");
         assertThat(matches("# TYPE (flip_\\w+)", metrics))
                 .containsAll(matches("(flip_\\w+)", Files.readString(PrometheusServer.RULES)));
@@ -205,6 +179,10 @@ class MonitoringTest {
     }
 
     private static List<String> matches(String pattern, String text) {
-        return Pattern.compile(pattern).matcher(text).results().map(it -> it.group(1)).toList();
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(it -> it.group(1))
+                .toList();
     }
 }

@@ -20,12 +20,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NatTest {
     private static final String SIX = "fd00:90::51";
 
-    private static final String PUBLISHED =
-            "add table inet nat { chain in { type nat hook prerouting priority -100;"
-                    + " fib daddr type local udp dport 80 dnat ip6 to [fd00:8::1]:81;"
-                    + " fib daddr type local udp dport 80 redirect to :81; }; }";
+    private static final String PUBLISHED = "add table inet nat { chain in { type nat hook prerouting priority -100;"
+            + " fib daddr type local udp dport 80 dnat ip6 to [fd00:8::1]:81;"
+            + " fib daddr type local udp dport 80 redirect to :81; }; }";
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Netns host = fixture.host().namespace();
     private final Netns client = fixture.lab().hosts().client().namespace();
 
@@ -33,15 +34,17 @@ class NatTest {
     @CsvSource({ADDRESS + ", false", SIX + ", false", ADDRESS + ", true"})
     void aReleaseEndsThatConnection(String address, boolean byTheNextDriver) {
         host.run("nft", PUBLISHED);
-        host.run(
-                "sh",
-                "-c",
-                "cd /proc/sys/net; echo 0 >ipv4/icmp_ratelimit; echo 0 >ipv6/icmp/ratelimit");
+        host.run("sh", "-c", "cd /proc/sys/net; echo 0 >ipv4/icmp_ratelimit; echo 0 >ipv6/icmp/ratelimit");
         // The client has missed the announcements of the next owner.
         boolean six = address.equals(SIX);
         host.ip("address", "add", "fd00:8::1/64", "dev", Host.INTERFACE, "nodad");
         client.ip("address", "add", "fd00:8::2/64", "dev", Host.INTERFACE, "nodad");
-        client.ip("route", "add", address, "via", six ? "fd00:8::1" : fixture.host().ip());
+        client.ip(
+                "route",
+                "add",
+                address,
+                "via",
+                six ? "fd00:8::1" : fixture.host().ip());
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
@@ -61,19 +64,18 @@ class NatTest {
 
     /** Always the same connection. Nothing listens, so the answer is an error of ICMP. */
     private boolean isAnswered(String address) {
-        return client.call(
-                () -> {
-                    try (DatagramSocket socket = new DatagramSocket(4000)) {
-                        socket.connect(new InetSocketAddress(address, 80));
-                        socket.setSoTimeout(400);
-                        socket.send(new DatagramPacket(new byte[1], 1));
-                        socket.receive(new DatagramPacket(new byte[1], 1));
-                        return true;
-                    } catch (PortUnreachableException e) {
-                        return true;
-                    } catch (SocketTimeoutException e) {
-                        return false;
-                    }
-                });
+        return client.call(() -> {
+            try (DatagramSocket socket = new DatagramSocket(4000)) {
+                socket.connect(new InetSocketAddress(address, 80));
+                socket.setSoTimeout(400);
+                socket.send(new DatagramPacket(new byte[1], 1));
+                socket.receive(new DatagramPacket(new byte[1], 1));
+                return true;
+            } catch (PortUnreachableException e) {
+                return true;
+            } catch (SocketTimeoutException e) {
+                return false;
+            }
+        });
     }
 }

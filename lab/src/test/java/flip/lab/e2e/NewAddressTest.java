@@ -17,15 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NewAddressTest {
     private static final String GATEWAY = "gateway";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
     void itIsLeftToThatMachine(String tools) {
         fixture.cluster(
-                List.of("flip", "flip1", "flip2", GATEWAY),
-                List.of(FIRST, SECOND),
-                hosts -> file(hosts, tools));
+                List.of("flip", "flip1", "flip2", GATEWAY), List.of(FIRST, SECOND), hosts -> file(hosts, tools));
         Host gateway = fixture.host(GATEWAY);
         gateway.namespace().ip("address", "add", FIRST + "/24", "dev", Host.INTERFACE);
         fixture.awaitAnswer(FIRST, GATEWAY);
@@ -41,7 +40,8 @@ class NewAddressTest {
         fixture.crash("flip1");
         fixture.awaitStatus("flip", status -> status.stateOf("flip1").equals("down"));
         awaitProblem("flip", why);
-        assertThat(fixture.lab().timeline().onSeveral(FIRST, begun, System.nanoTime())).isZero();
+        assertThat(fixture.lab().timeline().onSeveral(FIRST, begun, System.nanoTime()))
+                .isZero();
 
         gateway.namespace().ip("address", "del", FIRST + "/24", "dev", Host.INTERFACE);
         fixture.awaitTable(Map.of(FIRST, "flip", SECOND, "flip"));
@@ -55,17 +55,13 @@ class NewAddressTest {
                 List.of(FIRST, SECOND),
                 hosts -> file(hosts, "driver").with("ip", "{'failure_timeout': 600000}"));
         for (String host : List.of("flip1", GATEWAY)) {
-            fixture.host(host)
-                    .namespace()
-                    .ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
+            fixture.host(host).namespace().ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
         }
         fixture.awaitTimeline(it -> it.holders(FIRST).size() == 2);
         fixture.agents().startAll();
         awaitProblem("flip1", "another machine has this address");
 
-        fixture.host(GATEWAY)
-                .namespace()
-                .ip("address", "del", FIRST + "/32", "dev", Host.INTERFACE);
+        fixture.host(GATEWAY).namespace().ip("address", "del", FIRST + "/32", "dev", Host.INTERFACE);
 
         fixture.awaitTimeline(it -> !it.holders(FIRST).contains("flip1"));
     }
@@ -82,7 +78,6 @@ class NewAddressTest {
     }
 
     private void awaitProblem(String host, String problem) {
-        fixture.awaitStatus(
-                host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
+        fixture.awaitStatus(host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
     }
 }

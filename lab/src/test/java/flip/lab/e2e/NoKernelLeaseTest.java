@@ -19,27 +19,28 @@ class NoKernelLeaseTest {
     private static final String ENOMEM = "12";
     private static final String EINVAL = "22";
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
 
     /** The agent then starts another driver. */
     @Test
     void aShortageAtTheStartDoesNotPassForAKernelWithoutNftables() {
-        assertThat(fixture.start(fixture.withFault(REFUSING, ENOMEM)).exitCode()).isNotZero();
+        assertThat(fixture.start(fixture.withFault(REFUSING, ENOMEM)).exitCode())
+                .isNotZero();
     }
 
     @Test
     void aHostWithoutNftSaysSoAndHoldsAddressesWithout() {
         String hideNft = "mount --bind /dev/null \"$(command -v nft)\" && exec \"$@\"";
-        List<String> command =
-                List.of(
-                        "unshare",
-                        "--mount",
-                        "sh",
-                        "-c",
-                        hideNft,
-                        "sh",
-                        TwoHosts.script("ip_driver.sh").toString(),
-                        fixture.folder() + "/driver.lock");
+        List<String> command = List.of(
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                hideNft,
+                "sh",
+                TwoHosts.script("ip_driver.sh").toString(),
+                fixture.folder() + "/driver.lock");
 
         try (DriverSession driver = DriverSession.start(fixture.host(), command, Map.of())) {
             assertHoldsWithout(driver);
@@ -62,8 +63,7 @@ class NoKernelLeaseTest {
                         "PATH=${PATH#*:}",
                         "echo \"$script\" | nft \"$@\"");
 
-        DriverSession driver =
-                fixture.start(Map.of("PATH", fixture.folder() + ":" + System.getenv("PATH")));
+        DriverSession driver = fixture.start(Map.of("PATH", fixture.folder() + ":" + System.getenv("PATH")));
 
         await().atMost(DriverSession.TIMEOUT).until(() -> fixture.rules().contains("_leaving"));
         assertHoldsWithout(driver);

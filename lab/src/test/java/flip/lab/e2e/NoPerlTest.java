@@ -19,14 +19,14 @@ class NoPerlTest {
     private static final String HIDE_PERL =
             "for each in /usr/bin/perl* $(command -v perl); do mount --bind /dev/null $each; done; ! perl -v 2>/dev/null";
 
-    private static final String JOB =
-            """
+    private static final String JOB = """
             #!/bin/sh
             echo "$FLIP_SERVER" >"$0.out"
             exec sleep 600
             """;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void anAddressAndAJobFailOver() throws IOException {

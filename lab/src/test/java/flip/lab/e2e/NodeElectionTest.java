@@ -103,8 +103,7 @@ class NodeElectionTest {
             assertThat(awaitToken(leader, "^resumed")).isEqualTo(token);
         } else {
             // On a busy machine, the agent may answer too late. The client must have waited for it.
-            assertThat(Duration.ofNanos(System.nanoTime() - resumedAt))
-                    .isGreaterThanOrEqualTo(GRACE);
+            assertThat(Duration.ofNanos(System.nanoTime() - resumedAt)).isGreaterThanOrEqualTo(GRACE);
         }
     }
 
@@ -193,7 +192,9 @@ class NodeElectionTest {
     }
 
     private static void assertExits(Daemon program, int code) {
-        assertThat(program.awaitEnd(TIMEOUT)).as("an end after %s", program.lines()).isTrue();
+        assertThat(program.awaitEnd(TIMEOUT))
+                .as("an end after %s", program.lines())
+                .isTrue();
         assertThat(program.exitCode()).as("exit code after %s", program.lines()).isEqualTo(code);
     }
 }

@@ -12,7 +12,8 @@ public final class NodeJs {
     public static void assumeInstalled() {
         String check = "process.exit(parseInt(process.versions.node) >= 18 ? 0 : 1)";
         assumeTrue(
-                Command.attempt("", Duration.ofMinutes(1), "env", "node", "-e", check).exitCode()
+                Command.attempt("", Duration.ofMinutes(1), "env", "node", "-e", check)
+                                .exitCode()
                         == 0,
                 "Node 18 or later is not installed");
     }

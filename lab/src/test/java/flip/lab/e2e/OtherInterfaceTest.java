@@ -27,7 +27,9 @@ class OtherInterfaceTest {
     private static final Duration LEASE = Duration.ofMillis(800);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Netns host = fixture.host().namespace();
     private final Netns client = fixture.lab().hosts().client().namespace();
 
@@ -61,16 +63,12 @@ class OtherInterfaceTest {
     /** Docker has such rules. They change the destination before the packet comes in again. */
     @ParameterizedTest
     @CsvSource({ADDRESS + ", ip, 10.8.0.1, 10.8.0.2", SIX + ", ip6, fd00:8::1, fd00:8::2"})
-    void theHostItselfIsNotServedThroughNatAfterTheLease(
-            String address, String version, String own, String container) {
-        host.run(
-                "nft",
-                """
+    void theHostItselfIsNotServedThroughNatAfterTheLease(String address, String version, String own, String container) {
+        host.run("nft", """
                 add table %s nat {
                     chain out { type nat hook output priority -100; fib daddr type local tcp dport 9 dnat to %s; }
                 }
-                """
-                        .formatted(version, container));
+                """.formatted(version, container));
         DriverSession driver = holding(address);
         await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(host, address, own));
 
@@ -139,17 +137,16 @@ class OtherInterfaceTest {
 
     /** Nothing listens at that port, so the answer is a reset. */
     private static boolean isAnswered(Netns asker, String address, String source) {
-        return asker.call(
-                () -> {
-                    try (Socket socket = new Socket()) {
-                        if (!source.isEmpty()) {
-                            socket.bind(new InetSocketAddress(source, 0));
-                        }
-                        socket.connect(new InetSocketAddress(address, 9), 400);
-                        return true;
-                    } catch (SocketException | SocketTimeoutException e) {
-                        return e instanceof ConnectException;
-                    }
-                });
+        return asker.call(() -> {
+            try (Socket socket = new Socket()) {
+                if (!source.isEmpty()) {
+                    socket.bind(new InetSocketAddress(source, 0));
+                }
+                socket.connect(new InetSocketAddress(address, 9), 400);
+                return true;
+            } catch (SocketException | SocketTimeoutException e) {
+                return e instanceof ConnectException;
+            }
+        });
     }
 }

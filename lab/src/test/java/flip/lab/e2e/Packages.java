@@ -55,16 +55,15 @@ final class Packages {
     private static synchronized Path make(String format, String version, String name) {
         Path file = FOLDER.resolve(name);
         if (!Files.exists(file)) {
-            Command.Result result =
-                    Command.attempt(
-                            "",
-                            TIMEOUT,
-                            Repository.root().resolve("bin/package").toString(),
-                            "--version",
-                            version,
-                            "--output",
-                            FOLDER.toString(),
-                            format);
+            Command.Result result = Command.attempt(
+                    "",
+                    TIMEOUT,
+                    Repository.root().resolve("bin/package").toString(),
+                    "--version",
+                    version,
+                    "--output",
+                    FOLDER.toString(),
+                    format);
             assertThat(result.exitCode()).as(result.output()).isZero();
         }
         return file;

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The guides for installing and upgrading, followed with each package under a real systemd. Only
- * {@code scp} is a stand-in, and Debian's {@code rpm} takes the place of {@code dnf}.
+ * The guides for installing and upgrading, followed with each package under a real systemd. Only {@code scp} is a
+ * stand-in, and Debian's {@code rpm} takes the place of {@code dnf}.
  */
 @Tag("long")
 @NeedsNamespaces
@@ -27,8 +27,7 @@ class PackagesTest {
     private static final String AGENT = "systemctl show --value -p MainPID flip";
 
     /** Lists what has flip in its name, but for the files of this test. */
-    private static final String TRACES =
-            """
+    private static final String TRACES = """
             find /etc /run /tmp /var /usr/bin /usr/lib /usr/local /usr/share -maxdepth 5 -iname '*flip*' \\
                 ! -path '/run/example/*' ! -path '/run/scp/*' ! -name flip.log ! -name flip.service.d | sort
             grep flip /etc/group /etc/gshadow || true
@@ -36,16 +35,19 @@ class PackagesTest {
             """;
 
     /** Notes the installed version whenever the agent has ended. */
-    private static final String RECORD_STOPS =
-            "[Service]\nExecStopPost=+/bin/sh -c 'flip --version >>/run/stops'";
+    private static final String RECORD_STOPS = "[Service]\nExecStopPost=+/bin/sh -c 'flip --version >>/run/stops'";
 
-    @RegisterExtension private final SystemdHost web1 = SystemdHost.withoutFlip();
-    @RegisterExtension private final SystemdHost web2 = SystemdHost.withoutFlip();
-    @RegisterExtension private final SystemdHost arbiter = SystemdHost.withoutFlip();
+    @RegisterExtension
+    private final SystemdHost web1 = SystemdHost.withoutFlip();
+
+    @RegisterExtension
+    private final SystemdHost web2 = SystemdHost.withoutFlip();
+
+    @RegisterExtension
+    private final SystemdHost arbiter = SystemdHost.withoutFlip();
 
     private final List<SystemdHost> servers = List.of(web1, web2, arbiter);
-    private final Map<String, SystemdHost> byName =
-            Map.of("web1", web1, "web2", web2, "arbiter", arbiter);
+    private final Map<String, SystemdHost> byName = Map.of("web1", web1, "web2", web2, "arbiter", arbiter);
     private String tracesBefore = "";
 
     @BeforeEach
@@ -121,22 +123,19 @@ class PackagesTest {
 
         String untouched = web2.run(AGENT);
         web2.write("/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101");
-        assertThat(web2.run("chmod +x /usr/sbin/policy-rc.d; dpkg -i " + next))
-                .contains("flip still runs");
+        assertThat(web2.run("chmod +x /usr/sbin/policy-rc.d; dpkg -i " + next)).contains("flip still runs");
         assertThat(web2.run(AGENT)).isEqualTo(untouched);
     }
 
     @Test
     void removingTheDebStopsTheAgentAndKeepsItsFilesAndGuardedAddresses() throws IOException {
         install(".deb", Packages::deb);
-        web2.run(
-                "nft 'table inet flip_00_leases { set guarded4 { type ipv4_addr; elements = { 10.0.0.51 }; }; }'");
+        web2.run("nft 'table inet flip_00_leases { set guarded4 { type ipv4_addr; elements = { 10.0.0.51 }; }; }'");
 
         web1.run("apt-get remove -y flip");
 
         web2.run("flip wait --owner 10.0.0.50 web2");
-        assertThat(web1.run("ip -o address; nft list tables; ps -e"))
-                .doesNotContain("10.0.0.50", "flip_", "java");
+        assertThat(web1.run("ip -o address; nft list tables; ps -e")).doesNotContain("10.0.0.50", "flip_", "java");
         web1.run("test -s /etc/flip/flip.json; ls /var/lib/flip/*; test ! -e /usr/lib/flip");
 
         web2.run("apt-get remove -y flip");
@@ -160,7 +159,8 @@ class PackagesTest {
         Guide guide = guide("start/install.md");
         guide.follow("Get a package");
         guide.follow("Install the " + format);
-        assertThat(web1.run("systemctl show --value -p ActiveState -p UnitFileState flip").lines())
+        assertThat(web1.run("systemctl show --value -p ActiveState -p UnitFileState flip")
+                        .lines())
                 .containsExactlyInAnyOrder("inactive", "disabled");
 
         guide.follow("Write the configuration");
@@ -200,8 +200,7 @@ class PackagesTest {
 
     /** Java finds its elliptic curves as a service, so a runtime without them still starts. */
     private void assertTheApiSpeaksTls() {
-        web1.run(
-                """
+        web1.run("""
                 cd /etc/flip
                 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out tls.pem \\
                     -subj /CN=web1 -addext subjectAltName=IP:127.0.0.1

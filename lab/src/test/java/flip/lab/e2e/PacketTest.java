@@ -23,7 +23,8 @@ class PacketTest {
     private static final int MAX_DATAGRAM_BYTES = 65_507;
     private static final int FEW = 10;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void garbageOfAnyLengthIsDroppedAndNotAnswered() throws IOException {
@@ -42,12 +43,9 @@ class PacketTest {
 
             String client = fixture.lab().hosts().client().ip();
             int port = ((InetSocketAddress) stranger.getLocalAddress()).getPort();
-            assertThat(
-                            sniffer.await(
-                                    frame ->
-                                            frame.target().equals(client)
-                                                    && frame.targetPort() == port,
-                                    Duration.ofMillis(500)))
+            assertThat(sniffer.await(
+                            frame -> frame.target().equals(client) && frame.targetPort() == port,
+                            Duration.ofMillis(500)))
                     .as("an answer to a stranger")
                     .isEmpty();
         }
@@ -82,8 +80,7 @@ class PacketTest {
             List<Sniffer.Frame> frames = record(sniffer, 20);
             fixture.crash("flip1");
             long until = System.nanoTime() + TIMEOUT.toNanos();
-            while (!fixture.lab().timeline().holders(FIRST).contains("flip")
-                    && System.nanoTime() < until) {
+            while (!fixture.lab().timeline().holders(FIRST).contains("flip") && System.nanoTime() < until) {
                 frames.forEach(sniffer::replay);
                 fixture.lab()
                         .timeline()
@@ -98,30 +95,25 @@ class PacketTest {
     private List<Sniffer.Frame> record(Sniffer sniffer, int count) {
         List<Sniffer.Frame> frames = new ArrayList<>();
         while (frames.size() < count) {
-            frames.add(
-                    sniffer.await(
-                                    frame ->
-                                            frame.source().equals(fixture.host("flip1").ip())
-                                                    && frame.targetPort() == ClusterFile.PORT,
-                                    TIMEOUT)
-                            .orElseThrow());
+            frames.add(sniffer.await(
+                            frame -> frame.source().equals(fixture.host("flip1").ip())
+                                    && frame.targetPort() == ClusterFile.PORT,
+                            TIMEOUT)
+                    .orElseThrow());
         }
         return frames;
     }
 
     private DatagramChannel stranger() {
         Host client = fixture.lab().hosts().client();
-        return client.namespace()
-                .call(() -> DatagramChannel.open().bind(new InetSocketAddress(client.ip(), 0)));
+        return client.namespace().call(() -> DatagramChannel.open().bind(new InetSocketAddress(client.ip(), 0)));
     }
 
-    private void send(DatagramChannel stranger, SplittableRandom random, int length)
-            throws IOException {
+    private void send(DatagramChannel stranger, SplittableRandom random, int length) throws IOException {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         for (Host host : fixture.lab().hosts().servers()) {
-            stranger.send(
-                    ByteBuffer.wrap(bytes), new InetSocketAddress(host.ip(), ClusterFile.PORT));
+            stranger.send(ByteBuffer.wrap(bytes), new InetSocketAddress(host.ip(), ClusterFile.PORT));
         }
     }
 }

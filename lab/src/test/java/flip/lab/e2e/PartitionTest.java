@@ -16,7 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The documented cluster when machines live but do not hear each other. */
 @NeedsNamespaces
 class PartitionTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void underFreezeNothingMovesInATotalPartition() {
@@ -52,14 +53,9 @@ class PartitionTest {
         fixture.allUp(Timings.TOLERANT, "freeze");
 
         isolate("flip1");
-        assertThat(
-                        fixture.lab()
-                                .timeline()
-                                .await(
-                                        timeline ->
-                                                timeline.holders(FIRST)
-                                                        .equals(Set.of("flip", "flip1")),
-                                        TIMEOUT))
+        assertThat(fixture.lab()
+                        .timeline()
+                        .await(timeline -> timeline.holders(FIRST).equals(Set.of("flip", "flip1")), TIMEOUT))
                 .as("the others take the address and the owner keeps it")
                 .isTrue();
         fixture.assertNothingMoves();
@@ -76,14 +72,12 @@ class PartitionTest {
 
     @Test
     void anOwnerThatIsOnlyHeardIsReplaced() {
-        assertReplacedUnderStopAndBack(
-                () -> fixture.segment().onlyHeard(fixture.host("flip1"), others("flip1")));
+        assertReplacedUnderStopAndBack(() -> fixture.segment().onlyHeard(fixture.host("flip1"), others("flip1")));
     }
 
     @Test
     void anOwnerThatOnlyHearsIsReplaced() {
-        assertReplacedUnderStopAndBack(
-                () -> fixture.segment().onlyHearing(fixture.host("flip1"), others("flip1")));
+        assertReplacedUnderStopAndBack(() -> fixture.segment().onlyHearing(fixture.host("flip1"), others("flip1")));
     }
 
     @Test
@@ -102,12 +96,9 @@ class PartitionTest {
         fixture.useSharedCluster();
 
         fixture.agents().agent("flip1").signal(Daemon.STOP);
-        assertThat(
-                        fixture.lab()
-                                .timeline()
-                                .await(
-                                        timeline -> timeline.holders(FIRST).contains("flip"),
-                                        TIMEOUT))
+        assertThat(fixture.lab()
+                        .timeline()
+                        .await(timeline -> timeline.holders(FIRST).contains("flip"), TIMEOUT))
                 .as("a server that does not answer is replaced")
                 .isTrue();
 
@@ -116,10 +107,7 @@ class PartitionTest {
         fixture.awaitAnswer(FIRST, "flip1");
     }
 
-    /**
-     * For every kind of cut, the owner releases first, the successor answers, and afterwards all is
-     * as before.
-     */
+    /** For every kind of cut, the owner releases first, the successor answers, and afterwards all is as before. */
     private void assertReplacedUnderStopAndBack(Runnable cut) {
         fixture.useSharedCluster();
 

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Debian's PostgreSQL with {@code examples/elections/fencing.sql}. It listens on a Unix socket, so
- * a host that is cut off can still write.
+ * Debian's PostgreSQL with {@code examples/elections/fencing.sql}. It listens on a Unix socket, so a host that is cut
+ * off can still write.
  */
 final class PostgresServer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -27,29 +27,20 @@ final class PostgresServer implements AutoCloseable {
 
     PostgresServer(Host host) throws IOException {
         try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
-            programs =
-                    versions.map(version -> version.resolve("bin"))
-                            .filter(bin -> Files.exists(bin.resolve("initdb")))
-                            .findAny()
-                            .orElseThrow(
-                                    () -> new IOException("no initdb: apt-get install postgresql"));
+            programs = versions.map(version -> version.resolve("bin"))
+                    .filter(bin -> Files.exists(bin.resolve("initdb")))
+                    .findAny()
+                    .orElseThrow(() -> new IOException("no initdb: apt-get install postgresql"));
         }
         // PostgreSQL refuses to run as root, and its user may have no access to the project.
         folder = Files.createTempDirectory("flip-postgres-");
         Command.run("chown", USER, folder.toString());
         Command.run(asUser("initdb", "--no-sync", "--no-locale", "--auth=trust"));
-        server =
-                Daemon.start(
-                        host,
-                        List.of(
-                                asUser(
-                                        "postgres",
-                                        "--fsync=off",
-                                        "--listen_addresses=",
-                                        "-k",
-                                        folder.toString())),
-                        Map.of(),
-                        Repository.newScratch("postgres").resolve("postgres.log"));
+        server = Daemon.start(
+                host,
+                List.of(asUser("postgres", "--fsync=off", "--listen_addresses=", "-k", folder.toString())),
+                Map.of(),
+                Repository.newScratch("postgres").resolve("postgres.log"));
         if (!server.awaitLine(Pattern.compile("ready to accept connections"), TIMEOUT)) {
             throw new IOException("PostgreSQL does not start: " + server.lines());
         }
@@ -58,15 +49,8 @@ final class PostgresServer implements AutoCloseable {
 
     /** Command line of a client that reads statements from its standard input. */
     List<String> psql(String... options) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                programs.resolve("psql").toString(),
-                                "-XAtq",
-                                "-h",
-                                folder.toString(),
-                                "-U",
-                                USER));
+        List<String> command = new ArrayList<>(
+                List.of(programs.resolve("psql").toString(), "-XAtq", "-h", folder.toString(), "-U", USER));
         command.addAll(List.of(options));
         return command;
     }

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * Prometheus on the client's host. It scrapes all servers, and has the shipped rules without their
- * delays.
- */
+/** Prometheus on the client's host. It scrapes all servers, and has the shipped rules without their delays. */
 final class PrometheusServer {
     static final Path RULES = Repository.root().resolve("packaging/prometheus-rules.yml");
     static final int AGENT_PORT = 2280;
@@ -31,23 +28,17 @@ final class PrometheusServer {
                 Files.readString(RULES)
                         .replaceAll("for: \\w+", "for: 0s")
                         .replaceAll("interval: \\w+", "interval: 500ms"));
-        List<String> targets =
-                hosts.servers().stream().map(it -> "'" + it.ip() + ":" + AGENT_PORT + "'").toList();
-        Path config =
-                Files.writeString(
-                        folder.resolve("prometheus.yml"),
-                        """
+        List<String> targets = hosts.servers().stream()
+                .map(it -> "'" + it.ip() + ":" + AGENT_PORT + "'")
+                .toList();
+        Path config = Files.writeString(folder.resolve("prometheus.yml"), """
                         rule_files: [rules.yml]
                         scrape_configs:
                           - {job_name: flip-lab, scrape_interval: 1s, static_configs: [{targets: %s}]}
-                        """
-                                .formatted(targets));
+                        """.formatted(targets));
         Daemon.start(
                 host,
-                List.of(
-                        "prometheus",
-                        "--config.file=" + config,
-                        "--storage.tsdb.path=" + folder.resolve("tsdb")),
+                List.of("prometheus", "--config.file=" + config, "--storage.tsdb.path=" + folder.resolve("tsdb")),
                 Map.of(),
                 folder.resolve("prometheus.log"));
     }
@@ -61,11 +52,10 @@ final class PrometheusServer {
     void awaitAlerts(String... names) {
         awaitResult(
                 "count by (alertname) (ALERTS{alertstate='firing'})",
-                series ->
-                        assertThat(series)
-                                .map(it -> it.getAsJsonObject().getAsJsonObject("metric"))
-                                .map(labels -> labels.get("alertname").getAsString())
-                                .containsExactlyInAnyOrder(names));
+                series -> assertThat(series)
+                        .map(it -> it.getAsJsonObject().getAsJsonObject("metric"))
+                        .map(labels -> labels.get("alertname").getAsString())
+                        .containsExactlyInAnyOrder(names));
     }
 
     private void awaitResult(String query, Consumer<List<JsonElement>> assertion) {
@@ -76,21 +66,19 @@ final class PrometheusServer {
     }
 
     private List<JsonElement> query(String query) {
-        List<String> command =
-                List.of(
-                        "curl",
-                        "-sS",
-                        "--noproxy",
-                        "*",
-                        "--data-urlencode",
-                        "query=" + query,
-                        "http://127.0.0.1:9090/api/v1/query");
-        String answer =
-                Command.attempt(
-                                "",
-                                ClusterExtension.TIMEOUT,
-                                host.namespace().inside(command).toArray(String[]::new))
-                        .output();
+        List<String> command = List.of(
+                "curl",
+                "-sS",
+                "--noproxy",
+                "*",
+                "--data-urlencode",
+                "query=" + query,
+                "http://127.0.0.1:9090/api/v1/query");
+        String answer = Command.attempt(
+                        "",
+                        ClusterExtension.TIMEOUT,
+                        host.namespace().inside(command).toArray(String[]::new))
+                .output();
         assertThat(answer).as(query).startsWith("{\"status\":\"success\"");
         return JsonParser.parseString(answer)
                 .getAsJsonObject()

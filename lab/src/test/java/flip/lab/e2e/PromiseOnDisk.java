@@ -22,8 +22,7 @@ record PromiseOnDisk(Path file) {
     PersistentState read() {
         try {
             byte[] content = Files.readAllBytes(file);
-            return Wire.decodeState(
-                    Arrays.copyOfRange(content, HEADER_BYTES, content.length - CHECKSUM_BYTES));
+            return Wire.decodeState(Arrays.copyOfRange(content, HEADER_BYTES, content.length - CHECKSUM_BYTES));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (WireException e) {
@@ -34,25 +33,25 @@ record PromiseOnDisk(Path file) {
     /** The same server's promise, but with another view known; its checksum is right. */
     void know(View view) {
         PersistentState is = read();
-        PersistentState lie =
-                new PersistentState(
-                        is.identity(),
-                        is.incarnation(),
-                        is.sequenceLimit(),
-                        view,
-                        is.promised(),
-                        is.acceptedBallot(),
-                        view,
-                        is.configurationText(),
-                        is.candidateText(),
-                        is.possibleHoldings(),
-                        RecoveryOrder.NONE);
+        PersistentState lie = new PersistentState(
+                is.identity(),
+                is.incarnation(),
+                is.sequenceLimit(),
+                view,
+                is.promised(),
+                is.acceptedBallot(),
+                view,
+                is.configurationText(),
+                is.candidateText(),
+                is.possibleHoldings(),
+                RecoveryOrder.NONE);
         byte[] payload = Wire.encodeState(lie);
         try {
             byte[] before = Files.readAllBytes(file);
-            ByteBuffer content =
-                    ByteBuffer.allocate(HEADER_BYTES + payload.length + CHECKSUM_BYTES);
-            content.put(before, 0, HEADER_BYTES).putInt(LENGTH_AT, payload.length).put(payload);
+            ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + payload.length + CHECKSUM_BYTES);
+            content.put(before, 0, HEADER_BYTES)
+                    .putInt(LENGTH_AT, payload.length)
+                    .put(payload);
             CRC32C checksum = new CRC32C();
             checksum.update(content.array(), 0, content.position());
             content.putInt((int) checksum.getValue());

@@ -19,10 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The way of README.md from nothing to a running cluster, and the loss of one server. The commands
- * run as they stand there, on servers with a root file system each. Only what needs a real host is
- * replaced: {@code ssh} and {@code scp} reach a server without a login, and {@code systemctl}
- * starts what the unit names.
+ * The way of README.md from nothing to a running cluster, and the loss of one server. The commands run as they stand
+ * there, on servers with a root file system each. Only what needs a real host is replaced: {@code ssh} and {@code scp}
+ * reach a server without a login, and {@code systemctl} starts what the unit names.
  */
 @NeedsNamespaces
 class ReadmeTest {
@@ -31,19 +30,16 @@ class ReadmeTest {
 
     private static final String MAKE_PACKAGE = "bin/package deb\n";
 
-    private static final Pattern BLOCK =
-            Pattern.compile("```(?:sh|json)?\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern BLOCK = Pattern.compile("```(?:sh|json)?\n(.*?)```", Pattern.DOTALL);
     private static final Pattern SERVER = Pattern.compile("(\\w+)=(\\d+\\.\\d+\\.\\d+\\.\\d+)");
     private static final Pattern ADDRESS = Pattern.compile("--address (\\S+)");
     private static final Pattern KEY = Pattern.compile("\"key\": \"[^\"]*\"");
 
     /** A length of time with the blanks behind it, as {@code flip status} shows it. */
-    private static final Pattern SINCE =
-            Pattern.compile("(at least )?(\\d+d \\d+h|\\d+m \\d+s|\\d+\\.\\d s) *");
+    private static final Pattern SINCE = Pattern.compile("(at least )?(\\d+d \\d+h|\\d+m \\d+s|\\d+\\.\\d s) *");
 
     /** Gives a server a name, and a root above that of this host. The mounts end with it. */
-    private static final String BOOT =
-            """
+    private static final String BOOT = """
             echo "$1" >/proc/sys/kernel/hostname && mount -t tmpfs lab "$2" && cd "$2" &&
             mkdir upper work root &&
             mount -t overlay lab -o lowerdir=/,upperdir=upper,workdir=work root &&
@@ -51,23 +47,20 @@ class ReadmeTest {
             exec chroot root sh -c 'echo booted; exec sleep infinity'
             """;
 
-    private static final String SSH =
-            """
+    private static final String SSH = """
             #!/bin/sh
             server=${1#root@}
             shift
             exec nsenter -t "$(cat "${0%/*}/$server")" -m -u -n -r -w -- env FLIP_ARCHIVE=no sh -c "$*"
             """;
 
-    private static final String SCP =
-            """
+    private static final String SCP = """
             #!/bin/sh
             to=${2#root@}
             cp "$1" "/proc/$(cat "${0%/*}/${to%%:*}")/root${to#*:}"
             """;
 
-    private static final String SYSTEMCTL =
-            """
+    private static final String SYSTEMCTL = """
             #!/bin/sh
             [ "$*" = 'enable --now flip' ] || exit 1
             agent=$(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/flip.service)
@@ -103,21 +96,11 @@ class ReadmeTest {
         Host host = lab.host(name);
         host.namespace().ip("address", "add", ip + "/24", "dev", Host.INTERFACE);
         Path disk = Files.createDirectory(folder.resolve(name));
-        Daemon machine =
-                Daemon.start(
-                        host,
-                        List.of(
-                                "unshare",
-                                "--mount",
-                                "--uts",
-                                "sh",
-                                "-c",
-                                BOOT,
-                                "boot",
-                                name,
-                                disk.toString()),
-                        Map.of(),
-                        folder.resolve(name + ".log"));
+        Daemon machine = Daemon.start(
+                host,
+                List.of("unshare", "--mount", "--uts", "sh", "-c", BOOT, "boot", name, disk.toString()),
+                Map.of(),
+                folder.resolve(name + ".log"));
         assertThat(machine.awaitLine(Pattern.compile("booted"), TIMEOUT))
                 .as("%s boots: %s", name, machine.lines())
                 .isTrue();
@@ -153,15 +136,8 @@ class ReadmeTest {
         assertThat(withoutKey(Files.readString(folder.resolve("flip.json"))))
                 .isEqualTo(withoutKey(block("Set it up", 2)));
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                withoutTimes(
-                                                        run(
-                                                                "ssh root@"
-                                                                        + servers.get(owner)
-                                                                        + " flip status")))
-                                        .isEqualTo(withoutTimes(status)));
+                .untilAsserted(() -> assertThat(withoutTimes(run("ssh root@" + servers.get(owner) + " flip status")))
+                        .isEqualTo(withoutTimes(status)));
 
         lab.host(owner).crash();
         awaitAnswer(host -> !host.equals(owner));
@@ -169,27 +145,20 @@ class ReadmeTest {
 
     /** Waits until a matching server answers under the address. */
     private void awaitAnswer(Predicate<String> isExpected) {
-        assertThat(
-                        lab.answers()
-                                .await(
-                                        address,
-                                        System.nanoTime(),
-                                        answer -> isExpected.test(answer.host()),
-                                        TIMEOUT))
+        assertThat(lab.answers().await(address, System.nanoTime(), answer -> isExpected.test(answer.host()), TIMEOUT))
                 .as("answer under %s", address)
                 .isPresent();
     }
 
     /** Runs commands on the operator's machine, in a folder like that of the project. */
     private String run(String commands) {
-        Command.Result result =
-                Command.attempt(
-                        "",
-                        COMMAND_TIMEOUT,
-                        "sh",
-                        "-ec",
-                        "cd \"$0\"; PATH=$0/instead:$PATH; export PATH\n" + commands,
-                        folder.toString());
+        Command.Result result = Command.attempt(
+                "",
+                COMMAND_TIMEOUT,
+                "sh",
+                "-ec",
+                "cd \"$0\"; PATH=$0/instead:$PATH; export PATH\n" + commands,
+                folder.toString());
         assertThat(result.exitCode()).as("%s%n%s", commands, result.output()).isZero();
         return result.output();
     }
@@ -200,11 +169,10 @@ class ReadmeTest {
         int start = readme.indexOf(heading);
         assertThat(start).as("there is a section %s", section).isNotNegative();
         int end = readme.indexOf("\n## ", start + heading.length());
-        List<String> blocks =
-                BLOCK.matcher(readme.substring(start, end))
-                        .results()
-                        .map(each -> each.group(1))
-                        .toList();
+        List<String> blocks = BLOCK.matcher(readme.substring(start, end))
+                .results()
+                .map(each -> each.group(1))
+                .toList();
         assertThat(blocks).hasSizeGreaterThan(number);
         return blocks.get(number);
     }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class RecoverTest {
     private static final int REFUSED = 1;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theLastVoterGoesOnAndNewDisksJoinIt() throws IOException {
@@ -38,14 +39,16 @@ class RecoverTest {
         wipe("flip2");
 
         // It is refused until nobody has heard them for ping_timeout + guard.
-        await().atMost(ClusterExtension.TIMEOUT)
-                .until(() -> fixture.agents().recover("flip", "flip1", "flip2") == 0);
+        await().atMost(ClusterExtension.TIMEOUT).until(() -> fixture.agents().recover("flip", "flip1", "flip2") == 0);
 
         fixture.awaitTable(FLIP_HAS_BOTH);
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitAnswer(SECOND, "flip");
         assertThat(clusterId("flip")).isNotEqualTo(clusterId);
-        assertThat(AgentStatus.ask(fixture.agents().socket("flip")).json().get("epoch").getAsLong())
+        assertThat(AgentStatus.ask(fixture.agents().socket("flip"))
+                        .json()
+                        .get("epoch")
+                        .getAsLong())
                 .isGreaterThan(beginMillis);
         fixture.bootAndStart("flip1");
         fixture.bootAndStart("flip2");

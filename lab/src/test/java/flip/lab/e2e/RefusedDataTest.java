@@ -21,11 +21,7 @@ class RefusedDataTest {
     RefusedDataTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
         new Tools(folder)
-                .fake(
-                        "ip",
-                        "PATH=" + CommandResult.usualPath(),
-                        "case $* in *show*) exec ip \"$@\" ;; esac",
-                        "exit 1");
+                .fake("ip", "PATH=" + CommandResult.usualPath(), "case $* in *show*) exec ip \"$@\" ;; esac", "exit 1");
     }
 
     @ParameterizedTest
@@ -59,9 +55,7 @@ class RefusedDataTest {
                 "$(id)"
             })
     void aDatumThatIsNoAddressIsRefused(String datum) throws IOException {
-        String why =
-                ": \"%s\" is not an IPv4 or IPv6 address: correct it in the system's \"data\""
-                        .formatted(datum);
+        String why = ": \"%s\" is not an IPv4 or IPv6 address: correct it in the system's \"data\"".formatted(datum);
 
         assertRefused(up(datum, ON_LO), "ip_up" + why);
         assertRefused(down(datum, ON_LO), "ip_down" + why);
@@ -78,15 +72,13 @@ class RefusedDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.9/0", "10.0.0.9/33", "10.0.0.9/x", "10.0.0.9/", "::1/129"})
     void aWrongPrefixIsRefused(String datum) throws IOException {
-        assertThat(up(datum, ON_LO))
-                .satisfies(
-                        ran -> {
-                            assertThat(ran.exitCode()).isEqualTo(1);
-                            assertThat(ran.output().lines())
-                                    .singleElement()
-                                    .asString()
-                                    .contains("is not a prefix of the address", "it must be 1 to");
-                        });
+        assertThat(up(datum, ON_LO)).satisfies(ran -> {
+            assertThat(ran.exitCode()).isEqualTo(1);
+            assertThat(ran.output().lines())
+                    .singleElement()
+                    .asString()
+                    .contains("is not a prefix of the address", "it must be 1 to");
+        });
     }
 
     @Test
@@ -101,8 +93,7 @@ class RefusedDataTest {
     void aNameThatNoInterfaceCanHaveIsRefused(String name) throws IOException {
         assertRefused(
                 up("10.0.0.9", "{\"interface\":\"%s\"}".formatted(name)),
-                "ip_up: \"%s\" cannot be an interface: correct \"interface\" in the config"
-                        .formatted(name));
+                "ip_up: \"%s\" cannot be an interface: correct \"interface\" in the config".formatted(name));
     }
 
     private CommandResult up(String datum, String config) throws IOException {

@@ -62,8 +62,7 @@ class ReleaseTest {
 
     /** The kernel may skip an address in a long list, while other addresses are removed. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {"10.0.0.9", "10.0.0.9/24", "10.9.0.9/24", "2001:db8::9", "2001:db8::9/64"})
+    @ValueSource(strings = {"10.0.0.9", "10.0.0.9/24", "10.9.0.9/24", "2001:db8::9", "2001:db8::9/64"})
     void anAddressThatTheListSkipsIsRemoved(String datum) throws IOException {
         tools.fake(
                 "ip",
@@ -148,9 +147,7 @@ class ReleaseTest {
 
     @Test
     void aHostWhoseNftablesAndSsFailReleasesAllTheSame() throws IOException {
-        tools.real("ip")
-                .fake("nft", "echo broken >&2; exit 1")
-                .fake("ss", HAS_CLIENT, "echo x >&2; exit 1");
+        tools.real("ip").fake("nft", "echo broken >&2; exit 1").fake("ss", HAS_CLIENT, "echo x >&2; exit 1");
         hosts.up("10.0.0.9", ON_V0);
 
         CommandResult ran = downWithTools("10.0.0.9");
@@ -222,8 +219,7 @@ class ReleaseTest {
     }
 
     @Test
-    void anAddressThatCouldNotBeTakenOffIsToldEvenWhenNothingCanBeListedAnyMore()
-            throws IOException {
+    void anAddressThatCouldNotBeTakenOffIsToldEvenWhenNothingCanBeListedAnyMore() throws IOException {
         tools.fake(
                 "ip",
                 "here=${0%/*}",
@@ -237,8 +233,7 @@ class ReleaseTest {
 
         CommandResult ran = downWithTools("10.0.0.9");
 
-        assertThat(ran.output())
-                .isEqualTo("ip_down: cannot remove 10.0.0.9/32 from v0: no memory\n");
+        assertThat(ran.output()).isEqualTo("ip_down: cannot remove 10.0.0.9/32 from v0: no memory\n");
         assertThat(ran.exitCode()).isEqualTo(1);
     }
 

@@ -14,7 +14,9 @@ record RivalHost(Host host) {
     }
 
     static String hardware(Host of) {
-        return of.namespace().run("cat", "/sys/class/net/" + Host.INTERFACE + "/address").strip();
+        return of.namespace()
+                .run("cat", "/sys/class/net/" + Host.INTERFACE + "/address")
+                .strip();
     }
 
     /** Tells everybody, once, that the address is here. */
@@ -38,11 +40,7 @@ record RivalHost(Host host) {
     static byte[] claim(InetAddress address, String hardware) {
         String ip = HexFormat.of().formatHex(address.getAddress());
         String mac = hardware.replace(":", "");
-        return HexFormat.of()
-                .parseHex(
-                        address instanceof Inet4Address
-                                ? arpRequest(ip, mac)
-                                : advertisement(ip, mac));
+        return HexFormat.of().parseHex(address instanceof Inet4Address ? arpRequest(ip, mac) : advertisement(ip, mac));
     }
 
     /** Gratuitous request of RFC 5227, in hex. */

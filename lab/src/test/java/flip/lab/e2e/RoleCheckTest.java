@@ -13,18 +13,17 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Real addresses follow the primary of a service, and the commands say what is true. */
 @NeedsNamespaces
 class RoleCheckTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theAddressesFollowThePrimaryThroughASwitchOver() throws IOException {
         long begun = System.nanoTime();
-        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
-        String check =
-                fixture.script("primary", "#!/bin/sh\ntest -e \"$0.$FLIP_SERVER\"\n", "rwx------");
+        ClusterFile file =
+                fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        String check = fixture.script("primary", "#!/bin/sh\ntest -e \"$0.$FLIP_SERVER\"\n", "rwx------");
         file.with("ip", "{'health': [{'command': '%s -q', 'role': true}]}".formatted(check));
-        String hook =
-                fixture.script(
-                        "hook", "#!/bin/sh\necho \"$FLIP_OWNER\" >>\"$0.log\"\n", "rwx------");
+        String hook = fixture.script("hook", "#!/bin/sh\necho \"$FLIP_OWNER\" >>\"$0.log\"\n", "rwx------");
         file.with("ip", "{'change': '%s -q'}".formatted(hook));
         fixture.agents().startAll();
         fixture.awaitProblem("flip2", "on no server: no server that is up passes the role check");
@@ -40,12 +39,10 @@ class RoleCheckTest {
         assertThat(fixture.refused("flip2", "drain", "flip")).contains("promote");
         assertThat(fixture.ask("flip2", "events")).doesNotContain("moved from");
         await().atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(Path.of(hook + ".log"))
-                                        .content()
-                                        .contains("flip")
-                                        .doesNotContain("flip1"));
+                .untilAsserted(() -> assertThat(Path.of(hook + ".log"))
+                        .content()
+                        .contains("flip")
+                        .doesNotContain("flip1"));
 
         Files.createFile(Path.of(check + ".flip1"));
         fixture.awaitProblem("flip2", "ip has 2 primaries");

@@ -27,12 +27,12 @@ class SandboxTest {
     private static final Path UNIT = Repository.root().resolve("packaging/flip.service");
     private static final String CAPABILITIES = "CapabilityBoundingSet=";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void systemdRatesTheExposureBelowFour() {
-        String report =
-                Command.run("systemd-analyze", "security", "--offline=true", UNIT.toString());
+        String report = Command.run("systemd-analyze", "security", "--offline=true", UNIT.toString());
 
         assertThat(report).containsPattern("exposure level for flip.service: [0-3]\\.");
     }
@@ -81,17 +81,14 @@ class SandboxTest {
         String shell =
                 "chmod go= '%s' '%s.json' && set -- setpriv --no-new-privs --inh-caps=-all --bounding-set=-all,%s \"$@\"";
         agents.startAfter(
-                server,
-                shell.formatted(
-                        agents.dataDir(server), agents.folder().resolve(server), capabilities()));
+                server, shell.formatted(agents.dataDir(server), agents.folder().resolve(server), capabilities()));
     }
 
     /** The capabilities of the unit, as setpriv spells them. */
     private static String capabilities() throws IOException {
-        List<String> lines =
-                Files.readAllLines(UNIT).stream()
-                        .filter(line -> line.startsWith(CAPABILITIES))
-                        .toList();
+        List<String> lines = Files.readAllLines(UNIT).stream()
+                .filter(line -> line.startsWith(CAPABILITIES))
+                .toList();
         assertThat(lines).hasSize(1);
         return lines.get(0)
                 .substring(CAPABILITIES.length())

@@ -20,7 +20,9 @@ class SavedRulesTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Netns host = fixture.host().namespace();
     private final Path saved = fixture.folder().resolve("saved");
     private final DriverSession driver = fixture.driver();
@@ -54,8 +56,7 @@ class SavedRulesTest {
         restore(host);
 
         try (DriverSession other =
-                DriverSession.start(
-                        fixture.host(), fixture.folder().resolve("other.lock"), Map.of())) {
+                DriverSession.start(fixture.host(), fixture.folder().resolve("other.lock"), Map.of())) {
             assertThat(other.next()).startsWith("hello 1 ");
             acquire(other);
             restore(host);

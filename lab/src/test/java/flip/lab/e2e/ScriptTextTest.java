@@ -19,11 +19,9 @@ class ScriptTextTest {
     @Test
     void theScriptsCanBeRunAndTheirLibraryCannot() throws IOException {
         assertThat(named(".sh"))
-                .allSatisfy(
-                        file ->
-                                assertThat(Files.isExecutable(Path.of(file)))
-                                        .as(file)
-                                        .isEqualTo(!file.endsWith("/lib/ifconfig.sh")));
+                .allSatisfy(file -> assertThat(Files.isExecutable(Path.of(file)))
+                        .as(file)
+                        .isEqualTo(!file.endsWith("/lib/ifconfig.sh")));
     }
 
     private static String sharedPart(String script) throws IOException {
@@ -33,8 +31,10 @@ class ScriptTextTest {
 
     private static List<String> named(String end) throws IOException {
         try (Stream<Path> files = Files.walk(TwoHosts.script(""))) {
-            List<String> found =
-                    files.map(Path::toString).filter(each -> each.endsWith(end)).sorted().toList();
+            List<String> found = files.map(Path::toString)
+                    .filter(each -> each.endsWith(end))
+                    .sorted()
+                    .toList();
             assertThat(found).isNotEmpty();
             return found;
         }

@@ -23,7 +23,8 @@ class ScriptTroubleTest {
     private static final int SCRIPT_TIMEOUT_MILLIS = 1000;
     private static final long MAX_LOG_BYTES = 4 << 20;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aScriptThatFailsIsToldOfEvenOnTheArbiter() {
@@ -49,16 +50,13 @@ class ScriptTroubleTest {
     void aScriptThatHangsIsEndedAndToldOf() {
         startWith("trap '' TERM\nwhile :; do sleep 1; done\n");
 
-        assertSomebodySays(
-                LogPatterns.scriptTrouble(
-                        SYSTEM, DATUM, "not over within|timed out|too long|killed"));
+        assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "not over within|timed out|too long|killed"));
         assertAddressesAreServed();
     }
 
     @Test
     void aScriptThatFloodsItsOutputIsCutShort() throws IOException {
-        startWith(
-                "yes 'a very long line of output that nobody wants to read' | head -c 50000000\n");
+        startWith("yes 'a very long line of output that nobody wants to read' | head -c 50000000\n");
 
         assertSomebodySays(LogPatterns.scriptTrouble(SYSTEM, DATUM, "output|cut|bytes|more|alive"));
         assertAddressesAreServed();

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Promises of docs/background/threat-model.md, on real agents. */
 @NeedsNamespaces
 class SecurityTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aCapturedServerRunsNoProgramOnTheOthersEvenAfterTheirRestart() {
@@ -111,11 +112,10 @@ class SecurityTest {
         Pattern pattern = Pattern.compile(line);
         return await().atMost(TIMEOUT)
                 .until(
-                        () ->
-                                file.serverIds().stream()
-                                        .map(fixture.agents()::agent)
-                                        .filter(agent -> !agent.lines(pattern).isEmpty())
-                                        .findFirst(),
+                        () -> file.serverIds().stream()
+                                .map(fixture.agents()::agent)
+                                .filter(agent -> !agent.lines(pattern).isEmpty())
+                                .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
     }
@@ -162,22 +162,20 @@ class SecurityTest {
     void anOpenFolderOfTheDefaultSocketIsUnsafe() {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
         file.json().remove("admin");
-        String line =
-                """
+        String line = """
                 mount -t tmpfs -o mode=755 none /run && mkdir -m 777 /run/flip || exit
                 umask 77 && printf %s "$1" >/run/flip.json && "$0" validate /run/flip.json 2>&1
                 echo exit code $?
                 """;
 
-        String said =
-                Command.run(
-                        "unshare",
-                        "-m",
-                        "sh",
-                        "-c",
-                        line,
-                        Repository.launcher().toString(),
-                        file.json().toString());
+        String said = Command.run(
+                "unshare",
+                "-m",
+                "sh",
+                "-c",
+                line,
+                Repository.launcher().toString(),
+                file.json().toString());
 
         assertThat(said).contains("replace the management socket through /run/flip", "exit code 1");
     }
@@ -185,22 +183,17 @@ class SecurityTest {
     /** The only port that the kernel would hand out is the agent's own. */
     @Test
     void serversGetSocketsOfTheirOwnOnAHostWithoutAFreePort() {
-        int port = fixture.documented(Timings.TOLERANT).server("flip").get("port").getAsInt();
+        int port =
+                fixture.documented(Timings.TOLERANT).server("flip").get("port").getAsInt();
 
-        fixture.agents()
-                .startAfter(
-                        "flip",
-                        "echo %d %d >/proc/sys/net/ipv4/ip_local_port_range".formatted(port, port));
+        fixture.agents().startAfter("flip", "echo %d %d >/proc/sys/net/ipv4/ip_local_port_range".formatted(port, port));
 
         await().atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                fixture.host("flip")
-                                                        .namespace()
-                                                        .run("ss", "-Hun")
-                                                        .lines())
-                                        .hasSize(2));
+                .untilAsserted(() -> assertThat(fixture.host("flip")
+                                .namespace()
+                                .run("ss", "-Hun")
+                                .lines())
+                        .hasSize(2));
     }
 
     @Test
@@ -228,18 +221,11 @@ class SecurityTest {
         Path state = fixture.agents().dataDir("flip").resolve("promise");
 
         Daemon refusing =
-                fixture.agents()
-                        .startAfter(
-                                "flip",
-                                "head -c 50M /dev/urandom >" + state + " && chown 1234 " + state);
+                fixture.agents().startAfter("flip", "head -c 50M /dev/urandom >" + state + " && chown 1234 " + state);
         awaitLine(refusing, "owner 1234.*another user made it");
         assertThat(exitCode(refusing)).isEqualTo(1);
 
-        Daemon small =
-                fixture.agents()
-                        .startAfter(
-                                "flip",
-                                "chown 0 " + state + " && export FLIP_JAVA_OPTIONS=-Xmx24m");
+        Daemon small = fixture.agents().startAfter("flip", "chown 0 " + state + " && export FLIP_JAVA_OPTIONS=-Xmx24m");
         awaitLine(small, "is set aside: .*too long");
         awaitLine(small, "ready;");
     }
@@ -292,8 +278,7 @@ class SecurityTest {
     }
 
     private void awaitProblem(String host, String problem) {
-        fixture.awaitStatus(
-                host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
+        fixture.awaitStatus(host, status -> status.problems().stream().anyMatch(it -> it.contains(problem)));
     }
 
     @Test
@@ -301,9 +286,7 @@ class SecurityTest {
         Files.setPosixFilePermissions(shared, PosixFilePermissions.fromString("rwxrwxrwx"));
         Path victim = Files.writeString(shared.resolve("victim.json"), "{}");
         Path socket = shared.resolve("flip.sock");
-        String answer =
-                "{\"server\": \"a\", \"file\": \"%s\", \"configuration\": {\"version\": 7}}"
-                        .formatted(victim);
+        String answer = "{\"server\": \"a\", \"file\": \"%s\", \"configuration\": {\"version\": 7}}".formatted(victim);
         List<String> command = new ArrayList<>(List.of("setpriv", "--reuid=65534"));
         // That user may not be allowed to enter the folder of the project.
         command.addAll(List.of("--inh-caps=+dac_override", "--ambient-caps=+dac_override"));
@@ -312,15 +295,8 @@ class SecurityTest {
         try {
             assertThat(user.inputReader().readLine()).isEqualTo("ready");
 
-            Command.Result result =
-                    Command.attempt(
-                            "",
-                            TIMEOUT,
-                            Repository.launcher().toString(),
-                            "config",
-                            "--save",
-                            "-s",
-                            socket.toString());
+            Command.Result result = Command.attempt(
+                    "", TIMEOUT, Repository.launcher().toString(), "config", "--save", "-s", socket.toString());
 
             assertThat(result.output()).contains("runs as nobody: do this as that user");
             assertThat(victim).hasContent("{}");

@@ -23,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsNamespaces
 class StepsClusterTest {
     /** Sets a provider's route. Files in its folder make it fail or hang. */
-    private static final String ROUTE =
-            """
+    private static final String ROUTE = """
             #!/bin/sh
             cd "$FLIP_CONFIG_folder" || exit
             [ "$FLIP_EVENT" = check ] && exec grep -qx "$FLIP_SERVER" provider
@@ -37,8 +36,7 @@ class StepsClusterTest {
             echo "$FLIP_SERVER" >provider
             """;
 
-    private static final String JOB =
-            """
+    private static final String JOB = """
             #!/bin/sh
             cd "$FLIP_CONFIG_folder" || exit
             trap 'echo "$FLIP_SERVER job ends" >>journal; exit' TERM
@@ -47,8 +45,12 @@ class StepsClusterTest {
             exit 1
             """;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
-    @TempDir private Path folder;
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    @TempDir
+    private Path folder;
+
     private final long begun = System.nanoTime();
 
     @BeforeEach
@@ -73,18 +75,13 @@ class StepsClusterTest {
         file.json().addProperty("ping_timeout", 4000);
         file.json().addProperty("mature", 0);
         file.system("ip").getAsJsonObject("config").addProperty("folder", folder.toString());
-        file.with(
-                "ip",
-                """
+        file.with("ip", """
                 {'alive': '%1$s', 'down': '%1$s', 'check': '%1$s', 'run': '%2$s',
                  'script_timeout': '5 min', 'check_interval': 500, 'retries': 1, 'retry_delay': 100,
                  'health': [{'command': ['/bin/sh', '-c', 'test ! -e %3$s/unfit.$FLIP_SERVER'],
                              'interval': 2000, 'rise': 1, 'fall': 2}]}
-                """
-                        .formatted(
-                                fixture.script("route", ROUTE, "rwx------"),
-                                fixture.script("job", JOB, "rwx------"),
-                                folder));
+                """.formatted(
+                        fixture.script("route", ROUTE, "rwx------"), fixture.script("job", JOB, "rwx------"), folder));
         clearJournal();
     }
 
@@ -152,8 +149,7 @@ class StepsClusterTest {
         start();
         create("hang.down.h1");
 
-        fixture.segment()
-                .cut(List.of(fixture.host("h1")), List.of(fixture.host("h2"), fixture.host("h3")));
+        fixture.segment().cut(List.of(fixture.host("h1")), List.of(fixture.host("h2"), fixture.host("h3")));
 
         awaitJournal("h1 down cut_off");
         awaitHeldBy("h2");
@@ -215,10 +211,7 @@ class StepsClusterTest {
 
     private void awaitJournal(String... entries) {
         await().atMost(TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(journal())
-                                        .containsPattern("(?s)" + String.join(".*", entries)));
+                .untilAsserted(() -> assertThat(journal()).containsPattern("(?s)" + String.join(".*", entries)));
     }
 
     private String journal() throws IOException {

@@ -19,9 +19,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
     private final boolean hasFlip;
     private Optional<Process> started = Optional.empty();
 
-    /**
-     * Process id of systemd. Zero until the host has its own root, so that no command runs outside.
-     */
+    /** Process id of systemd. Zero until the host has its own root, so that no command runs outside. */
     private long systemd;
 
     /** A host that has the files of flip's package. */
@@ -52,22 +50,19 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
         Path folder = Repository.newScratch("systemd");
         Path log = folder.resolve("boot.log");
         String deb = hasFlip ? Packages.deb().toString() : "";
-        Process script =
-                new ProcessBuilder(
-                                "env",
-                                "FLIP_DEB=" + deb,
-                                "HOST_NETNS=" + namespace,
-                                "sh",
-                                SCRIPT.toString(),
-                                folder.toString())
-                        .redirectErrorStream(true)
-                        .redirectOutput(log.toFile())
-                        .start();
+        Process script = new ProcessBuilder(
+                        "env", "FLIP_DEB=" + deb, "HOST_NETNS=" + namespace, "sh", SCRIPT.toString(), folder.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
         started = Optional.of(script);
         await().atMost(ClusterExtension.TIMEOUT)
                 .untilAsserted(() -> assertThat(Files.readAllLines(log)).contains("booting"));
-        systemd =
-                script.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
+        systemd = script.children()
+                .flatMap(ProcessHandle::children)
+                .findFirst()
+                .orElseThrow()
+                .pid();
         awaitSuccess("systemctl is-active sysinit.target");
     }
 
@@ -105,7 +100,8 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
     void shutDown() throws IOException, InterruptedException {
         Process script = started.orElseThrow();
         script.getOutputStream().close();
-        assertThat(script.waitFor(ClusterExtension.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(script.waitFor(ClusterExtension.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
     }
 
     private Command.Result attempt(String commands) {

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class SystemdTest {
     private static final String AGENT = "$(systemctl show --value -p MainPID flip)";
-    private static final String FILE =
-            """
+    private static final String FILE = """
             {"id": "web1", "version": %d, "key": "%s", "mature": 0, "data_dir": "%s",
              "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["driven", "scripted"]}},
              "cluster": {"config": {"interface": "eth0"}, "system": {
@@ -22,15 +21,13 @@ class SystemdTest {
                "scripted": {"alive": "%s", "down": "ip_down", "data": ["%s"]}}}}
             """;
 
-    private static final String JOB_FILE =
-            """
+    private static final String JOB_FILE = """
             {"id": "web1", "key": "%s", "mature": 0, "data_dir": "/var/lib/flip",
              "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job"]}},
              "cluster": {"system": {"job": {"run": ["/bin/sh", "-c", "(setsid env -i sleep 601 &); sleep 600"]}}}}
             """;
 
-    private static final String USER_FILE =
-"""
+    private static final String USER_FILE = """
 {"id": "web1", "key": "%s", "mature": 0, "data_dir": "/var/lib/flip",
  "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job", "scripted", "writer", "home", "su"]}},
  "cluster": {"system": {
@@ -44,8 +41,7 @@ class SystemdTest {
 """;
 
     /** Tries what the sandbox forbids, and notes what worked. */
-    private static final String OWN_SCRIPT =
-            """
+    private static final String OWN_SCRIPT = """
             #!/bin/sh
             {
                 touch /etc/written && echo write
@@ -56,14 +52,15 @@ class SystemdTest {
             mv /run/flip/trying /run/flip/worked
             """;
 
-    @RegisterExtension private final SystemdHost host = new SystemdHost();
+    @RegisterExtension
+    private final SystemdHost host = new SystemdHost();
+
     private final String key = SandboxTest.newKey();
 
     @BeforeEach
     void connect() {
         host.write("/etc/default/flip", "JAVA_HOME=" + System.getProperty("java.home"));
-        host.run(
-                """
+        host.run("""
                 ip link add eth0 up type veth peer name switch
                 ip link set switch up
                 ip address add 10.0.0.1/24 dev eth0
@@ -112,27 +109,25 @@ class SystemdTest {
         assertThat(host.run("systemctl show --value -p Result flip")).isEqualTo("success");
         assertThat(host.run("ip -o address")).doesNotContain("10.0.1.", "10.0.2.", "fd00::1");
         assertThat(host.run("nft list tables")).doesNotContain("_leases");
-        assertThat(host.run("cat /proc/sys/net/ipv4/conf/eth0/promote_secondaries")).isEqualTo("1");
+        assertThat(host.run("cat /proc/sys/net/ipv4/conf/eth0/promote_secondaries"))
+                .isEqualTo("1");
         assertThat(host.run("cat /run/flip.log")).doesNotContainPattern(SandboxTest.REFUSAL);
     }
 
     @Test
     void theUnitIsReadyWithoutAQuorumFailsABadReloadAndRestartsAHungAgent() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
-        String file =
-                """
+        String file = """
                 {"id": "web1", "key": "%s", "admin": {"socket": "/run/flip/own/admin"},
                  "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["job"]},
                              "web2": {"ip": "10.0.0.2", "port": 220}},
                  "cluster": {"system": {"job": {"run": "/bin/sleep 600"}}}}
-                """
-                        .formatted(key);
+                """.formatted(key);
         host.write("/etc/flip/flip.json", file);
         dropIn("WatchdogSec=4");
 
         host.run("systemctl start flip; systemctl reload flip");
-        host.awaitSuccess(
-                "systemctl show -p StatusText flip | grep 'web1: critical, holds 0 of 1'");
+        host.awaitSuccess("systemctl show -p StatusText flip | grep 'web1: critical, holds 0 of 1'");
 
         host.write("/etc/flip/flip.json", file.replace("\"run\"", "\"runn\""));
         host.run("! systemctl reload flip; systemctl is-active flip");
@@ -164,8 +159,7 @@ class SystemdTest {
 
         host.run("cp /usr/share/flip/own-scripts.conf /etc/systemd/system/flip.service.d");
         host.run("systemctl daemon-reload");
-        assertThat(workedAfterRestart().lines())
-                .containsExactly("write", "chown", "sysctl", "mount");
+        assertThat(workedAfterRestart().lines()).containsExactly("write", "chown", "sysctl", "mount");
         assertThat(host.run("cat /proc/1/mounts")).contains("mounted-by-script");
         assertThat(limits(AGENT)).isEqualTo(limits("1"));
         assertThat(doctor()).doesNotContain("sandbox");
@@ -195,10 +189,8 @@ class SystemdTest {
         host.awaitSuccess("test -S /run/flip/flip.sock");
 
         assertThat(host.run(member + elect)).containsPattern("(?m)^\\d+000001$");
-        assertThat(host.run("! " + member + "flip drain web1"))
-                .contains("user nobody may not use it");
-        assertThat(host.run("! " + member + "rm /run/flip-elect/socket"))
-                .contains("Permission denied");
+        assertThat(host.run("! " + member + "flip drain web1")).contains("user nobody may not use it");
+        assertThat(host.run("! " + member + "rm /run/flip-elect/socket")).contains("Permission denied");
         assertThatACgroupStopsACommandThatBecameRoot(member);
         host.run("! " + stranger + "test -w /run/flip-elect/socket");
 
@@ -227,17 +219,14 @@ class SystemdTest {
 
     @Test
     void programsRunAsTheirUserAndSuchAJobIsDeadBeforeItsSuccessorStarts() {
-        host.run(
-"""
+        host.run("""
 echo FLIP_ARCHIVE=no >>/etc/default/flip
 useradd -m -G daemon app
 ln -s /proc/self/fd/2 /dev/stderr || test -L /dev/stderr
 mkdir -m 777 /var/notes; mkdir -m 755 /etc/flip/scripts
 """);
         script("ok", "true");
-        script(
-                "note",
-"""
+        script("note", """
 test ! -r /etc/flip/flip.json; test ! -w /run/flip/flip.sock
 grep -q 'CapPrm:.0*$' /proc/self/status
 test -z "${NOTIFY_SOCKET:-}${WATCHDOG_USEC:-}"
@@ -246,9 +235,7 @@ echo "$(id -un) $(id -Gn) $HOME $PWD" >>"/var/notes/$FLIP_SYSTEM-$FLIP_EVENT"
 if [ "$FLIP_EVENT" = check ]; then setsid sleep 603 & echo $! >>/var/notes/strays; fi
 """);
         // Each process of a job holds the lock, so a successor that starts too early cannot get it.
-        script(
-                "job",
-"""
+        script("job", """
 exec 9>/var/notes/lock
 flock -n 9 || echo overlap >>/var/notes/starts
 (setsid env -i sleep 601 &)
@@ -262,8 +249,7 @@ exec sleep 600
 
         host.run("systemctl start flip");
         awaitJobStarts(1);
-        host.awaitSuccess(
-                "test -s /var/notes/strays && ! xargs -I@ test -d /proc/@ </var/notes/strays");
+        host.awaitSuccess("test -s /var/notes/strays && ! xargs -I@ test -d /proc/@ </var/notes/strays");
         host.awaitSuccess(
                 "flip status | tr -s '[:space:]' ' ' | grep 'forbids writing' | grep 'hides home' | grep 'forbids sudo'");
         assertThat(doctor()).contains("flip's sandbox forbids sudo");
@@ -278,9 +264,7 @@ exec sleep 600
 
         assertThat(host.run("sort -u /var/notes/starts")).isEqualTo("start");
         assertThat(host.run("sort -u /var/notes/job-health")).startsWith("nobody daemon ");
-        assertThat(
-                        host.run(
-                                "cd /var/notes; sort -u job-alive scripted-alive scripted-check scripted-down"))
+        assertThat(host.run("cd /var/notes; sort -u job-alive scripted-alive scripted-check scripted-down"))
                 .isEqualTo("app app daemon /home/app /");
     }
 
@@ -294,15 +278,13 @@ exec sleep 600
     }
 
     private void assertThatACgroupStopsACommandThatBecameRoot(String member) {
-        host.run(
-                """
+        host.run("""
     install -m 4755 "$(command -v setpriv)" /run/sudo
     cd /sys/fs/cgroup; mkdir member; chown 65534 member member/cgroup.procs
     echo $$ >member/cgroup.procs
     %s flip elect /root -- /run/sudo --reuid=0 sleep 602 >>/run/elect.log 2>&1 &
     echo $! >/run/elect.pid
-    """
-                        .formatted(member));
+    """.formatted(member));
         host.awaitSuccess("cat /run/elect.log; pgrep -U root -fx 'sleep 602'");
 
         host.run("kill -KILL $(cat /run/elect.pid)");

@@ -74,8 +74,7 @@ class TimelineTest {
 
     @Test
     void waitingForWhatDoesNotComeEnds() {
-        boolean came =
-                timeline.await(each -> !each.holders(ADDRESS).isEmpty(), Duration.ofMillis(5));
+        boolean came = timeline.await(each -> !each.holders(ADDRESS).isEmpty(), Duration.ofMillis(5));
 
         assertThat(came).isFalse();
         assertThat(timeline.staysAsItIs(Duration.ofMillis(5))).isTrue();

@@ -14,12 +14,11 @@ record Tools(Path folder) {
     /** The tool as this host has it. */
     Tools real(String... names) throws IOException {
         for (String name : names) {
-            Path found =
-                    DEFAULT.stream()
-                            .map(each -> Path.of(each, name))
-                            .filter(Files::isExecutable)
-                            .findFirst()
-                            .orElseThrow(() -> new AssertionError("this host has no " + name));
+            Path found = DEFAULT.stream()
+                    .map(each -> Path.of(each, name))
+                    .filter(Files::isExecutable)
+                    .findFirst()
+                    .orElseThrow(() -> new AssertionError("this host has no " + name));
             fake(name, "exec " + found + " \"$@\"");
         }
         return this;

@@ -14,13 +14,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A host and its neighbour: two network namespaces joined by a cable, {@code v0} at both ends. The
- * scripts run on the host (10.0.0.2, 2001:db8::2); the neighbour is 10.0.0.3, 2001:db8::3.
+ * A host and its neighbour: two network namespaces joined by a cable, {@code v0} at both ends. The scripts run on the
+ * host (10.0.0.2, 2001:db8::2); the neighbour is 10.0.0.3, 2001:db8::3.
  */
 final class TwoHosts implements AutoCloseable {
     private static final AtomicInteger COUNT = new AtomicInteger();
-    private static final Pattern ADDRESS =
-            Pattern.compile("\"local\":\"([^\"]+)\",\"prefixlen\":(\\d+)");
+    private static final Pattern ADDRESS = Pattern.compile("\"local\":\"([^\"]+)\",\"prefixlen\":(\\d+)");
 
     final String host;
     final String neighbour;
@@ -53,10 +52,9 @@ final class TwoHosts implements AutoCloseable {
     private void build() throws IOException {
         CommandResult.out("ip", "netns", "add", host);
         CommandResult.out("ip", "netns", "add", neighbour);
-        CommandResult.out(
-                "ip link add v0 netns %s type veth peer name v0 netns %s"
-                        .formatted(host, neighbour)
-                        .split(" "));
+        CommandResult.out("ip link add v0 netns %s type veth peer name v0 netns %s"
+                .formatted(host, neighbour)
+                .split(" "));
         for (String each : List.of(host, neighbour)) {
             CommandResult.out("ip", "-n", each, "link", "set", "lo", "up");
             CommandResult.out("ip", "-n", each, "link", "set", "v0", "up");
@@ -106,8 +104,7 @@ final class TwoHosts implements AutoCloseable {
 
     /** The addresses of an interface of the host, with their prefixes, but not the kernel's own. */
     List<String> addresses(String device) throws IOException {
-        Matcher found =
-                ADDRESS.matcher(onHost("-j", "addr", "show", "dev", device, "scope", "global"));
+        Matcher found = ADDRESS.matcher(onHost("-j", "addr", "show", "dev", device, "scope", "global"));
         List<String> addresses = new ArrayList<>();
         while (found.find()) {
             addresses.add(found.group(1) + "/" + found.group(2));
@@ -117,9 +114,7 @@ final class TwoHosts implements AutoCloseable {
     }
 
     String hardwareAddress() throws IOException {
-        Matcher found =
-                Pattern.compile("\"address\":\"([^\"]+)\"")
-                        .matcher(onHost("-j", "link", "show", "dev", "v0"));
+        Matcher found = Pattern.compile("\"address\":\"([^\"]+)\"").matcher(onHost("-j", "link", "show", "dev", "v0"));
         if (!found.find()) {
             throw new AssertionError("v0 has no hardware address");
         }
@@ -128,16 +123,14 @@ final class TwoHosts implements AutoCloseable {
 
     /** The neighbour has met the address before, at some other host. */
     void neighbourKnowsElsewhere(String address) throws IOException {
-        onNeighbour(
-                "neigh replace %s lladdr 02:00:00:00:00:99 dev v0 nud reachable"
-                        .formatted(address)
-                        .split(" "));
+        onNeighbour("neigh replace %s lladdr 02:00:00:00:00:99 dev v0 nud reachable"
+                .formatted(address)
+                .split(" "));
     }
 
     /** True if the neighbour would now send packets for the address to this host. */
     boolean neighbourKnowsHere(String address) throws IOException {
-        return onNeighbour("-j", "neigh", "show", "to", address, "dev", "v0")
-                .contains(hardwareAddress());
+        return onNeighbour("-j", "neigh", "show", "to", address, "dev", "v0").contains(hardwareAddress());
     }
 
     /** Number of processes that still run on the host. */
@@ -149,10 +142,8 @@ final class TwoHosts implements AutoCloseable {
     public void close() throws IOException {
         for (String each : List.of(host, neighbour)) {
             // What was never made cannot be deleted.
-            CommandResult unused =
-                    CommandResult.command(
-                            Map.of("PATH", CommandResult.usualPath()),
-                            List.of("ip", "netns", "del", each));
+            CommandResult unused = CommandResult.command(
+                    Map.of("PATH", CommandResult.usualPath()), List.of("ip", "netns", "del", each));
         }
     }
 }

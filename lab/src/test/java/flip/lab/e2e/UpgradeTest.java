@@ -20,12 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrade of a running cluster, server by server, and back. The later version adds something to
- * each part that may grow: headers, pings, kinds of messages, reasons of votes, and the state file.
+ * Upgrade of a running cluster, server by server, and back. The later version adds something to each part that may
+ * grow: headers, pings, kinds of messages, reasons of votes, and the state file.
  */
 @NeedsNamespaces
 class UpgradeTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @ParameterizedTest
     @ValueSource(strings = {"scripts", "driver"})
@@ -71,7 +72,8 @@ class UpgradeTest {
     private int departures(String server) {
         Pattern leaves = Pattern.compile(server + " has left$");
         return fixture.lab().hosts().others(fixture.host(server)).stream()
-                .mapToInt(other -> fixture.agents().agent(other.name()).lines(leaves).size())
+                .mapToInt(other ->
+                        fixture.agents().agent(other.name()).lines(leaves).size())
                 .sum();
     }
 
@@ -79,10 +81,7 @@ class UpgradeTest {
         Path classes = Files.createDirectory(folder.resolve("later"));
         String wire = "flip.membership.wire.";
         Mutant.of(wire + "HeaderCodec", "message.part(out);", "out.fixed(42); message.part(out);")
-                .and(
-                        wire + "HeaderCodec",
-                        "| marks(header.problems())",
-                        "| marks(header.problems()) | 1 << 20")
+                .and(wire + "HeaderCodec", "| marks(header.problems())", "| marks(header.problems()) | 1 << 20")
                 .and(
                         wire + "MessageCodec",
                         "if (body instanceof Message.Ack ack) {",
@@ -105,11 +104,10 @@ class UpgradeTest {
         Path later = Files.copy(jar, folder.resolve("later.jar"));
         try (FileSystem inside = FileSystems.newFileSystem(later);
                 Stream<Path> files = Files.walk(classes)) {
-            for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".class")).toList()) {
                 Files.copy(
-                        file,
-                        inside.getPath(classes.relativize(file).toString()),
-                        StandardCopyOption.REPLACE_EXISTING);
+                        file, inside.getPath(classes.relativize(file).toString()), StandardCopyOption.REPLACE_EXISTING);
             }
         }
         return later;

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class VirtualMacClusterTest {
     private static final List<String> GROUP = List.of(FIRST, SIX);
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @BeforeEach
     void start() {
@@ -33,12 +34,12 @@ class VirtualMacClusterTest {
                         "{'config': {'interface': 'eth0', 'mac': '%s', 'announce': {'refresh': '1 s'}}, 'data': [{'group': ['%s'], 'prefer': 'flip1'}]}"
                                 .formatted(MAC, String.join("', '", GROUP)));
         Netns router = fixture.lab().hosts().client().namespace();
-        GROUP.forEach(
-                it -> router.ip("neigh", "replace", it, "lladdr", MAC, "dev", Host.INTERFACE));
+        GROUP.forEach(it -> router.ip("neigh", "replace", it, "lladdr", MAC, "dev", Host.INTERFACE));
         fixture.agents().startAll();
         fixture.awaitStatus(
                 "flip1",
-                status -> status.here("ip", FIRST).equals("alive") && status.problems().isEmpty());
+                status -> status.here("ip", FIRST).equals("alive")
+                        && status.problems().isEmpty());
         awaitAnswers("flip1");
     }
 
@@ -69,9 +70,7 @@ class VirtualMacClusterTest {
 
         awaitAnswers("flip");
         assertSilenceOfTheFormerOwner(Duration.ofSeconds(15));
-        fixture.awaitStatus(
-                "flip",
-                status -> status.problems().stream().noneMatch(it -> it.contains("interface")));
+        fixture.awaitStatus("flip", status -> status.problems().stream().noneMatch(it -> it.contains("interface")));
         assertThat(fixture.agents().agent("flip").lines(Pattern.compile("WARN.*(192\\.168|fd00)")))
                 .isEmpty();
         fixture.agents().start("flip1");

@@ -23,7 +23,9 @@ class VirtualMacTest {
     private static final String GUARDED = CONFIG.replace("}", ", \"kernel_lease\": true}");
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    @AutoClose private final DriverFixture fixture = new DriverFixture();
+    @AutoClose
+    private final DriverFixture fixture = new DriverFixture();
+
     private final Netns host = fixture.host().namespace();
     private final Netns client = fixture.lab().hosts().client().namespace();
 
@@ -42,10 +44,8 @@ class VirtualMacTest {
                 awaitAnswer(address);
             }
 
-            assertThat(
-                            cable.awaitFrame(
-                                    it -> it.isArpFrom(ADDRESS, real) || it.isArpFrom(own, MAC),
-                                    Duration.ofMillis(300)))
+            assertThat(cable.awaitFrame(
+                            it -> it.isArpFrom(ADDRESS, real) || it.isArpFrom(own, MAC), Duration.ofMillis(300)))
                     .isEmpty();
         }
         assertThat(client.ip("neigh", "show", ADDRESS)).contains(MAC);
@@ -99,13 +99,8 @@ class VirtualMacTest {
         long unused = driver.renew("ip", LONG);
 
         await().atMost(DriverSession.TIMEOUT)
-                .untilAsserted(
-                        () ->
-                                assertThat(
-                                                host.run(
-                                                        "nft",
-                                                        "list set arp flip_00000000_leases guarded_link"))
-                                        .doesNotContain("elements"));
+                .untilAsserted(() -> assertThat(host.run("nft", "list set arp flip_00000000_leases guarded_link"))
+                        .doesNotContain("elements"));
     }
 
     @Test
@@ -133,8 +128,7 @@ class VirtualMacTest {
         assertThat(driver.ask("alive ip " + beside)).isEqualTo("ok");
         assertThat(driver.ask("alive ip " + apart)).isEqualTo("ok");
         assertThat(host.ip("route", "get", "fd00:90::7")).contains("dev eth0");
-        assertThat(host.ip("route", "show", "table", "7"))
-                .contains("10.90.0.254 dev eth0", "10.9.0.1 dev " + LINK);
+        assertThat(host.ip("route", "show", "table", "7")).contains("10.90.0.254 dev eth0", "10.9.0.1 dev " + LINK);
 
         assertThat(driver.ask("down ip " + beside)).isEqualTo("ok");
         assertThat(driver.ask("down ip " + apart)).isEqualTo("ok");
@@ -146,8 +140,7 @@ class VirtualMacTest {
         DriverSession driver = fixture.driver();
 
         host.ip("link", "set", "eth0", "address", MAC);
-        assertThat(driver.ask("alive ip " + ADDRESS + CONFIG))
-                .endsWith("another interface of this host has that MAC");
+        assertThat(driver.ask("alive ip " + ADDRESS + CONFIG)).endsWith("another interface of this host has that MAC");
         assertThat(host.ip("link")).doesNotContain(LINK);
 
         host.ip("link", "add", "br0", "type", "bridge");

@@ -26,7 +26,9 @@ class VoterChangeTest {
     private static final List<String> ADDRESSES =
             IntStream.rangeClosed(11, 30).mapToObj(it -> "192.168.0." + it).toList();
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
     private final TreeSet<String> servers = new TreeSet<>(List.of("a", "b", "c"));
 
     @Test
@@ -82,16 +84,16 @@ class VoterChangeTest {
         fixture.ask(servers.last(), "server", "remove", id, "--yes");
         awaitEven();
         fixture.agents().agent(id).signal(Daemon.TERM);
-        assertThat(fixture.agents().agent(id).awaitEnd(ClusterExtension.TIMEOUT)).isTrue();
+        assertThat(fixture.agents().agent(id).awaitEnd(ClusterExtension.TIMEOUT))
+                .isTrue();
 
         assertOnlyMoved(its, from);
     }
 
     private void awaitVoters(int voters, int quorum) {
-        JsonElement all =
-                JsonParser.parseString(
-                        "{need: %d, have: %d, voters: %2$d}".formatted(quorum, voters));
-        fixture.awaitStatus(servers.last(), status -> status.json().get("quorum").equals(all));
+        JsonElement all = JsonParser.parseString("{need: %d, have: %d, voters: %2$d}".formatted(quorum, voters));
+        fixture.awaitStatus(
+                servers.last(), status -> status.json().get("quorum").equals(all));
     }
 
     private Map<String, String> table() {
@@ -100,32 +102,28 @@ class VoterChangeTest {
 
     /** Waits until the servers have all addresses, each its share, and until they answer. */
     private void awaitEven() {
-        await().atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(
-                        () -> {
-                            List<String> owners = List.copyOf(table().values());
-                            int share = ADDRESSES.size() / servers.size();
-                            assertThat(owners).isSubsetOf(servers);
-                            assertThat(servers)
-                                    .allSatisfy(
-                                            it ->
-                                                    assertThat(Collections.frequency(owners, it))
-                                                            .isBetween(share, share + 1));
-                        });
+        await().atMost(ClusterExtension.TIMEOUT).untilAsserted(() -> {
+            List<String> owners = List.copyOf(table().values());
+            int share = ADDRESSES.size() / servers.size();
+            assertThat(owners).isSubsetOf(servers);
+            assertThat(servers)
+                    .allSatisfy(
+                            it -> assertThat(Collections.frequency(owners, it)).isBetween(share, share + 1));
+        });
         table().forEach(fixture::awaitAnswer);
     }
 
     private void assertOnlyMoved(Set<String> moved, long from) {
         long to = System.nanoTime();
         fixture.assertNothingMovesFor(Duration.ofSeconds(1)); // Late answers come in meanwhile.
-        List<String> staying = ADDRESSES.stream().filter(it -> !moved.contains(it)).toList();
+        List<String> staying =
+                ADDRESSES.stream().filter(it -> !moved.contains(it)).toList();
         assertThat(fixture.lab().timeline().since(from)).hasSize(2 * moved.size());
 
         // The client asks the addresses in their order, again and again.
         TreeMap<Long, String> asked = new TreeMap<>();
         for (String address : staying) {
-            for (ClientResponses.Answer it :
-                    fixture.lab().answers().between(address, from, System.nanoTime())) {
+            for (ClientResponses.Answer it : fixture.lab().answers().between(address, from, System.nanoTime())) {
                 asked.put(it.askedAt(), address);
             }
         }
@@ -138,11 +136,6 @@ class VoterChangeTest {
                     .isEqualTo(staying.get((first + at) % staying.size()));
         }
         System.out.println(
-                servers
-                        + ": "
-                        + moved.size()
-                        + " moved; the others gave all "
-                        + answered.size()
-                        + " answers");
+                servers + ": " + moved.size() + " moved; the others gave all " + answered.size() + " answers");
     }
 }

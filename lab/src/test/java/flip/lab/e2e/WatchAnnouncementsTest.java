@@ -131,7 +131,6 @@ class WatchAnnouncementsTest {
     }
 
     private Optional<Sniffer.Frame> announcement(String of, Duration limit) {
-        return sniffer.awaitAnnouncement(
-                InetAddresses.forString(of), RivalHost.hardware(one()), limit);
+        return sniffer.awaitAnnouncement(InetAddresses.forString(of), RivalHost.hardware(one()), limit);
     }
 }

@@ -73,17 +73,12 @@ class WatchTest {
         holds(ADDRESS + "/24");
         DriverSession watch = start(Map.of());
 
-        watch.say(
-                "watch ip "
-                        + ADDRESS
-                        + " {\"interface\": \"eth0\", \"routes\": \"198.51.100.0/24\"}");
+        watch.say("watch ip " + ADDRESS + " {\"interface\": \"eth0\", \"routes\": \"198.51.100.0/24\"}");
 
         await().atMost(Duration.ofSeconds(10))
-                .until(
-                        () ->
-                                one().namespace()
-                                        .ip("route", "show", "dev", Host.INTERFACE)
-                                        .contains("198.51.100.0/24"));
+                .until(() -> one().namespace()
+                        .ip("route", "show", "dev", Host.INTERFACE)
+                        .contains("198.51.100.0/24"));
     }
 
     @Test
@@ -167,7 +162,8 @@ class WatchTest {
     @ValueSource(strings = {ADDRESS, SIX})
     void ownAnnouncementsThatComeBackAreNoRival(String held) {
         one().namespace().ip("link", "add", "v1", "type", "veth", "peer", "name", "v2");
-        String another = one().namespace().run("cat", "/sys/class/net/v2/address").strip();
+        String another =
+                one().namespace().run("cat", "/sys/class/net/v2/address").strip();
         DriverSession watch = watching(held);
 
         stranger.claims(address(held), RivalHost.hardware(one()));
@@ -198,15 +194,7 @@ class WatchTest {
         Netns other = lab.host("other").namespace();
         other.ip("addr", "add", "fe80::2/64", "dev", Host.INTERFACE, "nodad");
         otherDrops("ip6", "ip6 daddr ff00::/8");
-        one().namespace()
-                .ip(
-                        "neigh",
-                        "add",
-                        "fe80::2",
-                        "lladdr",
-                        stranger.hardware(),
-                        "dev",
-                        Host.INTERFACE);
+        one().namespace().ip("neigh", "add", "fe80::2", "lladdr", stranger.hardware(), "dev", Host.INTERFACE);
         String config = "{\"interface\": \"eth0\", \"announce\": {\"to\": [\"fe80::2\"]}}";
 
         assertThat(neighbourEntryAfterAnnouncing(SIX, config)).doesNotContain(" router ");
@@ -224,16 +212,7 @@ class WatchTest {
     /** Waits until the other host, which knew the address elsewhere, knows it here. */
     private String neighbourEntryAfterAnnouncing(String held, String config) {
         Netns other = lab.host("other").namespace();
-        other.ip(
-                "neigh",
-                "add",
-                held,
-                "lladdr",
-                "02:00:00:00:00:99",
-                "dev",
-                Host.INTERFACE,
-                "nud",
-                "stale");
+        other.ip("neigh", "add", held, "lladdr", "02:00:00:00:00:99", "dev", Host.INTERFACE, "nud", "stale");
         holds(held);
         start(Map.of()).say("renew 60000", "watch ip " + held + " " + config, "announce");
         String hardware = RivalHost.hardware(one());
@@ -243,8 +222,7 @@ class WatchTest {
 
     @Test
     void neighboursAreShared() {
-        one().namespace()
-                .ip("neigh", "add", SIX, "lladdr", "02:00:00:00:00:99", "dev", Host.INTERFACE);
+        one().namespace().ip("neigh", "add", SIX, "lladdr", "02:00:00:00:00:99", "dev", Host.INTERFACE);
         DriverSession watch = start(Map.of());
 
         watch.say("neighbours eth0 missing0");
@@ -261,7 +239,9 @@ class WatchTest {
         DriverSession watch = start(Map.of());
         holds(held);
         watch.say("watch my%20ip " + held + " " + ON_ETH0, "watch other 192.168.0.77 " + ON_ETH0);
-        assertThat(watch.nextWithin(A_WHILE)).as("it is there, the other never was").isEmpty();
+        assertThat(watch.nextWithin(A_WHILE))
+                .as("it is there, the other never was")
+                .isEmpty();
 
         one().namespace().ip("addr", "del", held, "dev", Host.INTERFACE);
         assertThat(watch.next()).isEqualTo("gone my%20ip " + held);
@@ -281,7 +261,9 @@ class WatchTest {
         one().namespace().ip("addr", "add", SIX, "dev", Host.INTERFACE);
         watch.signal(Daemon.CONTINUE);
 
-        assertThat(Stream.generate(watch::next).filter(it -> !it.startsWith("rival ")).findFirst())
+        assertThat(Stream.generate(watch::next)
+                        .filter(it -> !it.startsWith("rival "))
+                        .findFirst())
                 .contains("gone ip " + SIX);
     }
 

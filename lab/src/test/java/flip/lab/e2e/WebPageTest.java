@@ -31,17 +31,16 @@ class WebPageTest {
     private static final String ELECTIONS = "//section[@aria-label='Elections']";
     private static final String ORDERS = "//section[@aria-label='Orders in force']";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void anOperatorWatchesAndChangesTheClusterWithoutAReload() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         String tokenFile = fixture.script("token", TOKEN, "rw-------");
-        file.json()
-                .add(
-                        "admin",
-                        new Gson().toJsonTree(Map.of("http", Map.of("token_file", tokenFile))));
-        try (Browser browser = new Browser(fixture.host(ARBITER), fixture.agents().folder())) {
+        file.json().add("admin", new Gson().toJsonTree(Map.of("http", Map.of("token_file", tokenFile))));
+        try (Browser browser =
+                new Browser(fixture.host(ARBITER), fixture.agents().folder())) {
             fixture.agents().start("flip");
             fixture.agents().start("flip1");
             ClusterFile ofArbiter = file.copy();
@@ -49,7 +48,9 @@ class WebPageTest {
                     .json()
                     .add(
                             "elections",
-                            new Gson().toJsonTree(Map.of("socket", electionSocket().toString())));
+                            new Gson()
+                                    .toJsonTree(
+                                            Map.of("socket", electionSocket().toString())));
             fixture.agents().start(ARBITER, ARBITER, ofArbiter);
             fixture.awaitAllUp();
             fixture.awaitStatus(ARBITER, status -> status.problems().isEmpty());
@@ -64,7 +65,8 @@ class WebPageTest {
             showsAFailover(browser);
             saysWhenItHasLostItsAgent(browser);
 
-            assertThat(browser.run("return 'isFirstLoad' in window").getAsBoolean()).isTrue();
+            assertThat(browser.run("return 'isFirstLoad' in window").getAsBoolean())
+                    .isTrue();
         }
     }
 
@@ -78,42 +80,26 @@ class WebPageTest {
     }
 
     private void showsElections(Browser browser) {
-        assertThat(browser.run("return document.body.innerText").getAsString())
-                .doesNotContain("Elections");
-        ElectionOptions options =
-                ElectionOptions.defaults()
-                        .withSocket(electionSocket())
-                        .withId("\u202e" + MARKUP)
-                        .withValue(MARKUP);
-        List<Election> elections =
-                IntStream.rangeClosed(10, 20)
-                        .mapToObj(
-                                it ->
-                                        Election.join(
-                                                "/<b>" + it, options, new ElectionListener() {}))
-                        .toList();
+        assertThat(browser.run("return document.body.innerText").getAsString()).doesNotContain("Elections");
+        ElectionOptions options = ElectionOptions.defaults()
+                .withSocket(electionSocket())
+                .withId("\u202e" + MARKUP)
+                .withValue(MARKUP);
+        List<Election> elections = IntStream.rangeClosed(10, 20)
+                .mapToObj(it -> Election.join("/<b>" + it, options, new ElectionListener() {}))
+                .toList();
         try {
             browser.awaitText(
-                    ELECTIONS,
-                    "/<b>10",
-                    "\ufffd" + MARKUP,
-                    "on flip2",
-                    MARKUP,
-                    "Coordinator flip",
-                    "11 locks");
+                    ELECTIONS, "/<b>10", "\ufffd" + MARKUP, "on flip2", MARKUP, "Coordinator flip", "11 locks");
             // On a busy host, the programs may just be rejoining. The list then needs a refresh.
             browser.click("//button[.='Show all 11 paths']");
             browser.type(DIALOG + "//input", "b>20");
             await().atMost(ClusterExtension.TIMEOUT)
-                    .until(
-                            () ->
-                                    browser.run(
-                                                    """
+                    .until(() -> browser.run("""
                     const dialog = document.querySelector('dialog');
                     if (dialog.querySelector('.empty')) dialog.querySelector('.path-search button').click();
                     return dialog.innerText.includes('/<b>20');
-                    """)
-                                            .getAsBoolean());
+                    """).getAsBoolean());
             browser.click(CLOSE);
 
             browser.click(card(ARBITER) + "//button[.='What if it fails?']");

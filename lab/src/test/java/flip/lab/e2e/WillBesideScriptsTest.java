@@ -15,9 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A last will says that nothing is held. A driver that holds only some of the data must not send
- * one. Scripts may hold the others, and these stay when the agent is killed. Nobody may acquire
- * them before its lease is over.
+ * A last will says that nothing is held. A driver that holds only some of the data must not send one. Scripts may hold
+ * the others, and these stay when the agent is killed. Nobody may acquire them before its lease is over.
  */
 @NeedsNamespaces
 class WillBesideScriptsTest {
@@ -25,30 +24,24 @@ class WillBesideScriptsTest {
     private static final String SCRIPTED = "scripted";
 
     private static final Pattern WILL_IS_OUT = Pattern.compile("ip_driver has the last will");
-    private static final Pattern WILL_IS_BACK =
-            Pattern.compile("ip_driver has no last will any more");
+    private static final Pattern WILL_IS_BACK = Pattern.compile("ip_driver has no last will any more");
 
-    /**
-     * Lines of the other servers about one whose last will they heard, or that asked for its own
-     * end.
-     */
+    /** Lines of the other servers about one whose last will they heard, or that asked for its own end. */
     private static final Pattern LEAVES = Pattern.compile("flip1 has left");
 
     private static final Pattern DOWN = Pattern.compile("flip1 is voted down");
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void aServerThatHoldsByScriptsTooIsTakenOverFromOnlyWhenItsLeaseIsOver() {
-        fixture.cluster(
-                List.of("flip", "flip1", "flip2"),
-                List.of(FIRST, SECOND),
-                hosts -> {
-                    ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
-                    file.addresses(FIRST);
-                    scripted(file, "flip1");
-                    return file.driver("ip_driver");
-                });
+        fixture.cluster(List.of("flip", "flip1", "flip2"), List.of(FIRST, SECOND), hosts -> {
+            ClusterFile file = ClusterFile.documented(hosts, Timings.TOLERANT);
+            file.addresses(FIRST);
+            scripted(file, "flip1");
+            return file.driver("ip_driver");
+        });
         fixture.agents().startAll();
         awaitBothOnFirst();
 
@@ -61,9 +54,7 @@ class WillBesideScriptsTest {
     @Test
     void aWillIsTakenBackBeforeAScriptRaisesAndGivenAgainAfterwards() {
         fixture.cluster(
-                List.of("flip", "flip1", "flip2", "other"),
-                List.of(FIRST, SECOND),
-                WillBesideScriptsTest::withAnother);
+                List.of("flip", "flip1", "flip2", "other"), List.of(FIRST, SECOND), WillBesideScriptsTest::withAnother);
         fixture.agents().startAll();
         fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "other"));
         awaitUp("flip", "flip1", "flip2", "other");
@@ -117,10 +108,9 @@ class WillBesideScriptsTest {
         fixture.awaitTable(Map.of(FIRST, "flip1", SECOND, "flip1"));
         fixture.awaitStatus(
                 "flip1",
-                status ->
-                        status.leased()
-                                && status.here(ClusterFile.SYSTEM, FIRST).equals("alive")
-                                && status.here(SCRIPTED, SECOND).equals("alive"));
+                status -> status.leased()
+                        && status.here(ClusterFile.SYSTEM, FIRST).equals("alive")
+                        && status.here(SCRIPTED, SECOND).equals("alive"));
         awaitUp("flip", "flip1", "flip2");
     }
 
@@ -128,8 +118,7 @@ class WillBesideScriptsTest {
         for (String asked : servers) {
             fixture.awaitStatus(
                     asked,
-                    status ->
-                            List.of(servers).stream().map(status::stateOf).allMatch("up"::equals));
+                    status -> List.of(servers).stream().map(status::stateOf).allMatch("up"::equals));
         }
     }
 
@@ -138,19 +127,18 @@ class WillBesideScriptsTest {
     }
 
     /**
-     * The driver has given back what it had and another server has that; what the script raised is
-     * still there, and nobody was told otherwise.
+     * The driver has given back what it had and another server has that; what the script raised is still there, and
+     * nobody was told otherwise.
      */
     private void awaitTaken(String witness) {
         fixture.awaitTable(Map.of(FIRST, "flip", SECOND, "flip1"));
         for (String each : List.of("flip", witness)) {
             fixture.awaitStatus(each, status -> status.stateOf("flip1").equals("down"));
         }
-        List<String> said =
-                List.of("flip", witness).stream()
-                        .map(each -> fixture.agents().agent(each))
-                        .flatMap(agent -> agent.lines().stream())
-                        .toList();
+        List<String> said = List.of("flip", witness).stream()
+                .map(each -> fixture.agents().agent(each))
+                .flatMap(agent -> agent.lines().stream())
+                .toList();
         assertThat(said).anyMatch(DOWN.asPredicate()).noneMatch(LEAVES.asPredicate());
     }
 }

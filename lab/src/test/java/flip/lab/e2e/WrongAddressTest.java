@@ -14,7 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class WrongAddressTest {
     private static final String SIX = "fd00:90::51";
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void eachIsAProblemOnItsHost() {
@@ -25,9 +26,7 @@ class WrongAddressTest {
         fixture.awaitAllUp();
 
         awaitProblem("flip1", "six/" + SIX + " may answer nobody");
-        fixture.host("flip1")
-                .namespace()
-                .ip("route", "add", Hosts.SERVICE_NET6, "dev", Host.INTERFACE);
+        fixture.host("flip1").namespace().ip("route", "add", Hosts.SERVICE_NET6, "dev", Host.INTERFACE);
         fixture.awaitStatus("flip1", status -> !isProblem(status, "may answer nobody"));
 
         Netns owner = fixture.host("flip1").namespace();
@@ -43,22 +42,16 @@ class WrongAddressTest {
         standby.ip("address", "del", FIRST + "/32", "dev", "lo");
 
         // As keepalived does it, if somebody left it running.
-        fixture.awaitStatus(
-                "flip",
-                status -> {
-                    fixture.host("flip")
-                            .namespace()
-                            .ip("address", "replace", FIRST + "/24", "dev", Host.INTERFACE);
-                    return isProblem(status, "another program puts it on this host again");
-                });
+        fixture.awaitStatus("flip", status -> {
+            fixture.host("flip").namespace().ip("address", "replace", FIRST + "/24", "dev", Host.INTERFACE);
+            return isProblem(status, "another program puts it on this host again");
+        });
 
         // As a network manager does it.
-        fixture.awaitStatus(
-                "flip1",
-                status -> {
-                    owner.ip("address", "flush", "dev", Host.INTERFACE, "to", FIRST);
-                    return isProblem(status, FIRST + " was missing on this host for seconds");
-                });
+        fixture.awaitStatus("flip1", status -> {
+            owner.ip("address", "flush", "dev", Host.INTERFACE, "to", FIRST);
+            return isProblem(status, FIRST + " was missing on this host for seconds");
+        });
     }
 
     /** Otherwise the next failover would be the first to show it. */

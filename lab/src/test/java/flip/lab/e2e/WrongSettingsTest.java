@@ -10,33 +10,28 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** An operator applies settings that cannot work, on the arbiter. */
 @NeedsNamespaces
 class WrongSettingsTest {
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void theAddressesSurviveEachMistake() {
-        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
+        ClusterFile file =
+                fixture.documented(Timings.TOLERANT).driver("ip_driver").policy("stop");
         fixture.agents().startAll();
         fixture.awaitAllUp();
         long begun = System.nanoTime();
 
         assertThat(fixture.refused("flip2", "apply", "--yes", withInterface(file, "ens3")))
                 .containsPattern("interface ens3, which flip1? does not have");
-        assertThat(
-                        fixture.refused(
-                                "flip2", "apply", "--yes", write(file.copy().driver("ip_drivr"))))
+        assertThat(fixture.refused("flip2", "apply", "--yes", write(file.copy().driver("ip_drivr"))))
                 .contains("ip_drivr");
 
         // This interface exists, so nobody refuses it. But it has no cable.
         for (String host : List.of("flip", "flip1")) {
-            fixture.host(host)
-                    .namespace()
-                    .ip("link", "add", "card0", "up", "type", "veth", "peer", "name", "plug0");
+            fixture.host(host).namespace().ip("link", "add", "card0", "up", "type", "veth", "peer", "name", "plug0");
         }
-        Command.Result unplugged =
-                Command.attempt(
-                        "",
-                        ClusterExtension.TIMEOUT,
-                        fixture.command("flip2", "apply", "--yes", withInterface(file, "card0")));
+        Command.Result unplugged = Command.attempt(
+                "", ClusterExtension.TIMEOUT, fixture.command("flip2", "apply", "--yes", withInterface(file, "card0")));
         assertThat(unplugged.exitCode()).as(unplugged.output()).isEqualTo(2);
         fixture.awaitProblem("flip2", "flip1 holds data with former settings");
 

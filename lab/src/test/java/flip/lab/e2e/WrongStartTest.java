@@ -21,7 +21,8 @@ class WrongStartTest {
     /** A trouble that lasts may be told again now and then, but not with every packet. */
     private static final int FEW = 5;
 
-    @RegisterExtension private final ClusterExtension fixture = new ClusterExtension();
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
     void anAgentWithAnotherKeyIsNotLetIn() {
@@ -36,8 +37,7 @@ class WrongStartTest {
         assertThat(fixture.agents().agent("flip").awaitLine(LogPatterns.WRONG_KEY, TIMEOUT))
                 .isTrue();
         fixture.assertNothingMoves();
-        assertThat(fixture.agents().agent("flip").lines(LogPatterns.WRONG_KEY))
-                .hasSizeLessThan(FEW);
+        assertThat(fixture.agents().agent("flip").lines(LogPatterns.WRONG_KEY)).hasSizeLessThan(FEW);
     }
 
     @Test
@@ -117,11 +117,7 @@ class WrongStartTest {
                 .add("config", file.system(ClusterFile.SYSTEM).get("config").deepCopy());
         file.system("far").getAsJsonObject("config").addProperty("interface", "eth9");
         file.system("missing", "no_such_script", harmless(), "job1");
-        file.system(
-                "forbidden",
-                fixture.script("not_executable", "exit 0\n", "rw-r--r--"),
-                harmless(),
-                "job2");
+        file.system("forbidden", fixture.script("not_executable", "exit 0\n", "rw-r--r--"), harmless(), "job2");
         List.of("far", "missing", "forbidden").forEach(system -> joinSystem(file, system));
 
         fixture.agents().startAll();
@@ -146,7 +142,9 @@ class WrongStartTest {
     private void assertEndsSaying(Daemon agent, Pattern what) {
         assertThat(agent.awaitEnd(TIMEOUT)).as("the agent ends").isTrue();
         assertThat(agent.exitCode()).as("its exit code").isNotZero();
-        assertThat(agent.lines(what)).as("lines that say what: %s", agent.lines()).hasSize(1);
+        assertThat(agent.lines(what))
+                .as("lines that say what: %s", agent.lines())
+                .hasSize(1);
         assertThat(agent.lines()).noneMatch(line -> line.startsWith("\tat "));
     }
 

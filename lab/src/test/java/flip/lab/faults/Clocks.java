@@ -10,8 +10,7 @@ final class Clocks {
     private Clocks() {}
 
     public static void main(String[] words) throws IOException {
-        BufferedReader lines =
-                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         while (lines.readLine() != null) {
             System.out.println(System.currentTimeMillis() + " " + System.nanoTime());
         }

@@ -24,7 +24,9 @@ class FakeClockTest {
     /** What a program's clocks show. */
     private record Shown(long wallMillis, long monotonicMillis) {}
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private Process program;
     private PrintWriter asks;
     private BufferedReader tells;
@@ -32,17 +34,16 @@ class FakeClockTest {
     @BeforeEach
     void start() throws IOException {
         assertThat(new FakeClock().whyNot()).isEmpty();
-        program =
-                new ProcessBuilder(
-                                "sh",
-                                "-c",
-                                FakeClock.environment(folder.resolve("clock"))
-                                        + " && exec \"$0\" -cp \"$1\" "
-                                        + Clocks.class.getName(),
-                                ProcessHandle.current().info().command().orElseThrow(),
-                                System.getProperty("java.class.path", ""))
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
+        program = new ProcessBuilder(
+                        "sh",
+                        "-c",
+                        FakeClock.environment(folder.resolve("clock"))
+                                + " && exec \"$0\" -cp \"$1\" "
+                                + Clocks.class.getName(),
+                        ProcessHandle.current().info().command().orElseThrow(),
+                        System.getProperty("java.class.path", ""))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
         asks = new PrintWriter(program.getOutputStream(), true, StandardCharsets.UTF_8);
         tells = program.inputReader(StandardCharsets.UTF_8);
     }
@@ -55,19 +56,16 @@ class FakeClockTest {
     @Test
     void onlyTheTimeOfDayIsStepped() {
         Shown before = ask();
-        assertThat(before.wallMillis())
-                .isCloseTo(System.currentTimeMillis(), Offset.offset(HOUR_MILLIS));
+        assertThat(before.wallMillis()).isCloseTo(System.currentTimeMillis(), Offset.offset(HOUR_MILLIS));
 
         FakeClock.step(folder.resolve("clock"), "+1d");
         Shown ahead = ask();
         FakeClock.step(folder.resolve("clock"), "-1d");
         Shown behind = ask();
 
-        assertThat(ahead.wallMillis() - before.wallMillis())
-                .isBetween(DAY_MILLIS, DAY_MILLIS + HOUR_MILLIS);
+        assertThat(ahead.wallMillis() - before.wallMillis()).isBetween(DAY_MILLIS, DAY_MILLIS + HOUR_MILLIS);
         assertThat(ahead.monotonicMillis() - before.monotonicMillis()).isBetween(0L, HOUR_MILLIS);
-        assertThat(ahead.wallMillis() - behind.wallMillis())
-                .isBetween(2 * DAY_MILLIS - HOUR_MILLIS, 2 * DAY_MILLIS);
+        assertThat(ahead.wallMillis() - behind.wallMillis()).isBetween(2 * DAY_MILLIS - HOUR_MILLIS, 2 * DAY_MILLIS);
         assertThat(behind.monotonicMillis() - ahead.monotonicMillis()).isBetween(0L, HOUR_MILLIS);
     }
 

@@ -15,16 +15,14 @@ class FaultScenariosTest {
         assertThat(scenarios).extracting(FaultScenario::name).doesNotHaveDuplicates();
         assertThat(FaultScenarios.all(Scale.QUICK))
                 .extracting(FaultScenario::name)
-                .containsExactlyElementsOf(scenarios.stream().map(FaultScenario::name).toList());
+                .containsExactlyElementsOf(
+                        scenarios.stream().map(FaultScenario::name).toList());
     }
 
     @Test
     void eachIsRunFiveTimesAndThoseWithLimitsOfTheirOwnTwenty() {
         assertThat(scenarios).allMatch(scenario -> scenario.runs() >= 5);
-        assertThat(
-                        scenarios.stream()
-                                .filter(scenario -> scenario.runs() == 20)
-                                .map(FaultScenario::name))
+        assertThat(scenarios.stream().filter(scenario -> scenario.runs() == 20).map(FaultScenario::name))
                 .contains("crash", "agent killed", "isolated", "isolated from the servers");
     }
 
@@ -58,8 +56,7 @@ class FaultScenariosTest {
         FaultScenario scenario = scenarios.get(0);
         Duration one = scenario.estimate(EnumSet.of(Setup.STOP_DRIVER), 5);
 
-        assertThat(scenario.estimate(EnumSet.of(Setup.STOP_DRIVER), 10))
-                .isEqualTo(one.multipliedBy(2));
+        assertThat(scenario.estimate(EnumSet.of(Setup.STOP_DRIVER), 10)).isEqualTo(one.multipliedBy(2));
         assertThat(scenario.estimate(EnumSet.of(Setup.STOP_DRIVER, Setup.KEEPALIVED), 5))
                 .isEqualTo(one.multipliedBy(2));
         assertThat(scenario.estimate(EnumSet.noneOf(Setup.class), 5)).isZero();

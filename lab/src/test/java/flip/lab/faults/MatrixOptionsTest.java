@@ -25,7 +25,9 @@ class MatrixOptionsTest {
     void oneCellGoesToTheDocsToo() {
         MatrixOptions options = MatrixOptions.read("--cell", "crash", "--seed", "-7", "--resume");
 
-        assertThat(FaultScenarios.all(options.scale())).filteredOn(options::wants).hasSize(1);
+        assertThat(FaultScenarios.all(options.scale()))
+                .filteredOn(options::wants)
+                .hasSize(1);
         assertThat(options.seed()).hasValue(-7L);
         assertThat(options.atATime()).isEqualTo(1);
         assertThat(options.resume()).isTrue();
@@ -35,20 +37,17 @@ class MatrixOptionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"--runs 2", "--quick", "--only flip"})
     void aTrialDoesNotTouchTheDocs(String words) {
-        assertThat(MatrixOptions.read(words.split(" ", -1)).out())
-                .endsWithRaw(Path.of("target/faults.md"));
+        assertThat(MatrixOptions.read(words.split(" ", -1)).out()).endsWithRaw(Path.of("target/faults.md"));
     }
 
     @Test
     void onlySomeMayBeMeasured() {
-        MatrixOptions options =
-                MatrixOptions.read("--only", "flip", "--runs", "2", "--out", "some.md");
+        MatrixOptions options = MatrixOptions.read("--only", "flip", "--runs", "2", "--out", "some.md");
 
         assertThat(options.setups()).hasSize(4).doesNotContain(Setup.KEEPALIVED);
         assertThat(options.runsOf(crash)).isEqualTo(2);
         assertThat(options.out()).isEqualTo(Path.of("some.md"));
-        assertThat(MatrixOptions.read("--only", "stop-driver").setups())
-                .containsExactly(Setup.STOP_DRIVER);
+        assertThat(MatrixOptions.read("--only", "stop-driver").setups()).containsExactly(Setup.STOP_DRIVER);
     }
 
     @Test
@@ -59,20 +58,15 @@ class MatrixOptionsTest {
 
     @Test
     void wrongWordsAreRefusedWithASentence() {
-        assertThatThrownBy(() -> MatrixOptions.read("--faster"))
-                .hasMessage("Unknown option: '--faster'");
-        assertThatThrownBy(() -> MatrixOptions.read("--cell"))
-                .hasMessageContainingAll("Missing", "--cell");
-        assertThatThrownBy(() -> MatrixOptions.read("--cell", "crsh"))
-                .hasMessageStartingWith("no cell \"crsh\"");
+        assertThatThrownBy(() -> MatrixOptions.read("--faster")).hasMessage("Unknown option: '--faster'");
+        assertThatThrownBy(() -> MatrixOptions.read("--cell")).hasMessageContainingAll("Missing", "--cell");
+        assertThatThrownBy(() -> MatrixOptions.read("--cell", "crsh")).hasMessageStartingWith("no cell \"crsh\"");
         assertThatThrownBy(() -> MatrixOptions.read("--only", "corosync"))
                 .hasMessageStartingWith("no setup corosync, but flip, freeze-scripts");
         assertThatThrownBy(() -> MatrixOptions.read("--runs", "0"))
                 .hasMessage("--runs needs a number from 1 to 1000, not 0");
-        assertThatThrownBy(() -> MatrixOptions.read("--seed", "x"))
-                .hasMessageContainingAll("--seed", "'x'");
-        assertThatThrownBy(() -> MatrixOptions.read("--at-a-time", "0"))
-                .hasMessageContaining("--at-a-time");
+        assertThatThrownBy(() -> MatrixOptions.read("--seed", "x")).hasMessageContainingAll("--seed", "'x'");
+        assertThatThrownBy(() -> MatrixOptions.read("--at-a-time", "0")).hasMessageContaining("--at-a-time");
         assertThat(MatrixOptions.read("--at-a-time", "4").atATime()).isEqualTo(4);
     }
 

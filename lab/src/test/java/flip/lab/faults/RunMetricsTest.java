@@ -25,7 +25,8 @@ class RunMetricsTest {
 
     @Test
     void theAddressOfAHostItselfIsNotCounted() {
-        assertThat(RunMetrics.moves(HOME, List.of(new Change(1, "a", "10.90.0.1", true)))).isZero();
+        assertThat(RunMetrics.moves(HOME, List.of(new Change(1, "a", "10.90.0.1", true))))
+                .isZero();
     }
 
     @Test

@@ -18,8 +18,7 @@ class ScenarioSectionTest {
 
         assertThat(section.violations()).isEmpty();
         assertThat(section.markdown(DAY, 2, 1))
-                .contains(
-                        "It is done.\n\n", "2 servers and an arbiter, 2 addresses; 1000/1500/375.")
+                .contains("It is done.\n\n", "2 servers and an arbiter, 2 addresses; 1000/1500/375.")
                 .contains("| flip stop, driver | 1 |")
                 .endsWith("No violation.\n");
     }
@@ -43,8 +42,7 @@ class ScenarioSectionTest {
 
         assertThat(section.violations())
                 .containsExactly("flip stop, driver: \"on two, plumbed\" is 0.5, more than 0 ms");
-        assertThat(section.markdown(DAY, 2, 1))
-                .contains("Violations:\n\n- flip stop, driver: \"on two, plumbed\"");
+        assertThat(section.markdown(DAY, 2, 1)).contains("Violations:\n\n- flip stop, driver: \"on two, plumbed\"");
     }
 
     @Test
@@ -90,11 +88,10 @@ class ScenarioSectionTest {
 
     @Test
     void whereMovesAreComparedFlipMayMakeFewerThanATenthOfTheOthers() {
-        FaultScenario scenario =
-                FaultScenario.named("loss", "Packets get lost.")
-                        .besideKeepalived()
-                        .moreStableThanOthers()
-                        .fault(Injection.ofNoConsequence(testbed -> {}, testbed -> {}));
+        FaultScenario scenario = FaultScenario.named("loss", "Packets get lost.")
+                .besideKeepalived()
+                .moreStableThanOthers()
+                .fault(Injection.ofNoConsequence(testbed -> {}, testbed -> {}));
 
         assertThat(moving(scenario, 0, 0).violations()).isEmpty();
         assertThat(moving(scenario, 1, 11).violations()).isEmpty();
@@ -122,16 +119,7 @@ class ScenarioSectionTest {
     }
 
     private static RunMetrics measured(double plumbed, double answering) {
-        return new RunMetrics(
-                new EnumMap<>(
-                        Map.of(
-                                Metric.OUTAGE,
-                                10.0,
-                                Metric.PLUMBED,
-                                plumbed,
-                                Metric.ANSWERING,
-                                answering,
-                                Metric.SETTLED,
-                                20.0)));
+        return new RunMetrics(new EnumMap<>(Map.of(
+                Metric.OUTAGE, 10.0, Metric.PLUMBED, plumbed, Metric.ANSWERING, answering, Metric.SETTLED, 20.0)));
     }
 }

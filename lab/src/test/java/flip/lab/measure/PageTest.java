@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PageTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @Test
     void theFirstPartMakesThePage() throws IOException {
@@ -41,9 +42,7 @@ class PageTest {
         page.replace("planned", "second");
         page.replace("crash", "first");
 
-        assertThat(file())
-                .hasContent(
-                        "# Page\n\n## crash\n\nfirst\n\n## planned\n\nsecond\n\n## idle\n\nthird\n");
+        assertThat(file()).hasContent("# Page\n\n## crash\n\nfirst\n\n## planned\n\nsecond\n\n## idle\n\nthird\n");
     }
 
     @Test
@@ -52,8 +51,7 @@ class PageTest {
 
         page("# Page").replace("idle", "Nothing happens.");
 
-        assertThat(Files.getPosixFilePermissions(file()))
-                .isEqualTo(Files.getPosixFilePermissions(other));
+        assertThat(Files.getPosixFilePermissions(file())).isEqualTo(Files.getPosixFilePermissions(other));
         assertThat(file().resolveSibling("page.md.tmp")).doesNotExist();
     }
 
@@ -64,8 +62,7 @@ class PageTest {
         page("# New").replace("crash", "new crash");
 
         assertThat(file())
-                .hasContent(
-                        "# New\n\n## crash\n\nnew crash\n\n## idle\n\nold idle\n\n## memory\n\nold memory\n");
+                .hasContent("# New\n\n## crash\n\nnew crash\n\n## idle\n\nold idle\n\n## memory\n\nold memory\n");
     }
 
     @Test

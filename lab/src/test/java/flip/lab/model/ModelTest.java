@@ -12,14 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Visits every state of small instances of the model, with all rules and without each single one.
- */
+/** Visits every state of small instances of the model, with all rules and without each single one. */
 @Tag("long")
 class ModelTest {
     private static final Path MODEL = Repository.root().resolve("docs/internals/model");
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @ParameterizedTest
     @ValueSource(strings = {"Rounds", "Generations", "Leases", "Lives", "Fewer", "More", "Rivals"})
@@ -44,8 +43,7 @@ class ModelTest {
         "quorum, Rounds, OneViewPerEpoch",
         "persist, Rounds, OneViewPerEpoch",
     })
-    void withoutOneOfThemAnInvariantBreaks(String rule, String instance, String invariant)
-            throws Exception {
+    void withoutOneOfThemAnInvariantBreaks(String rule, String instance, String invariant) throws Exception {
         Tlc.Verdict verdict = check("Agreement", instance, rule);
 
         assertThat(verdict.violated()).as(verdict.output()).contains(invariant);
@@ -73,10 +71,7 @@ class ModelTest {
         assertThat(all).contains("Without = {}");
         String off = without.isEmpty() ? "{}" : "{\"" + without + "\"}";
         Tlc.Verdict verdict =
-                Tlc.check(
-                        MODEL.resolve(module + ".tla"),
-                        all.replace("Without = {}", "Without = " + off),
-                        folder);
+                Tlc.check(MODEL.resolve(module + ".tla"), all.replace("Without = {}", "Without = " + off), folder);
         System.out.println(module + ", " + instance + ", without " + off + ": " + verdict.states());
         return verdict;
     }

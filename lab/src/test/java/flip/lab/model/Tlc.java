@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
 /** Runs TLC in a process of its own, because it can run only once in a process. */
 final class Tlc {
     private static final Pattern VIOLATED = Pattern.compile("Invariant (\\w+) is violated");
-    private static final Pattern STATES =
-            Pattern.compile("(\\d+ states generated, \\d+ distinct states found)");
+    private static final Pattern STATES = Pattern.compile("(\\d+ states generated, \\d+ distinct states found)");
     private static final String DONE = "Model checking completed. No error has been found.";
 
     /** Time limit, much longer than any check takes on a busy machine. */
@@ -38,32 +37,30 @@ final class Tlc {
     }
 
     /** Checks a module with a configuration, in a folder that it may fill. */
-    static Verdict check(Path module, String configuration, Path folder)
-            throws IOException, InterruptedException {
+    static Verdict check(Path module, String configuration, Path folder) throws IOException, InterruptedException {
         Path copy = Files.copy(module, folder.resolve(module.getFileName()));
         Path written = Files.writeString(folder.resolve("checked.cfg"), configuration);
         Path output = folder.resolve("output");
-        Process process =
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                                "-XX:+UseParallelGC",
-                                "-Xmx1g",
-                                // It unpacks its own modules there.
-                                "-Djava.io.tmpdir=" + folder,
-                                "-cp",
-                                jar().toString(),
-                                "tlc2.TLC",
-                                "-workers",
-                                "auto",
-                                "-metadir",
-                                folder.resolve("states").toString(),
-                                "-config",
-                                written.toString(),
-                                copy.toString())
-                        .directory(folder.toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(output.toFile())
-                        .start();
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                        "-XX:+UseParallelGC",
+                        "-Xmx1g",
+                        // It unpacks its own modules there.
+                        "-Djava.io.tmpdir=" + folder,
+                        "-cp",
+                        jar().toString(),
+                        "tlc2.TLC",
+                        "-workers",
+                        "auto",
+                        "-metadir",
+                        folder.resolve("states").toString(),
+                        "-config",
+                        written.toString(),
+                        copy.toString())
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 throw new IllegalStateException("TLC does not end: " + Files.readString(output));
@@ -72,15 +69,18 @@ final class Tlc {
             process.destroyForcibly();
         }
         String said = Files.readString(output);
-        return new Verdict(
-                process.exitValue() == 0 && said.contains(DONE), first(VIOLATED, said), said);
+        return new Verdict(process.exitValue() == 0 && said.contains(DONE), first(VIOLATED, said), said);
     }
 
     /** Jar of TLC, from the class path. */
     private static Path jar() {
         try {
-            return Path.of(
-                    tlc2.TLC.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            return Path.of(tlc2.TLC
+                    .class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -14,8 +14,7 @@ import picocli.CommandLine.ParameterException;
 class SimOptionsTest {
     @Test
     void hoursMayBeParts() {
-        assertThat(SimOptions.read(new String[] {"--hours", "0.5"}).length())
-                .contains(Duration.ofMinutes(30));
+        assertThat(SimOptions.read(new String[] {"--hours", "0.5"}).length()).contains(Duration.ofMinutes(30));
     }
 
     @Test
@@ -25,29 +24,25 @@ class SimOptionsTest {
 
     @Test
     void thePrintedOptionsGiveTheSameRuns() {
-        String line =
-                "--servers 3,5 --onlookers 1 --chaos 9 --timing 100,250,60,0,3 --always crash"
-                        + " --no-elections --only loss,lost-disk --without loss --off grant-needs-echo";
+        String line = "--servers 3,5 --onlookers 1 --chaos 9 --timing 100,250,60,0,3 --always crash"
+                + " --no-elections --only loss,lost-disk --without loss --off grant-needs-echo";
 
-        SimOptions again = SimOptions.read(SimOptions.read(line.split(" ")).words().split(" "));
+        SimOptions again =
+                SimOptions.read(SimOptions.read(line.split(" ")).words().split(" "));
 
         assertThat(again.swarm())
-                .isEqualTo(
-                        Swarm.ALL
-                                .sizes(3, 5)
-                                .onlookers(1)
-                                .chaos(9)
-                                .timings(Swarm.timing(100, 250, 60, 0, 3))
-                                .always(Fault.CRASH)
-                                .only(Fault.LOST_DISK));
+                .isEqualTo(Swarm.ALL
+                        .sizes(3, 5)
+                        .onlookers(1)
+                        .chaos(9)
+                        .timings(Swarm.timing(100, 250, 60, 0, 3))
+                        .always(Fault.CRASH)
+                        .only(Fault.LOST_DISK));
         assertThat(again.words()).endsWith("--off GRANT_NEEDS_ECHO --no-elections");
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     --seed abc       | option '--seed': 'abc' is not
                     --hours 0        | --hours is more than 0 and at most 1000, not 0
                     --hours NaN      | --hours is more than 0 and at most 1000, not NaN

@@ -17,15 +17,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class SoakTest {
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final List<Report> violated = new ArrayList<>();
 
     private List<Report> soak(String more) throws InterruptedException {
         String line = "--hours 1 --servers 3 --chaos 60 --folder " + folder + more;
         PrintStream printer = new PrintStream(out, true, StandardCharsets.UTF_8);
-        return new Soak(printer, SimOptions.read(line.split(" ")), violated::add)
-                .run(Duration.ofMillis(1));
+        return new Soak(printer, SimOptions.read(line.split(" ")), violated::add).run(Duration.ofMillis(1));
     }
 
     @Test

@@ -24,11 +24,7 @@ class ConfigChangeTest {
             assertThat(all.servers()).containsAll(next.servers());
             assertThat(voters(next)).isEqualTo(voters(all));
             assertThat(next.systems())
-                    .allSatisfy(
-                            it ->
-                                    assertThat(it.servers())
-                                            .isNotEmpty()
-                                            .allMatch(next::has, "is in the roster"));
+                    .allSatisfy(it -> assertThat(it.servers()).isNotEmpty().allMatch(next::has, "is in the roster"));
             sizes.add(next.servers().size());
             now = next;
         }
@@ -46,13 +42,11 @@ class ConfigChangeTest {
     /** The first such layout in which every system has a voter, so that both may go. */
     private static SimConfig withOnlookers() {
         for (long seed = 1; ; seed++) {
-            SimConfig simConfig = Swarm.ALL.sizes(3).plan(new SplittableRandom(seed)).simConfig();
-            boolean any =
-                    simConfig.systems().stream()
-                            .allMatch(
-                                    it ->
-                                            voters(simConfig).stream()
-                                                    .anyMatch(v -> it.servers().contains(v.id())));
+            SimConfig simConfig =
+                    Swarm.ALL.sizes(3).plan(new SplittableRandom(seed)).simConfig();
+            boolean any = simConfig.systems().stream()
+                    .allMatch(it -> voters(simConfig).stream()
+                            .anyMatch(v -> it.servers().contains(v.id())));
             if (simConfig.servers().size() == 5 && any) {
                 return simConfig;
             }

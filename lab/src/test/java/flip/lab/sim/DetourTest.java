@@ -15,27 +15,17 @@ class DetourTest {
     @Test
     void silentMembersLeaveRelaysForOneThatAnswers() {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(9, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
-                        Rules.ALL);
+                SimFixture.with(SimFixture.simConfig(9, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
         stage.part("a", "i", true);
         stage.run(5_000);
 
         // They stay up, because all others reach them. Their answers to a get lost on every way.
         List<ServerId> silent = SimFixture.ids("bcde");
         ServerId a = new ServerId("a");
-        stage.cluster()
-                .network()
-                .judge(
-                        (from, to, message) -> {
-                            ServerId target =
-                                    message.body() instanceof Message.Relay relay
-                                            ? relay.target()
-                                            : to;
-                            return silent.contains(from) && target.equals(a)
-                                    ? Network.Delivery.DROP
-                                    : Network.Delivery.DELIVER;
-                        });
+        stage.cluster().network().judge((from, to, message) -> {
+            ServerId target = message.body() instanceof Message.Relay relay ? relay.target() : to;
+            return silent.contains(from) && target.equals(a) ? Network.Delivery.DROP : Network.Delivery.DELIVER;
+        });
         stage.run(30_000);
 
         assertThat(stage.lines())
@@ -47,23 +37,18 @@ class DetourTest {
     @Test
     void formerSlowAnswersDoNotDelayTheRelays() {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(3, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
-                        Rules.ALL);
+                SimFixture.with(SimFixture.simConfig(3, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
         stage.cluster().network().lengthen(new ServerId("a"), new ServerId("b"), 700_000_000);
         stage.run(40_000);
         stage.part("a", "b", true);
         stage.run(3_000);
         List<Message.Body> sent = new ArrayList<>();
-        stage.cluster()
-                .network()
-                .judge(
-                        (from, to, message) -> {
-                            if (from.value().equals("a") && to.value().equals("c")) {
-                                sent.add(message.body());
-                            }
-                            return Network.Delivery.DELIVER;
-                        });
+        stage.cluster().network().judge((from, to, message) -> {
+            if (from.value().equals("a") && to.value().equals("c")) {
+                sent.add(message.body());
+            }
+            return Network.Delivery.DELIVER;
+        });
         stage.until(() -> sent.contains(new Message.Ping())); // A period begins.
         sent.clear();
 
@@ -71,8 +56,6 @@ class DetourTest {
 
         assertThat(sent)
                 .anyMatch(
-                        it ->
-                                it instanceof Message.Relay relay
-                                        && relay.inner().body() instanceof Message.Ping);
+                        it -> it instanceof Message.Relay relay && relay.inner().body() instanceof Message.Ping);
     }
 }

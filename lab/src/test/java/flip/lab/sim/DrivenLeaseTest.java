@@ -15,9 +15,7 @@ class DrivenLeaseTest {
     private static final Timing LONG_GUARD = Swarm.timing(100, 1000, 500, 0, 3);
 
     private final SimFixture stage =
-            SimFixture.with(
-                    SimFixture.driven(SimFixture.simConfig(3, 3, LONG_GUARD, "x", "y", "z")),
-                    Rules.ALL);
+            SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 3, LONG_GUARD, "x", "y", "z")), Rules.ALL);
     private final SimHost owner = stage.host("a");
 
     DrivenLeaseTest() {
@@ -57,8 +55,8 @@ class DrivenLeaseTest {
     }
 
     /**
-     * Seeds 900013 and 1000692: a loss was reported before the acquisition, and nobody mended it.
-     * The server is alone, so it keeps its lease when it wakes up.
+     * Seeds 900013 and 1000692: a loss was reported before the acquisition, and nobody mended it. The server is alone,
+     * so it keeps its lease when it wakes up.
      */
     @Test
     void anAcquisitionBeforeASleepIsReportedBeforeALoss() {
@@ -77,7 +75,8 @@ class DrivenLeaseTest {
 
         alone.settle(alone.cluster().servers());
         alone.run(5_000);
-        assertThat(alone.cluster().checks().noLoss().missing(alone.cluster().servers())).isEmpty();
+        assertThat(alone.cluster().checks().noLoss().missing(alone.cluster().servers()))
+                .isEmpty();
     }
 
     /** Seed 5000351: the {@code down} failed at once, and was tried again only a second later. */
@@ -100,12 +99,11 @@ class DrivenLeaseTest {
     /** One server, under {@code freeze}. */
     private static SimConfig freezing() {
         SimConfig stopping = SimFixture.simConfig(1, 1, LONG_GUARD, "x");
-        SystemSpec system =
-                SimFixture.system(
-                        "keep",
-                        SystemSpec.NoQuorumPolicy.FREEZE,
-                        stopping.systems().get(0).servers(),
-                        ImmutableList.of(Swarm.group("x")));
+        SystemSpec system = SimFixture.system(
+                "keep",
+                SystemSpec.NoQuorumPolicy.FREEZE,
+                stopping.systems().get(0).servers(),
+                ImmutableList.of(Swarm.group("x")));
         return SimConfig.of(1, LONG_GUARD, stopping.servers(), ImmutableList.of(system));
     }
 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Controls of the rules of docs/internals/elections.md. With the mistake, a scenario of {@link
- * SimElectionsTest} breaks an invariant.
+ * Controls of the rules of docs/internals/elections.md. With the mistake, a scenario of {@link SimElectionsTest} breaks
+ * an invariant.
  */
 @Tag("slow")
 class ElectionControlsTest {
@@ -56,10 +56,7 @@ class ElectionControlsTest {
                         "E3"),
                 new Control(
                         "rule 4: a grant at the start of a term",
-                        core(
-                                "Coordinator",
-                                "awaitsFormerPermits = true",
-                                "awaitsFormerPermits = false"),
+                        core("Coordinator", "awaitsFormerPermits = true", "awaitsFormerPermits = false"),
                         it -> it.aLastWillDoesNotCutThePermitOfAPausedLeaderShort(),
                         "E1"),
                 new Control(
@@ -83,9 +80,7 @@ class ElectionControlsTest {
                 new Control(
                         "rule 6: a permit on the monotonic clock alone",
                         client("simulation.nowNanos() < permit.wallNanos()", "true"),
-                        it ->
-                                it.theLeaderOfALostServerIsReplacedWithin1500MillisOfItsAddress(
-                                        Failure.FREEZE),
+                        it -> it.theLeaderOfALostServerIsReplacedWithin1500MillisOfItsAddress(Failure.FREEZE),
                         "E1"),
                 new Control(
                         "rule 6: a lock of an earlier connection",
@@ -94,18 +89,12 @@ class ElectionControlsTest {
                         "E1"),
                 new Control(
                         "rule 7: a close that frees the lock at once",
-                        core(
-                                "Sessions",
-                                "session.permittedAt.plus(ElectionLimits.LOCK_DELAY)",
-                                "now"),
+                        core("Sessions", "session.permittedAt.plus(ElectionLimits.LOCK_DELAY)", "now"),
                         it -> it.aDrainDoesNotCutThePermitOfAPausedLeaderShort(),
                         "E1"),
                 new Control(
                         "rule 7: a connection that outlives its ttl",
-                        core(
-                                "Sessions",
-                                "session.heardAt = now;",
-                                "session.heardAt = Moment.FOREVER;"),
+                        core("Sessions", "session.heardAt = now;", "session.heardAt = Moment.FOREVER;"),
                         it -> it.afterAPauseBeyondTheTtlBufferedLinesSelectNobodyAndWaitersRejoin(),
                         "liveness"),
                 new Control(
@@ -137,14 +126,12 @@ class ElectionControlsTest {
     @MethodSource("controls")
     void aMistakeBreaksAnInvariant(Control control) {
         Steps steps = control.steps();
-        Mutant.Code<Boolean> scenario =
-                () -> {
-                    steps.accept(new SimElectionsTest());
-                    return true;
-                };
+        Mutant.Code<Boolean> scenario = () -> {
+            steps.accept(new SimElectionsTest());
+            return true;
+        };
 
-        assertThatThrownBy(() -> control.mutant().run(scenario))
-                .hasMessageStartingWith(control.invariant() + ": ");
+        assertThatThrownBy(() -> control.mutant().run(scenario)).hasMessageStartingWith(control.invariant() + ": ");
     }
 
     private static Mutant core(String type, String right, String wrong) {

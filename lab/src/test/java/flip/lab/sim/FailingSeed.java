@@ -4,8 +4,8 @@ import flip.membership.Rules;
 import java.util.List;
 
 /**
- * Finds a seed that breaks an invariant in a control. Each control stores such a seed. A change to
- * the core or the simulator can give that seed another run, and only then are other seeds searched.
+ * Finds a seed that breaks an invariant in a control. Each control stores such a seed. A change to the core or the
+ * simulator can give that seed another run, and only then are other seeds searched.
  */
 final class FailingSeed {
     private static final int MAX_SEED = 400;
@@ -27,8 +27,7 @@ final class FailingSeed {
         for (long seed = 1; seed <= MAX_SEED; seed++) {
             if (fails(seed, swarm, rules, byHarm)) {
                 // bin/test repeats this line in its summary.
-                System.out.printf(
-                        "Stale seed: store %d instead of %d in %s%n", seed, stored, control);
+                System.out.printf("Stale seed: store %d instead of %d in %s%n", seed, stored, control);
                 return seed;
             }
         }

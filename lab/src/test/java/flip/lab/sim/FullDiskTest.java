@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class FullDiskTest {
     private static final Timing TIMING = Swarm.timing(1000, 1500, 375, 0, 3);
 
-    private final SimFixture stage =
-            SimFixture.with(SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"), Rules.ALL);
+    private final SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"), Rules.ALL);
 
     /** It once kept its place, and nobody had its data, until systemd killed it. */
     @Test
@@ -39,7 +38,11 @@ class FullDiskTest {
         stage.host("b").deliver(new Event.Leave());
         long millis = 0;
         while (stage.host("b").isRunning()
-                || stage.cluster().checks().noLoss().missing(SimFixture.ids("ac")).isPresent()) {
+                || stage.cluster()
+                        .checks()
+                        .noLoss()
+                        .missing(SimFixture.ids("ac"))
+                        .isPresent()) {
             stage.run(1);
             millis++;
             assertThat(millis).as("milliseconds").isLessThan(60_000);

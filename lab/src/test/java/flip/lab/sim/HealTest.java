@@ -13,9 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * After a total partition, nobody has a lease. A server that is pinged first answers, and the echo
- * of that ends its own probe. So it must ask for a grant at once. Otherwise it would wait for its
- * next period, up to G.
+ * After a total partition, nobody has a lease. A server that is pinged first answers, and the echo of that ends its own
+ * probe. So it must ask for a grant at once. Otherwise it would wait for its next period, up to G.
  */
 class HealTest {
     private static final Timing TIMING = Swarm.timing(1000, 1500, 375, 0, 3);
@@ -38,13 +37,13 @@ class HealTest {
         partition(stage, false);
         stage.run(REPEAT.plus(TAKING).toMillis());
 
-        assertThat(stage.cluster().checks().noLoss().missing(stage.cluster().servers())).isEmpty();
+        assertThat(stage.cluster().checks().noLoss().missing(stage.cluster().servers()))
+                .isEmpty();
     }
 
     /**
-     * A kernel that cannot resolve an address keeps the packets for it, and sends them when the cut
-     * has healed. No voter grants anything for the old echoes in them. So a server must ask again
-     * until it has its grant.
+     * A kernel that cannot resolve an address keeps the packets for it, and sends them when the cut has healed. No
+     * voter grants anything for the old echoes in them. So a server must ask again until it has its grant.
      */
     @ParameterizedTest
     @ValueSource(ints = {300, 600, 900, 1200, 1500, 1800, 2100, 2400, 2700, 3000})
@@ -55,18 +54,18 @@ class HealTest {
         network.judge((from, to, message) -> Network.Delivery.DROP);
         stage.run(6_000);
         List<Runnable> kept = new ArrayList<>();
-        network.judge(
-                (from, to, message) -> {
-                    kept.add(() -> network.send(from, to, message));
-                    return Network.Delivery.DROP;
-                });
+        network.judge((from, to, message) -> {
+            kept.add(() -> network.send(from, to, message));
+            return Network.Delivery.DROP;
+        });
         stage.run(keptFor);
 
         network.judge((from, to, message) -> Network.Delivery.DELIVER);
         kept.forEach(Runnable::run);
         stage.run(REPEAT.plus(TAKING).toMillis());
 
-        assertThat(stage.cluster().checks().noLoss().missing(stage.cluster().servers())).isEmpty();
+        assertThat(stage.cluster().checks().noLoss().missing(stage.cluster().servers()))
+                .isEmpty();
     }
 
     /** Its grant is missing, too. Asking for that would cost each server some pings a second. */
@@ -78,15 +77,12 @@ class HealTest {
         stage.run(5_000);
         List<Message> pings = new ArrayList<>();
 
-        stage.cluster()
-                .network()
-                .judge(
-                        (from, to, message) -> {
-                            if (to.value().equals("c")) {
-                                pings.add(message);
-                            }
-                            return Network.Delivery.DELIVER;
-                        });
+        stage.cluster().network().judge((from, to, message) -> {
+            if (to.value().equals("c")) {
+                pings.add(message);
+            }
+            return Network.Delivery.DELIVER;
+        });
         stage.run(10 * TIMING.gossipInterval().toMillis());
 
         assertThat(pings).hasSizeBetween(18, 22);

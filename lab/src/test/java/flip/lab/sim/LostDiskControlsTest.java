@@ -17,11 +17,8 @@ class LostDiskControlsTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 
     /** R14: core that takes back its old identity and incarnation from the view of the others. */
-    static final Mutant GUESSED_IDENTITY =
-            Mutant.of(
-                            "flip.membership.Learner",
-                            "get(self.id());\n        self.stateTracker().entered(view);",
-                            """
+    static final Mutant GUESSED_IDENTITY = Mutant.of(
+                    "flip.membership.Learner", "get(self.id());\n        self.stateTracker().entered(view);", """
                             get(self.id());
                             if (serverState != null && serverState.identity() != 0) {
                                 self.stateTracker().identity(serverState.identity());
@@ -29,11 +26,8 @@ class LostDiskControlsTest {
                             }
                             self.stateTracker().entered(view);
                             """)
-                    .and("flip.membership.Learner", "after.identity() != identity", "false")
-                    .and(
-                            "flip.membership.StateTracker",
-                            "    void incarnation(long incarnation) {",
-                            """
+            .and("flip.membership.Learner", "after.identity() != identity", "false")
+            .and("flip.membership.StateTracker", "    void incarnation(long incarnation) {", """
                             void identity(long identity) {
                                 change(new PersistentState(
                                     identity, current.incarnation(), current.sequenceLimit(),
@@ -58,57 +52,49 @@ class LostDiskControlsTest {
                 .and(
                         "flip.membership.VotePolicy",
                         "if (joinStatus.formationObstacle(now).isPresent())",
-                        "if (!("
-                                + condition
-                                + ") && joinStatus.formationObstacle(now).isPresent())");
+                        "if (!(" + condition + ") && joinStatus.formationObstacle(now).isPresent())");
     }
 
     /** Servers b and c lost their disks, and their file is older than the cluster. */
     private static Optional<String> twoBringAnOldFile() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
-        return stage.violatedBy(
-                        () -> {
-                            stage.part("ade", "bc", true);
-                            MadeControlsTest.beginAnew(stage, "b", "c");
-                            stage.run(20_000);
-                        })
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
+        return stage.violatedBy(() -> {
+                    stage.part("ade", "bc", true);
+                    MadeControlsTest.beginAnew(stage, "b", "c");
+                    stage.run(20_000);
+                })
                 .map(Violation::invariant);
     }
 
     @Test
     void twoLostDisksWithAnOldFileFormNoSecondCluster() throws Exception {
         // The first cluster forms as always. Only the old file has version 0.
-        assertThat(
-                        formedByMajority("self.knownConfigs().latest().version() == 0")
-                                .run(LostDiskControlsTest::twoBringAnOldFile))
+        assertThat(formedByMajority("self.knownConfigs().latest().version() == 0")
+                        .run(LostDiskControlsTest::twoBringAnOldFile))
                 .contains("I5");
         assertThat(twoBringAnOldFile()).isEmpty();
     }
 
     /**
-     * Only b knows the view that a and b chose, when a loses its disk. Server a reads its state
-     * from c, and then b is cut off.
+     * Only b knows the view that a and b chose, when a loses its disk. Server a reads its state from c, and then b is
+     * cut off.
      */
     private static Optional<String> aVoterReadsItsStateFromAnother() {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")),
-                        Rules.ALL);
+                SimFixture.with(SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
         long epoch = epochOf(stage, "b");
-        return stage.violatedBy(
-                        () -> {
-                            stage.cluster().network().judge(LostDiskControlsTest::onlyBLearns);
-                            stage.host("d").crash(); // The next view shows that.
-                            stage.until(() -> epochOf(stage, "b") > epoch);
-                            stage.host("a").crash();
-                            stage.host("a").loseDisk();
-                            stage.cluster().network().judge(LostDiskControlsTest::hidesViewsOfB);
-                            stage.host("a").start();
-                            stage.until(() -> epochOf(stage, "a") == epoch);
-                            stage.part("b", "ac", true);
-                            stage.run(10_000);
-                        })
+        return stage.violatedBy(() -> {
+                    stage.cluster().network().judge(LostDiskControlsTest::onlyBLearns);
+                    stage.host("d").crash(); // The next view shows that.
+                    stage.until(() -> epochOf(stage, "b") > epoch);
+                    stage.host("a").crash();
+                    stage.host("a").loseDisk();
+                    stage.cluster().network().judge(LostDiskControlsTest::hidesViewsOfB);
+                    stage.host("a").start();
+                    stage.until(() -> epochOf(stage, "a") == epoch);
+                    stage.part("b", "ac", true);
+                    stage.run(10_000);
+                })
                 .map(Violation::invariant);
     }
 
@@ -127,17 +113,13 @@ class LostDiskControlsTest {
     private static Network.Delivery onlyBLearns(ServerId from, ServerId to, Message message) {
         boolean withC = from.value().equals("c") || to.value().equals("c");
         boolean proposedByA = from.value().equals("a") && message.body() instanceof Message.Prepare;
-        return (withC && isAgreement(message))
-                        || proposedByA
-                        || message.body() instanceof Message.Chosen
+        return (withC && isAgreement(message)) || proposedByA || message.body() instanceof Message.Chosen
                 ? Network.Delivery.DROP
                 : Network.Delivery.DELIVER;
     }
 
     private static Network.Delivery hidesViewsOfB(ServerId from, ServerId to, Message message) {
-        return from.value().equals("b") && isAgreement(message)
-                ? Network.Delivery.DROP
-                : Network.Delivery.DELIVER;
+        return from.value().equals("b") && isAgreement(message) ? Network.Delivery.DROP : Network.Delivery.DELIVER;
     }
 
     @Test

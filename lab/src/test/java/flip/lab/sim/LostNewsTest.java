@@ -32,29 +32,26 @@ class LostNewsTest {
         AtomicInteger lost = new AtomicInteger();
         stage.cluster()
                 .network()
-                .judge(
-                        (from, to, message) ->
-                                from.equals(X)
-                                                && to.equals(Y)
-                                                && message.header().settled() > before
-                                                && lost.getAndIncrement() == 0
-                                        ? Network.Delivery.DROP
-                                        : Network.Delivery.DELIVER);
+                .judge((from, to, message) -> from.equals(X)
+                                && to.equals(Y)
+                                && message.header().settled() > before
+                                && lost.getAndIncrement() == 0
+                        ? Network.Delivery.DROP
+                        : Network.Delivery.DELIVER);
 
         stage.cluster().offer(stage.host("a"), simConfig().with(ImmutableList.of(system(Y))));
         stage.run(5_000);
 
         assertThat(lost.get()).as("it was said more than once").isGreaterThan(1);
-        assertThat(stage.cluster().checks().noLoss().missing(stage.cluster().servers())).isEmpty();
+        assertThat(stage.cluster().checks().noLoss().missing(stage.cluster().servers()))
+                .isEmpty();
         assertThat(stage.cluster().holds().byServer(Y)).hasSize(2);
     }
 
     private static SimConfig simConfig() {
         ImmutableList.Builder<Server> all = ImmutableList.builder();
         for (String id : ImmutableList.of("a", "b", "c", "x", "y")) {
-            all.add(
-                    new Server(
-                            new ServerId(id), "10.0.0.1", 2200, Server.LAST, id.charAt(0) < 'x'));
+            all.add(new Server(new ServerId(id), "10.0.0.1", 2200, Server.LAST, id.charAt(0) < 'x'));
         }
         return SimConfig.of(1, TIMING, all.build(), ImmutableList.of(system(X, Y)));
     }

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Controls with scenarios, for rules whose absence random runs hardly ever show. The scenario does
- * harm without the rule, and none with it.
+ * Controls with scenarios, for rules whose absence random runs hardly ever show. The scenario does harm without the
+ * rule, and none with it.
  */
 @Tag("slow")
 class MadeControlsTest {
@@ -36,16 +36,12 @@ class MadeControlsTest {
         return inForce ? Rules.ALL : Rules.without(rule);
     }
 
-    /**
-     * R3: only a accepted that d is down. Then d is well again, before anybody else hears of that.
-     */
+    /** R3: only a accepted that d is down. Then d is well again, before anybody else hears of that. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aProposalThatOneVoterAcceptedTakesNoHealthyServerDown(boolean inForce) {
-        SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(4, 4, TIMING, "x"),
-                        rules(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN, inForce));
+        SimFixture stage = SimFixture.with(
+                SimFixture.simConfig(4, 4, TIMING, "x"), rules(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN, inForce));
         long life = stage.host("d").incarnation();
 
         drop(stage, Message.Accept.class);
@@ -63,42 +59,32 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aVoterGrantsNothingToAnIncarnationWhoseEndItAccepted(boolean inForce) {
-        SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"),
-                        rules(Rule.PROPOSED_DOWN_GETS_NO_GRANT, inForce));
+        SimFixture stage = SimFixture.with(
+                SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"), rules(Rule.PROPOSED_DOWN_GETS_NO_GRANT, inForce));
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            drop(stage, Message.Relay.class, Message.Accept.class);
-                            stage.part("ab", "c", true);
-                            stage.until(() -> acceptedDown(stage, "c").size() == 1);
-                            stage.part(acceptedDown(stage, "c").get(0), "c", false);
-                            drop(
-                                    stage,
-                                    Message.Relay.class,
-                                    Message.Accept.class,
-                                    Message.Prepare.class);
-                            stage.run(60); // Before b proposes it, too.
-                            drop(stage, Message.Relay.class, Message.Prepare.class);
-                            stage.run(10_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            drop(stage, Message.Relay.class, Message.Accept.class);
+            stage.part("ab", "c", true);
+            stage.until(() -> acceptedDown(stage, "c").size() == 1);
+            stage.part(acceptedDown(stage, "c").get(0), "c", false);
+            drop(stage, Message.Relay.class, Message.Accept.class, Message.Prepare.class);
+            stage.run(60); // Before b proposes it, too.
+            drop(stage, Message.Relay.class, Message.Prepare.class);
+            stage.run(10_000);
+        });
 
         assertViolated(violation, inForce, "I10");
     }
 
     /**
-     * R9: a and b accepted the end of a generation, but nobody knows that it is chosen. The server
-     * that was to be let in is gone. So no other change is due, and nobody grants leases.
+     * R9: a and b accepted the end of a generation, but nobody knows that it is chosen. The server that was to be let
+     * in is gone. So no other change is due, and nobody grants leases.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anAcceptedViewThatNobodyKnowsToBeChosenIsProposedAgain(boolean inForce) {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(3, 2, TIMING, "x", "y"),
-                        rules(Rule.REPAIR_UNCHOSEN, inForce));
+                SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), rules(Rule.REPAIR_UNCHOSEN, inForce));
 
         stage.cluster().network().judge(noEndOfAGenerationIsKnown());
         loseDisk(stage, "c");
@@ -122,39 +108,34 @@ class MadeControlsTest {
         SimHost owner = stage.host("a");
         stage.run(5_000); // By then its driver has a will.
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
-                            owner.scripts().scriptBehavior(good.withFaults(1, 0, 0));
-                            owner.drivers().all().forEach(it -> it.scriptBehavior(0, 0, true));
-                            owner.deliver(
-                                    new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
-                            stage.until(
-                                    () -> owner.scripts().isFailing(new DatumName("lock", "x")));
-                            stage.run(100); // Time enough to take the will back.
-                            owner.kill();
-                            stage.run(10_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
+            owner.scripts().scriptBehavior(good.withFaults(1, 0, 0));
+            owner.drivers().all().forEach(it -> it.scriptBehavior(0, 0, true));
+            owner.deliver(new Event.Lost("lock", "x", Step.DRIVER, "somebody took it"));
+            stage.until(() -> owner.scripts().isFailing(new DatumName("lock", "x")));
+            stage.run(100); // Time enough to take the will back.
+            owner.kill();
+            stage.run(10_000);
+        });
 
         assertViolated(violation, inForce, "I10");
     }
 
-    /**
-     * R20: a crashes. The new view gives its data to b, but the disk of b does not take that view.
-     */
+    /** R20: a crashes. The new view gives its data to b, but the disk of b does not take that view. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aServerWithAFullDiskGivesWay(boolean inForce) {
-        SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(5, 5, TIMING, "v", "w", "x", "y", "z"),
-                        rules(Rule.WHO_IS_BEHIND_GIVES_WAY, inForce));
+        SimFixture stage = SimFixture.with(
+                SimFixture.simConfig(5, 5, TIMING, "v", "w", "x", "y", "z"),
+                rules(Rule.WHO_IS_BEHIND_GIVES_WAY, inForce));
         List<ServerId> well = SimFixture.ids("cde");
 
         stage.host("b").disk().stall(Duration.ofHours(1).toNanos());
         stage.cluster().turnOff(stage.host("a").id());
-        stage.run(Duration.ofSeconds(10).plus(TIMING.longestBinding().multipliedBy(3)).toMillis());
+        stage.run(Duration.ofSeconds(10)
+                .plus(TIMING.longestBinding().multipliedBy(3))
+                .toMillis());
 
         assertThat(isLeased(stage, "b")).as("b has a lease").isEqualTo(!inForce);
         assertThat(stage.cluster().checks().noLoss().missing(well).isEmpty())
@@ -169,16 +150,19 @@ class MadeControlsTest {
     @ValueSource(booleans = {true, false})
     void noServerReleasesWhileAVoterIsReplaced(boolean inForce) {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(3, 2, TIMING, "x", "y"),
-                        rules(Rule.LEASE_CARRIES_OVER, inForce));
+                SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), rules(Rule.LEASE_CARRIES_OVER, inForce));
         int before = stage.lines().size();
 
         loseDisk(stage, "c");
         stage.settle(stage.cluster().servers());
 
         List<String> story = stage.lines().subList(before, stage.lines().size());
-        assertThat(stage.cluster().checks().chosenViews().highest().orElseThrow().generation())
+        assertThat(stage.cluster()
+                        .checks()
+                        .chosenViews()
+                        .highest()
+                        .orElseThrow()
+                        .generation())
                 .isEqualTo(2);
         assertThat(story.stream().noneMatch(line -> line.contains("no lease")))
                 .as("leases stay good")
@@ -189,28 +173,21 @@ class MadeControlsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClusterIsNotFormedBeforeForgottenLeasesAreOver(boolean inForce) {
-        SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(5, 5, LONG_LEASE, "v", "w", "x", "y", "z"),
-                        rules(Rule.FORMATION_WAITS, inForce));
+        SimFixture stage = SimFixture.with(
+                SimFixture.simConfig(5, 5, LONG_LEASE, "v", "w", "x", "y", "z"), rules(Rule.FORMATION_WAITS, inForce));
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            stage.part("abc", "de", true);
-                            beginAnew(stage, "a", "b", "c");
-                            stage.run(20_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            stage.part("abc", "de", true);
+            beginAnew(stage, "a", "b", "c");
+            stage.run(20_000);
+        });
 
         assertViolated(violation, inForce, "I3");
     }
 
     static void beginAnew(SimFixture stage, String... servers) {
-        SimConfig old =
-                SimFixture.simConfig(
-                        3, 3, stage.cluster().simConfig().timing(), "v", "w", "x", "y", "z");
-        SimConfig older =
-                new SimConfig(0, old.quorum(), old.timing(), old.servers(), old.systems());
+        SimConfig old = SimFixture.simConfig(3, 3, stage.cluster().simConfig().timing(), "v", "w", "x", "y", "z");
+        SimConfig older = new SimConfig(0, old.quorum(), old.timing(), old.servers(), old.systems());
         for (String id : servers) {
             stage.host(id).crash();
             stage.host(id).loseDisk();
@@ -232,11 +209,8 @@ class MadeControlsTest {
         Set<Class<?>> dropped = Set.of(kinds);
         stage.cluster()
                 .network()
-                .judge(
-                        (from, to, message) ->
-                                dropped.contains(message.body().getClass())
-                                        ? Network.Delivery.DROP
-                                        : Network.Delivery.DELIVER);
+                .judge((from, to, message) ->
+                        dropped.contains(message.body().getClass()) ? Network.Delivery.DROP : Network.Delivery.DELIVER);
     }
 
     /** Loses the messages that tell of an accepted view which ends a generation. */
@@ -247,8 +221,7 @@ class MadeControlsTest {
                     && accept.view().generation() > accept.round().generation()) {
                 ending.add(accept.round());
             }
-            return message.body() instanceof Message.Accepted accepted
-                            && ending.contains(accepted.round())
+            return message.body() instanceof Message.Accepted accepted && ending.contains(accepted.round())
                     ? Network.Delivery.DROP
                     : Network.Delivery.DELIVER;
         };
@@ -256,14 +229,12 @@ class MadeControlsTest {
 
     private static List<String> acceptedDown(SimFixture stage, String server) {
         return stage.cluster().hosts().stream()
-                .filter(
-                        host ->
-                                host.disk()
-                                        .persistentState()
-                                        .map(persistentState -> persistentState.accepted())
-                                        .flatMap(view -> view.stateOf(new ServerId(server)))
-                                        .filter(it -> it.state() == ServerState.State.DOWN)
-                                        .isPresent())
+                .filter(host -> host.disk()
+                        .persistentState()
+                        .map(persistentState -> persistentState.accepted())
+                        .flatMap(view -> view.stateOf(new ServerId(server)))
+                        .filter(it -> it.state() == ServerState.State.DOWN)
+                        .isPresent())
                 .map(host -> host.id().value())
                 .toList();
     }
@@ -282,8 +253,7 @@ class MadeControlsTest {
         return stage.host(server).status().orElseThrow().leased();
     }
 
-    private static void assertViolated(
-            Optional<Violation> violation, boolean inForce, String invariant) {
+    private static void assertViolated(Optional<Violation> violation, boolean inForce, String invariant) {
         if (inForce) {
             assertThat(violation).isEmpty();
         } else {

@@ -26,9 +26,8 @@ import java.util.function.Supplier;
 import javax.tools.ToolProvider;
 
 /**
- * Core with a mistake, for controls: they show that a checker would catch it. The mistake is a
- * change to the source, so the product itself has no wrong code. Such a change can also make a
- * later version of flip.
+ * Core with a mistake, for controls: they show that a checker would catch it. The mistake is a change to the source, so
+ * the product itself has no wrong code. Such a change can also make a later version of flip.
  */
 public final class Mutant {
     private static final Path ROOT = Path.of(System.getProperty("flip.repository", ".."));
@@ -51,11 +50,7 @@ public final class Mutant {
             String source = Files.readString(Files.exists(changed) ? changed : original);
             int at = source.indexOf(right);
             if (at < 0 || at != source.lastIndexOf(right)) {
-                throw new AssertionError(
-                        "this mutant needs a change, too. Not exactly once in "
-                                + file
-                                + ": "
-                                + right);
+                throw new AssertionError("this mutant needs a change, too. Not exactly once in " + file + ": " + right);
             }
             return Files.writeString(changed, source.replace(right, wrong));
         }
@@ -74,18 +69,16 @@ public final class Mutant {
 
     /** Adds another wrong place, for a mistake that one place alone does not make. */
     public Mutant and(String type, String right, String wrong) {
-        return new Mutant(
-                ImmutableList.<Edit>builder()
-                        .addAll(edits)
-                        .add(new Edit(type, right, wrong))
-                        .build());
+        return new Mutant(ImmutableList.<Edit>builder()
+                .addAll(edits)
+                .add(new Edit(type, right, wrong))
+                .build());
     }
 
     /**
      * Code that runs with the mistake. It is a lambda, and captures only what can be serialized.
      *
-     * @param <T> class of the JDK, because other classes exist once with the mistake and once
-     *     without
+     * @param <T> class of the JDK, because other classes exist once with the mistake and once without
      */
     interface Code<T> extends Supplier<T>, Serializable {}
 
@@ -105,15 +98,12 @@ public final class Mutant {
     /** Writes the changed classes to the folder, each in the folder of its package. */
     public void compile(Path folder) throws IOException {
         Set<String> arguments = new LinkedHashSet<>();
-        Collections.addAll(
-                arguments, "-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", folder.toString());
+        Collections.addAll(arguments, "-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", folder.toString());
         for (Edit edit : edits) {
             arguments.add(edit.write(folder).toString());
         }
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        if (ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, errors, arguments.toArray(String[]::new))
-                != 0) {
+        if (ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new)) != 0) {
             throw new AssertionError(errors.toString(StandardCharsets.UTF_8));
         }
     }
@@ -129,20 +119,17 @@ public final class Mutant {
 
     /** Copies a lambda to the classes of that loader. */
     @SuppressWarnings("unchecked") // The copy has the same type arguments.
-    private static <T> Supplier<T> copy(Code<T> code, ClassLoader loader)
-            throws IOException, ClassNotFoundException {
+    private static <T> Supplier<T> copy(Code<T> code, ClassLoader loader) throws IOException, ClassNotFoundException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream out = new ObjectOutputStream(bytes)) {
             out.writeObject(code);
         }
-        try (ObjectInputStream in =
-                new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())) {
-                    @Override
-                    protected Class<?> resolveClass(ObjectStreamClass described)
-                            throws ClassNotFoundException {
-                        return Class.forName(described.getName(), false, loader);
-                    }
-                }) {
+        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())) {
+            @Override
+            protected Class<?> resolveClass(ObjectStreamClass described) throws ClassNotFoundException {
+                return Class.forName(described.getName(), false, loader);
+            }
+        }) {
             return (Supplier<T>) in.readObject();
         }
     }

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Controls with mutants and random runs. With the mistake, a stored seed breaks an invariant.
- * Without the mistake, the same seed passes.
+ * Controls with mutants and random runs. With the mistake, a stored seed breaks an invariant. Without the mistake, the
+ * same seed passes.
  */
 @Tag("slow")
 class MutantControlsTest {
@@ -37,33 +37,25 @@ class MutantControlsTest {
      * @param seed seed that breaks an invariant; see {@link FailingSeed}
      * @param byHarm whether only visible harm counts
      */
-    private record Control(
-            String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed, boolean byHarm) {
+    private record Control(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed, boolean byHarm) {
         @Override
         public String toString() {
             return mistake + (byHarm ? " does harm" : " is noticed");
         }
     }
 
-    private static final Mutant QUORUM_LACKS_ONE =
-            Mutant.of(
-                    "flip.membership.Proposer",
-                    "known.isFormed() ? known.quorum() : voters.size();",
-                    "Math.max(1, (known.isFormed() ? known.quorum() : voters.size()) - 1);");
-    static final Mutant WILL_COVERS_LESS =
-            Mutant.of("flip.systems.LastWillTracker", "|| (!takingBack", "|| true || (!takingBack")
-                    .and("flip.systems.LastWillTracker", "held.size() == 1", "!held.isEmpty()");
-    private static final Mutant GRANT_IS_FORGOTTEN =
-            Mutant.of(
-                    "flip.membership.VotePolicy",
-                    "waits.until(leaseGrantor.bindsFor(now, server), Reason.GRANTED);",
-                    "");
+    private static final Mutant QUORUM_LACKS_ONE = Mutant.of(
+            "flip.membership.Proposer",
+            "known.isFormed() ? known.quorum() : voters.size();",
+            "Math.max(1, (known.isFormed() ? known.quorum() : voters.size()) - 1);");
+    static final Mutant WILL_COVERS_LESS = Mutant.of(
+                    "flip.systems.LastWillTracker", "|| (!takingBack", "|| true || (!takingBack")
+            .and("flip.systems.LastWillTracker", "held.size() == 1", "!held.isEmpty()");
+    private static final Mutant GRANT_IS_FORGOTTEN = Mutant.of(
+            "flip.membership.VotePolicy", "waits.until(leaseGrantor.bindsFor(now, server), Reason.GRANTED);", "");
 
-    static final Mutant ALIVE_BEFORE_RELEASE =
-            Mutant.of(
-                    "flip.systems.ReleaseGate",
-                    "if (placed.spec().kind() == SystemSpec.Kind.REPLICATE)",
-                    "if (true)");
+    static final Mutant ALIVE_BEFORE_RELEASE = Mutant.of(
+            "flip.systems.ReleaseGate", "if (placed.spec().kind() == SystemSpec.Kind.REPLICATE)", "if (true)");
 
     /** Controls of rules of the protocol. */
     static Stream<Control> rules() {
@@ -78,10 +70,7 @@ class MutantControlsTest {
                         4),
                 of(
                         "R5: a voter objects to the end of a server that it reaches again",
-                        Mutant.of(
-                                "flip.membership.VotePolicy",
-                                "waitForGrants(now, entry.getKey(), waits);",
-                                """
+                        Mutant.of("flip.membership.VotePolicy", "waitForGrants(now, entry.getKey(), waits);", """
                                 waitForGrants(now, entry.getKey(), waits);
                                 waits.until(
                                     self.silenceLeft(
@@ -104,10 +93,7 @@ class MutantControlsTest {
                         2),
                 of(
                         "R11: only servers of the system have to release",
-                        Mutant.of(
-                                "flip.systems.ReleaseGate",
-                                "if (isAsked(other, serverState)",
-                                """
+                        Mutant.of("flip.systems.ReleaseGate", "if (isAsked(other, serverState)", """
                                 if (placed.spec().servers().contains(other)
                                     && isAsked(other, serverState)
                                 """),
@@ -116,9 +102,7 @@ class MutantControlsTest {
                 of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(
-                                "flip.membership.Proposer",
-                                "known.isFormed() ? known.quorum() : voters.size();",
-                                """
+                                "flip.membership.Proposer", "known.isFormed() ? known.quorum() : voters.size();", """
                                 !known.isFormed() ? voters.size() : self.knownConfigs()
                                     .candidate(now)
                                     .map(it -> it.quorumOf(known.votersUnder(it).size()))
@@ -178,35 +162,23 @@ class MutantControlsTest {
                         160),
                 of(
                         "timeouts that ignore slow disks",
-                        Mutant.of(
-                                "flip.membership.LocalServer",
-                                "WRITES_PER_ROUND = 6",
-                                "WRITES_PER_ROUND = 0"),
+                        Mutant.of("flip.membership.LocalServer", "WRITES_PER_ROUND = 6", "WRITES_PER_ROUND = 0"),
                         () -> SMALL,
                         3),
                 of(
                         "a group that waits for other groups",
-                        Mutant.of(
-                                "flip.membership.protocol.ReleaseProgress",
-                                "!pending.contains(group)",
-                                "false"),
+                        Mutant.of("flip.membership.protocol.ReleaseProgress", "!pending.contains(group)", "false"),
                         () -> SMALL,
                         8),
                 of(
                         "a report that omits a pending group",
-                        Mutant.of(
-                                "flip.membership.protocol.ReleaseProgress",
-                                "!pending.contains(group)",
-                                "true"),
+                        Mutant.of("flip.membership.protocol.ReleaseProgress", "!pending.contains(group)", "true"),
                         () -> SMALL,
                         2),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
                         "a constraint that expires only by the time of day",
-                        Mutant.of(
-                                "flip.systems.ConstraintTimers",
-                                "length.minusNanos(knownNanos)",
-                                "length"),
+                        Mutant.of("flip.systems.ConstraintTimers", "length.minusNanos(knownNanos)", "length"),
                         () -> SMALL.always(Fault.ORDERS).only(CRASH),
                         11),
                 of(
@@ -221,10 +193,7 @@ class MutantControlsTest {
                         7),
                 of(
                         "a persistent state that is written only once",
-                        Mutant.of(
-                                "flip.systems.Node",
-                                "            persist(persist, world);",
-                                """
+                        Mutant.of("flip.systems.Node", "            persist(persist, world);", """
                                 if (persist.number() == 1) {
                                     persist(persist, world);
                                 } else {
@@ -241,11 +210,7 @@ class MutantControlsTest {
                         () -> SMALL,
                         1),
                 of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 1),
-                of(
-                        "an alive before the others have released",
-                        ALIVE_BEFORE_RELEASE,
-                        () -> SMALL,
-                        3),
+                of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "a server that settles before down has ended",
                         Mutant.of("flip.systems.Settlement", "!holding.isHeld()", "true"),
@@ -273,10 +238,7 @@ class MutantControlsTest {
                                 "flip.membership.MessageDispatcher",
                                 "granted(from, sentAt, grant)",
                                 "granted(from, now, grant)"),
-                        () ->
-                                SMALL.chaos(4)
-                                        .only(JITTER)
-                                        .timings(Swarm.timing(500, 2000, 100, 0, 3)),
+                        () -> SMALL.chaos(4).only(JITTER).timings(Swarm.timing(500, 2000, 100, 0, 3)),
                         19),
                 new Control(
                         "a quorum that lacks one voter",
@@ -284,12 +246,7 @@ class MutantControlsTest {
                         () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
                         5,
                         true),
-                new Control(
-                        "a vote before the voter's own grant ended",
-                        GRANT_IS_FORGOTTEN,
-                        () -> SMALL,
-                        28,
-                        true));
+                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 28, true));
     }
 
     private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed) {
@@ -297,9 +254,7 @@ class MutantControlsTest {
     }
 
     private static Swarm slowDisks() {
-        return SMALL.chaos(80)
-                .always(DISK_STALL, ISOLATION, LOSS, JITTER)
-                .only(CRASH, MASS_CRASH, PARTITION);
+        return SMALL.chaos(80).always(DISK_STALL, ISOLATION, LOSS, JITTER).only(CRASH, MASS_CRASH, PARTITION);
     }
 
     @ParameterizedTest
@@ -310,9 +265,7 @@ class MutantControlsTest {
         long stored = control.seed();
         boolean byHarm = control.byHarm();
 
-        long seed =
-                control.mutant()
-                        .run(() -> FailingSeed.find(name, stored, swarm.get(), Rules.ALL, byHarm));
+        long seed = control.mutant().run(() -> FailingSeed.find(name, stored, swarm.get(), Rules.ALL, byHarm));
 
         assertThat(Seed.run(seed, swarm.get()).violation())
                 .as("the same seed without it")

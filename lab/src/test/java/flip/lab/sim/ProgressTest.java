@@ -29,9 +29,7 @@ class ProgressTest {
 
         Duration took = phase.requireProgress(fixture.host("a"), Trigger.CRASH);
 
-        assertThat(took)
-                .isLessThan(
-                        TIMING.longestBinding().plus(DegradedPhase.MAX_WRITE.multipliedBy(writes)));
+        assertThat(took).isLessThan(TIMING.longestBinding().plus(DegradedPhase.MAX_WRITE.multipliedBy(writes)));
     }
 
     @Test
@@ -44,9 +42,7 @@ class ProgressTest {
     @Test
     void aCommandGetsThroughOnSlowLinks() {
         SimFixture distant =
-                SimFixture.with(
-                        SimFixture.simConfig(5, 2, Swarm.timing(500, 2000, 400, 0, 3), "x", "y"),
-                        Rules.ALL);
+                SimFixture.with(SimFixture.simConfig(5, 2, Swarm.timing(500, 2000, 400, 0, 3), "x", "y"), Rules.ALL);
         DegradedPhase slow = new DegradedPhase(distant.cluster());
         slow.slowLinks(Duration.ofMillis(1300));
 
@@ -58,8 +54,7 @@ class ProgressTest {
         slowDisks("c");
         fixture.run(20_000);
 
-        assertThat(phase.requireProgress(fixture.host("a"), Trigger.STOP))
-                .isLessThan(Duration.ofMillis(300));
+        assertThat(phase.requireProgress(fixture.host("a"), Trigger.STOP)).isLessThan(Duration.ofMillis(300));
     }
 
     @ParameterizedTest
@@ -85,15 +80,12 @@ class ProgressTest {
             host.status()
                     .orElseThrow()
                     .servers()
-                    .forEach(
-                            (id, server) ->
-                                    assertThat(server.problems().contains(Header.Problem.SLOW_DISK))
-                                            .isEqualTo(id.value().equals("c")));
+                    .forEach((id, server) -> assertThat(server.problems().contains(Header.Problem.SLOW_DISK))
+                            .isEqualTo(id.value().equals("c")));
         }
     }
 
     private void slowDisks(String servers) {
-        SimFixture.ids(servers)
-                .forEach(it -> phase.slowDisk(fixture.cluster().host(it), DegradedPhase.MAX_WRITE));
+        SimFixture.ids(servers).forEach(it -> phase.slowDisk(fixture.cluster().host(it), DegradedPhase.MAX_WRITE));
     }
 }

@@ -25,17 +25,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Controls with random runs (docs/internals/design.md, "The rules"). Without the rule, a stored
- * seed breaks an invariant. With the rule, the same seed passes.
+ * Controls with random runs (docs/internals/design.md, "The rules"). Without the rule, a stored seed breaks an
+ * invariant. With the rule, the same seed passes.
  */
 class RandomControlsTest {
-    static final Swarm SMALL =
-            Swarm.ALL
-                    .allowing(EnumSet.complementOf(EnumSet.of(Fault.STEPS)))
-                    .sizes(3)
-                    .onlookers(0)
-                    .chaos(40)
-                    .timings(Swarm.timing(100, 250, 60, 0, 3));
+    static final Swarm SMALL = Swarm.ALL
+            .allowing(EnumSet.complementOf(EnumSet.of(Fault.STEPS)))
+            .sizes(3)
+            .onlookers(0)
+            .chaos(40)
+            .timings(Swarm.timing(100, 250, 60, 0, 3));
     private static final Swarm LONG_GUARD = SMALL.timings(Swarm.timing(100, 250, 200, 0, 3));
 
     /**
@@ -73,10 +72,7 @@ class RandomControlsTest {
                         Rule.CHANGE_ONLY_ON_CHOSEN,
                         SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
                         2),
-                of(
-                        Rule.RELEASE_OF_EXACT_EPOCH,
-                        SMALL.sizes(3, 5).chaos(60).always(LEAVE, RECONFIGURE, JITTER),
-                        1),
+                of(Rule.RELEASE_OF_EXACT_EPOCH, SMALL.sizes(3, 5).chaos(60).always(LEAVE, RECONFIGURE, JITTER), 1),
                 of(
                         Rule.VOTERS_CHANGE_BY_GENERATION,
                         SMALL.sizes(3, 5).chaos(60).always(LOST_DISK, PARTITION, LOSS),
@@ -85,11 +81,8 @@ class RandomControlsTest {
 
     /** Rules whose absence does visible harm soon, even if nobody counts votes. */
     static Stream<Control> harms() {
-        return Stream.of(
-                of(
-                        Rule.CHANGE_ONLY_ON_CHOSEN,
-                        SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
-                        7));
+        return Stream.of(of(
+                Rule.CHANGE_ONLY_ON_CHOSEN, SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK), 7));
     }
 
     static Swarm halfHeard() {

@@ -17,28 +17,19 @@ class RelayControlsTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 
     /** Core whose relays answer a ping with the last ack of its target, grant included. */
-    private static final Mutant ANSWERS_FROM_MEMORY =
-            Mutant.of(
-                            "flip.membership.MessageReceiver",
-                            "    private final ForeignViews foreignViews;",
-                            """
+    private static final Mutant ANSWERS_FROM_MEMORY = Mutant.of(
+                    "flip.membership.MessageReceiver", "    private final ForeignViews foreignViews;", """
                             private final java.util.Map<ServerId, Message> acks =
                                 new java.util.TreeMap<>();
                             private final ForeignViews foreignViews;
                             """)
-                    .and(
-                            "flip.membership.MessageReceiver",
-                            "        requestNews(now, member, header, effects);",
-                            """
+            .and("flip.membership.MessageReceiver", "        requestNews(now, member, header, effects);", """
                             if (message.body() instanceof Message.Ack) {
                                 acks.put(header.sender(), message);
                             }
                             requestNews(now, member, header, effects);
                             """)
-                    .and(
-                            "flip.membership.MessageReceiver",
-                            "            effects.send(relay.target(), relay);",
-                            """
+            .and("flip.membership.MessageReceiver", "            effects.send(relay.target(), relay);", """
                             Message last = acks.get(relay.target());
                             if (last == null || !(relay.inner().body() instanceof Message.Ping)) {
                                 effects.send(relay.target(), relay);
@@ -62,47 +53,41 @@ class RelayControlsTest {
 
     /** Servers b, c and d hear nothing of a. Server e hears everybody, and answers for them. */
     private static Optional<String> aVoterRelays() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
-        return stage.violatedBy(
-                        () -> {
-                            stage.cluster().network().judge(onlyServing("e"));
-                            stage.part("a", "bcd", true);
-                            stage.run(10_000);
-                        })
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
+        return stage.violatedBy(() -> {
+                    stage.cluster().network().judge(onlyServing("e"));
+                    stage.part("a", "bcd", true);
+                    stage.run(10_000);
+                })
                 .map(Violation::invariant);
     }
 
     /** Loses pings to a through relays, except those of one server. */
     private static Network.DeliveryPolicy onlyServing(String relay) {
-        return (from, to, message) ->
-                message.body() instanceof Message.Relay relayed
-                                && relayed.target().value().equals("a")
-                                && !from.value().equals(relay)
-                        ? Network.Delivery.DROP
-                        : Network.Delivery.DELIVER;
+        return (from, to, message) -> message.body() instanceof Message.Relay relayed
+                        && relayed.target().value().equals("a")
+                        && !from.value().equals(relay)
+                ? Network.Delivery.DROP
+                : Network.Delivery.DELIVER;
     }
 
     /**
-     * The relay d has no vote. It does not hear b and c any more, but remembers their answers. The
-     * owner a is cut off from all. It reaches d again just before the others vote.
+     * The relay d has no vote. It does not hear b and c any more, but remembers their answers. The owner a is cut off
+     * from all. It reaches d again just before the others vote.
      */
     private static Optional<String> aRelayIsCutOff() {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")),
-                        Rules.ALL);
+                SimFixture.with(SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
         Network network = stage.cluster().network();
-        return stage.violatedBy(
-                        () -> {
-                            network.judge(onlyServing("d"));
-                            network.cut(new ServerId("b"), new ServerId("d"));
-                            network.cut(new ServerId("c"), new ServerId("d"));
-                            stage.part("a", "bcd", true);
-                            stage.run(1_200);
-                            stage.part("a", "d", false);
-                            stage.run(10_000);
-                        })
+        return stage.violatedBy(() -> {
+                    network.judge(onlyServing("d"));
+                    network.cut(new ServerId("b"), new ServerId("d"));
+                    network.cut(new ServerId("c"), new ServerId("d"));
+                    stage.part("a", "bcd", true);
+                    stage.run(1_200);
+                    stage.part("a", "d", false);
+                    stage.run(10_000);
+                })
                 .map(Violation::invariant);
     }
 

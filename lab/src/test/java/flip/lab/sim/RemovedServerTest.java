@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * A server is taken out of the configuration while it holds something under {@code freeze}. It must
- * hear of that, or its data have two owners for ever.
+ * A server is taken out of the configuration while it holds something under {@code freeze}. It must hear of that, or
+ * its data have two owners for ever.
  */
 class RemovedServerTest {
     private static final ServerId B = new ServerId("b");
@@ -41,14 +41,13 @@ class RemovedServerTest {
             boolean voter = !id.equals("x");
             servers.add(new Server(new ServerId(id), "10.0.0.1", 2200, Server.LAST, voter));
         }
-        SystemSpec system =
-                SimConfigs.withConflict(
-                        SimFixture.system(
-                                "lock",
-                                NoQuorumPolicy.FREEZE,
-                                ImmutableList.of(B, X),
-                                ImmutableList.of(Swarm.group("p"), Swarm.group("q"))),
-                        Conflict.REPORT);
+        SystemSpec system = SimConfigs.withConflict(
+                SimFixture.system(
+                        "lock",
+                        NoQuorumPolicy.FREEZE,
+                        ImmutableList.of(B, X),
+                        ImmutableList.of(Swarm.group("p"), Swarm.group("q"))),
+                Conflict.REPORT);
         return SimConfig.of(1, TIMING, servers.build(), ImmutableList.of(system));
     }
 
@@ -56,11 +55,8 @@ class RemovedServerTest {
     void aRemovedServerGivesUpWhatItHasThoughTheOneWordOfItIsLost() {
         stage.cluster()
                 .network()
-                .judge(
-                        (from, to, message) ->
-                                to.equals(X) && isFirstDecided(message)
-                                        ? Network.Delivery.DROP
-                                        : Network.Delivery.DELIVER);
+                .judge((from, to, message) ->
+                        to.equals(X) && isFirstDecided(message) ? Network.Delivery.DROP : Network.Delivery.DELIVER);
 
         remove();
         stage.run(BOUND.toMillis());
@@ -139,11 +135,10 @@ class RemovedServerTest {
     void aRemovedServerThatNobodyAnswersKeepsWhatOthersHaveByNow() {
         stage.cluster()
                 .network()
-                .judge(
-                        (from, to, message) ->
-                                to.equals(X) && version(from).filter(it -> it == 2).isPresent()
-                                        ? Network.Delivery.DROP
-                                        : Network.Delivery.DELIVER);
+                .judge((from, to, message) ->
+                        to.equals(X) && version(from).filter(it -> it == 2).isPresent()
+                                ? Network.Delivery.DROP
+                                : Network.Delivery.DELIVER);
         lengthen(Duration.ofMillis(20));
 
         remove();
@@ -187,11 +182,10 @@ class RemovedServerTest {
     /** Gives a the file without x. */
     private SimConfig remove() {
         SimConfig now = simConfig();
-        SimConfig without =
-                now.with(
-                        ImmutableList.copyOf(now.servers().stream().filter(Server::voter).toList()),
-                        ImmutableList.of(
-                                SimConfigs.withServers(now.systems().get(0), ImmutableList.of(B))));
+        SimConfig without = now.with(
+                ImmutableList.copyOf(
+                        now.servers().stream().filter(Server::voter).toList()),
+                ImmutableList.of(SimConfigs.withServers(now.systems().get(0), ImmutableList.of(B))));
         stage.cluster().offer(stage.host("a"), without);
         return without;
     }

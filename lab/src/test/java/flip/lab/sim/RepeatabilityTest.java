@@ -48,8 +48,7 @@ class RepeatabilityTest {
     void electionsChangeNothingForTheNodes() {
         long leaders = 0;
         for (long seed = 1; seed <= 4; seed++) {
-            Trial trial =
-                    new Trial(seed, SWARM.withElections(), Rules.ALL, RealCore::new, new Trace());
+            Trial trial = new Trial(seed, SWARM.withElections(), Rules.ALL, RealCore::new, new Trace());
             if (!trial.electionsCauseViews()) {
                 Report report = trial.run();
                 leaders += report.leaders();
@@ -63,11 +62,10 @@ class RepeatabilityTest {
 
     @Test
     void otherSeedsGiveOtherTraces() {
-        long traces =
-                LongStream.rangeClosed(1, 6)
-                        .map(seed -> Seed.run(seed, SWARM).hash())
-                        .distinct()
-                        .count();
+        long traces = LongStream.rangeClosed(1, 6)
+                .map(seed -> Seed.run(seed, SWARM).hash())
+                .distinct()
+                .count();
 
         assertThat(traces).isEqualTo(6);
     }

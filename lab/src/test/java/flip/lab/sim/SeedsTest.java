@@ -23,8 +23,7 @@ class SeedsTest {
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
-        List<Report> reports =
-                Search.run(1, SHORT_RUN_SECONDS, SWARM, Rules.ALL, false, SeedsTest::print);
+        List<Report> reports = Search.run(1, SHORT_RUN_SECONDS, SWARM, Rules.ALL, false, SeedsTest::print);
 
         assertNoViolation(reports);
         assertThat(reports).anyMatch(it -> it.leaders() > 1);
@@ -54,7 +53,9 @@ class SeedsTest {
     }
 
     private static List<Report> run(LongStream seeds) {
-        return seeds.mapToObj(seed -> Seed.run(seed, SWARM)).peek(SeedsTest::print).toList();
+        return seeds.mapToObj(seed -> Seed.run(seed, SWARM))
+                .peek(SeedsTest::print)
+                .toList();
     }
 
     private static void assertNoViolation(List<Report> reports) {
@@ -72,11 +73,9 @@ class SeedsTest {
                 .contains(3, 4, 5, 7);
         assertThat(reports).extracting(Report::onlookers).contains(0, 1, 2);
         assertThat(Arrays.asList(Fault.values()))
-                .allSatisfy(
-                        fault ->
-                                assertThat(reports)
-                                        .as("%s happens", fault)
-                                        .anyMatch(it -> it.counts().containsKey(fault)));
+                .allSatisfy(fault -> assertThat(reports)
+                        .as("%s happens", fault)
+                        .anyMatch(it -> it.counts().containsKey(fault)));
     }
 
     private static void print(Report report) {

@@ -25,19 +25,17 @@ class SharedSegmentTest {
     /** Servers a, b and c. Server a holds something that it keeps without a quorum. */
     private static SimFixture holding(Rules rules) {
         SimConfig stopping = SimFixture.simConfig(3, 2, TIMING, "x");
-        SimFixture stage =
-                SimFixture.with(
-                        SimConfig.of(
-                                1,
-                                TIMING,
-                                stopping.servers(),
-                                ImmutableList.of(
-                                        SimFixture.system(
-                                                THING.system(),
-                                                NoQuorumPolicy.FREEZE,
-                                                stopping.systems().get(0).servers(),
-                                                ImmutableList.of(Swarm.group(THING.datum()))))),
-                        rules);
+        SimFixture stage = SimFixture.with(
+                SimConfig.of(
+                        1,
+                        TIMING,
+                        stopping.servers(),
+                        ImmutableList.of(SimFixture.system(
+                                THING.system(),
+                                NoQuorumPolicy.FREEZE,
+                                stopping.systems().get(0).servers(),
+                                ImmutableList.of(Swarm.group(THING.datum()))))),
+                rules);
         assertThat(holders(stage)).containsExactly("a");
         return stage;
     }
@@ -86,31 +84,25 @@ class SharedSegmentTest {
         Optional<Violation> violation =
                 stage.violatedBy(() -> stage.cluster().segment().forge(new ServerId("a"), THING));
 
-        assertThat(violation.map(Violation::invariant))
-                .isEqualTo(inForce ? Optional.empty() : Optional.of("I12"));
+        assertThat(violation.map(Violation::invariant)).isEqualTo(inForce ? Optional.empty() : Optional.of("I12"));
         assertThat(stage.lines()).anyMatch(line -> line.contains("keep/x is claimed by another"));
     }
 
-    /**
-     * Seed 15003128: the first event after a sleep is taken in without the lease that ended
-     * meanwhile.
-     */
+    /** Seed 15003128: the first event after a sleep is taken in without the lease that ended meanwhile. */
     @Test
     void aServerThatSleptHasNoLeaseAgainstAForeignClaim() {
         SimFixture stage = holding(Rules.ALL);
         ServerId a = new ServerId("a");
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            for (int i = 0; i < 10; i++) { // A tick may come first.
-                                stage.host("a").sleep(Sleep.SUSPENDED, true);
-                                stage.run(50);
-                                stage.host("a").resume();
-                                stage.cluster().segment().forge(a, THING);
-                                stage.run(5_000);
-                            }
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            for (int i = 0; i < 10; i++) { // A tick may come first.
+                stage.host("a").sleep(Sleep.SUSPENDED, true);
+                stage.run(50);
+                stage.host("a").resume();
+                stage.cluster().segment().forge(a, THING);
+                stage.run(5_000);
+            }
+        });
 
         assertThat(violation).isEmpty();
         assertThat(stage.lines()).anyMatch(line -> line.contains("there is no lease here"));

@@ -43,13 +43,8 @@ class SimConfigProposerTest {
     @Test
     void aConstraintExpiresOnTimeAlthoughItsServerHasCrashed() {
         long now = stage.cluster().elapsed().toMillis();
-        Constraint drain =
-                new Constraint(
-                        Constraint.Kind.DRAIN,
-                        "b",
-                        "",
-                        "",
-                        new Constraint.Metadata("operator", now, now + 10_000, ""));
+        Constraint drain = new Constraint(
+                Constraint.Kind.DRAIN, "b", "", "", new Constraint.Metadata("operator", now, now + 10_000, ""));
         proposer.propose(stage.host("a"), draft -> draft.add(drain));
         stage.run(1_000);
 

@@ -22,8 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heartbeats pass, while ports of the clients' switch forward nothing. a holds, b stands by. */
 class SimDeadPortTest {
-    private static final SimConfig CONFIG =
-            SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
+    private static final SimConfig CONFIG = SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
 
     private SimFixture stage = SimFixture.with(CONFIG, Rules.ALL);
 
@@ -45,19 +44,12 @@ class SimDeadPortTest {
                 SimFixture.ids(servers).stream()
                         .filter(it -> !it.equals(server) && forwards(it) && forwards(server))
                         .toList());
-        stage.cluster()
-                .simulation()
-                .after(LinkProbe.PERIOD.toNanos(), () -> probe(server, servers));
+        stage.cluster().simulation().after(LinkProbe.PERIOD.toNanos(), () -> probe(server, servers));
     }
 
     private void endRound(ServerId server, List<ServerId> heard) {
         LinkProbe result =
-                new LinkProbe(
-                        "eth0",
-                        1,
-                        ImmutableSortedSet.of("lock"),
-                        true,
-                        ImmutableSortedSet.copyOf(heard));
+                new LinkProbe("eth0", 1, ImmutableSortedSet.of("lock"), true, ImmutableSortedSet.copyOf(heard));
         stage.cluster().host(server).deliver(new Event.LinksProbed(ImmutableList.of(result)));
     }
 
@@ -140,25 +132,11 @@ class SimDeadPortTest {
         stage.cluster().servesLeavers(false);
         Constraint.Metadata metadata = new Constraint.Metadata("operator", 0, 0, "");
         switch (reason) {
-            case "drain" ->
-                    order(
-                            it ->
-                                    it.add(
-                                            new Constraint(
-                                                    Constraint.Kind.DRAIN, "b", "", "", metadata)));
+            case "drain" -> order(it -> it.add(new Constraint(Constraint.Kind.DRAIN, "b", "", "", metadata)));
             case "stop" -> stage.host("b").deliver(new Event.Leave());
             case "check" -> stage.host("b").health().hostBecomes("lock", Fitness.UNFIT);
             case "crash" -> stage.host("b").crash();
-            default ->
-                    order(
-                            it ->
-                                    it.add(
-                                            new Constraint(
-                                                    Constraint.Kind.FAILBACK,
-                                                    "",
-                                                    "",
-                                                    "",
-                                                    metadata)));
+            default -> order(it -> it.add(new Constraint(Constraint.Kind.FAILBACK, "", "", "", metadata)));
         }
 
         stage.run(reason.equals("crash") ? 2000 : 500);

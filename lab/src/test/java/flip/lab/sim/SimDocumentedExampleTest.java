@@ -25,18 +25,16 @@ class SimDocumentedExampleTest {
                         new Server(FLIP, "127.0.0.1", 2200, Server.LAST, true),
                         new Server(FLIP1, "127.0.0.1", 2201, 1, true),
                         new Server(FLIP2, "127.0.0.1", 2202, Server.LAST, true)),
-                ImmutableList.of(
-                        SimFixture.system(
-                                "ip",
-                                SystemSpec.NoQuorumPolicy.FREEZE,
-                                ImmutableList.of(FLIP1, FLIP),
-                                ImmutableList.of(Swarm.group(SECOND), Swarm.group(FIRST)))));
+                ImmutableList.of(SimFixture.system(
+                        "ip",
+                        SystemSpec.NoQuorumPolicy.FREEZE,
+                        ImmutableList.of(FLIP1, FLIP),
+                        ImmutableList.of(Swarm.group(SECOND), Swarm.group(FIRST)))));
     }
 
     @Test
     void theDocumentedTablesComeTrueInTurn() {
-        ImmutableSortedMap<String, ServerId> both =
-                ImmutableSortedMap.of(FIRST, FLIP1, SECOND, FLIP);
+        ImmutableSortedMap<String, ServerId> both = ImmutableSortedMap.of(FIRST, FLIP1, SECOND, FLIP);
         SimFixture stage = SimFixture.with(documented(), Rules.ALL);
         requireTable(stage, both);
 

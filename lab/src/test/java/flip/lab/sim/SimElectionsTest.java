@@ -27,15 +27,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Elections in scenarios made by hand. The checkers of E1 to E4 watch all of them, and {@link
- * ElectionControlsTest} runs them with mistakes. Server a coordinates, and holds the only datum.
+ * Elections in scenarios made by hand. The checkers of E1 to E4 watch all of them, and {@link ElectionControlsTest}
+ * runs them with mistakes. Server a coordinates, and holds the only datum.
  */
 class SimElectionsTest {
     private static final String PATH = "/db";
     private static final Duration TTL = Duration.ofSeconds(4);
     private static final Timing TIMING = Swarm.timing(250, 1000, 250, 0, 3);
-    private static final SimConfig FOUR =
-            SimFixture.driven(SimFixture.simConfig(4, 4, TIMING, "x"));
+    private static final SimConfig FOUR = SimFixture.driven(SimFixture.simConfig(4, 4, TIMING, "x"));
 
     /** Time for a failover, and for the elections after it. */
     private static final long SETTLE_MILLIS = 4_000;
@@ -161,7 +160,9 @@ class SimElectionsTest {
         stage.fail("a", Failure.KILL);
         stage.sim.until(() -> stage.holders().equals(ids("b")));
 
-        assertThat(leader.isSelected()).as("the address did not wait for the permit").isTrue();
+        assertThat(leader.isSelected())
+                .as("the address did not wait for the permit")
+                .isTrue();
         stage.settle("bcd");
         assertThat(next.isSelected()).isTrue();
     }
@@ -173,8 +174,7 @@ class SimElectionsTest {
         Entry next = stage.join("b");
 
         leader.program().pause(true);
-        new DegradedPhase(stage.cluster)
-                .requireProgress(stage.sim.host("a"), DegradedPhase.Trigger.DRAIN);
+        new DegradedPhase(stage.cluster).requireProgress(stage.sim.host("a"), DegradedPhase.Trigger.DRAIN);
         stage.settle("abcd");
 
         assertThat(next.isSelected()).isTrue();
@@ -260,9 +260,7 @@ class SimElectionsTest {
         Stage stage = new Stage();
         stage.elections.startProgram(stage.sim.host("b")).watch(PATH);
         stage.elections.drop(
-                it ->
-                        it.to().value().equals("b")
-                                && it.updates().stream().anyMatch(Update.Grant.class::isInstance));
+                it -> it.to().value().equals("b") && it.updates().stream().anyMatch(Update.Grant.class::isInstance));
         Entry first = stage.join("b");
         Entry second = stage.join("c");
 
@@ -289,8 +287,9 @@ class SimElectionsTest {
     void aReplayedReportDoesNotStandInForAMissingOne() {
         Stage stage = new Stage();
         Predicate<Packet> ofLeader = it -> it.from().value().equals("b");
-        List<Datagram> emptyReport =
-                stage.elections.sent().stream().filter(it -> ofLeader.test(it.packet())).toList();
+        List<Datagram> emptyReport = stage.elections.sent().stream()
+                .filter(it -> ofLeader.test(it.packet()))
+                .toList();
         Entry leader = stage.join("b");
         stage.join("c");
 
@@ -303,10 +302,7 @@ class SimElectionsTest {
         assertThat(leader.isSelected()).isTrue();
     }
 
-    /**
-     * A removed server stays in the view. Otherwise the terms before and after it would be the
-     * same.
-     */
+    /** A removed server stays in the view. Otherwise the terms before and after it would be the same. */
     @Test
     void noTermReturnsWhenAServerIsAddedAndRemoved() {
         SimConfig all = SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x"));
@@ -315,8 +311,9 @@ class SimElectionsTest {
         SimConfig with = without.with(all.servers(), all.systems());
         stage.apply(without);
         Predicate<Packet> ofLeader = it -> it.from().value().equals("b");
-        List<Datagram> emptyReport =
-                stage.elections.sent().stream().filter(it -> ofLeader.test(it.packet())).toList();
+        List<Datagram> emptyReport = stage.elections.sent().stream()
+                .filter(it -> ofLeader.test(it.packet()))
+                .toList();
         Entry leader = stage.join("b");
         stage.join("c");
         stage.apply(with);
@@ -427,8 +424,7 @@ class SimElectionsTest {
 
     @Test
     void aPausedLeaderIsReplacedWithin500MillisOfItsTtl() {
-        assertThat(millisToReplace(it -> it.program().pause(true)))
-                .isLessThanOrEqualTo(TTL.toMillis() + 500);
+        assertThat(millisToReplace(it -> it.program().pause(true))).isLessThanOrEqualTo(TTL.toMillis() + 500);
     }
 
     private static long millisToReplace(Consumer<Entry> fault) {

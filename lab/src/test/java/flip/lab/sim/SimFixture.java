@@ -34,9 +34,7 @@ final class SimFixture {
         return stage;
     }
 
-    /**
-     * Layout of voters a, b, c and so on. The first ones carry a sharded system under {@code stop}.
-     */
+    /** Layout of voters a, b, c and so on. The first ones carry a sharded system under {@code stop}. */
     static SimConfig simConfig(int servers, int carriers, Timing timing, String... data) {
         ImmutableList.Builder<Server> all = ImmutableList.builder();
         ImmutableList.Builder<ServerId> some = ImmutableList.builder();
@@ -51,8 +49,7 @@ final class SimFixture {
         for (String datum : data) {
             groups.add(Swarm.group(datum));
         }
-        SystemSpec system =
-                system("lock", SystemSpec.NoQuorumPolicy.STOP, some.build(), groups.build());
+        SystemSpec system = system("lock", SystemSpec.NoQuorumPolicy.STOP, some.build(), groups.build());
         return SimConfig.of(1, timing, all.build(), ImmutableList.of(system));
     }
 
@@ -66,14 +63,9 @@ final class SimFixture {
 
     /** The same layout, with one driver that holds everything. */
     static SimConfig driven(SimConfig it) {
-        ImmutableList<SystemSpec> systems =
-                it.systems().stream()
-                        .map(
-                                system ->
-                                        SimConfigs.withTool(
-                                                system,
-                                                new ResourceAgent.Driver(Drivers.NAMES.get(0))))
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<SystemSpec> systems = it.systems().stream()
+                .map(system -> SimConfigs.withTool(system, new ResourceAgent.Driver(Drivers.NAMES.get(0))))
+                .collect(ImmutableList.toImmutableList());
         return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems);
     }
 
@@ -120,8 +112,7 @@ final class SimFixture {
         }
         if (!condition.getAsBoolean()) {
             throw new IllegalStateException(
-                    "not within a minute: "
-                            + lines.subList(Math.max(0, lines.size() - 40), lines.size()));
+                    "not within a minute: " + lines.subList(Math.max(0, lines.size() - 40), lines.size()));
         }
     }
 

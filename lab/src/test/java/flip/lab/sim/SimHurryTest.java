@@ -10,8 +10,8 @@ import flip.systems.catalog.Step;
 import org.junit.jupiter.api.Test;
 
 /**
- * I3, I10: a {@code down} began under a lease, and hung or failed. After the end of the lease, the
- * thing is still released within the guard.
+ * I3, I10: a {@code down} began under a lease, and hung or failed. After the end of the lease, the thing is still
+ * released within the guard.
  */
 class SimHurryTest {
     private static final Timing TIMING = Swarm.timing(100, 500, 400, 0, 3);
@@ -42,10 +42,7 @@ class SimHurryTest {
         stage.until(() -> !stage.host("a").status().orElseThrow().leased());
     }
 
-    /**
-     * The driver releases the thing itself when its lease ends, while the agent waits for its
-     * answer.
-     */
+    /** The driver releases the thing itself when its lease ends, while the agent waits for its answer. */
     @Test
     void aDriverThatHangsWhenTheLeaseEndsIsAskedAgainSoon() {
         SimFixture stage = stage(true);

@@ -23,15 +23,13 @@ class SimRecoveryTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 
     private static SimFixture stage(int servers, Rules rules) {
-        return SimFixture.with(
-                SimFixture.simConfig(servers, servers, TIMING, "x", "y", "z"), rules);
+        return SimFixture.with(SimFixture.simConfig(servers, servers, TIMING, "x", "y", "z"), rules);
     }
 
     private static void recover(SimFixture stage, String on, String... lost) {
-        ImmutableSortedSet<ServerId> ids =
-                Arrays.stream(lost)
-                        .map(ServerId::new)
-                        .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
+        ImmutableSortedSet<ServerId> ids = Arrays.stream(lost)
+                .map(ServerId::new)
+                .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
         stage.host(on).deliver(new Event.Recover(ids, 0));
     }
 
@@ -39,9 +37,7 @@ class SimRecoveryTest {
         return letters.chars().mapToObj(id -> new ServerId("" + (char) id)).toList();
     }
 
-    /**
-     * A whole recovery: the survivor holds everything, and the lost ones come back as new servers.
-     */
+    /** A whole recovery: the survivor holds everything, and the lost ones come back as new servers. */
     @Test
     void theSurvivorHoldsEverythingAndTheLostComeBack() {
         SimFixture stage = stage(3, Rules.ALL);
@@ -74,8 +70,8 @@ class SimRecoveryTest {
     }
 
     /**
-     * The lost ones were a quorum of the old cluster, and come back with their disks. They reach
-     * the new cluster, so they join it before they hold anything.
+     * The lost ones were a quorum of the old cluster, and come back with their disks. They reach the new cluster, so
+     * they join it before they hold anything.
      */
     @Test
     void theLostComeBackAsAQuorumAndStepAside() {
@@ -90,22 +86,17 @@ class SimRecoveryTest {
         stage.settle(ids("abcde"));
     }
 
-    /**
-     * The operator promises that the lost servers are off. If they are not, nothing stops two
-     * owners.
-     */
+    /** The operator promises that the lost servers are off. If they are not, nothing stops two owners. */
     @Test
     void aBrokenPromiseIsSeenAsTwoOwners() {
         SimFixture stage = stage(5, Rules.ALL);
         stage.part("ab", "cde", true);
         stage.run(3_000);
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            recover(stage, "a", "c", "d", "e");
-                            stage.run(10_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            recover(stage, "a", "c", "d", "e");
+            stage.run(10_000);
+        });
 
         assertThat(violation).map(Violation::getMessage).hasValueSatisfying(SimRecoveryTest::isI3);
     }
@@ -121,22 +112,17 @@ class SimRecoveryTest {
         Rules rules = inForce ? Rules.ALL : Rules.without(Rule.RECOVERY_ONLY_WITHOUT_QUORUM);
         SimFixture stage = stage(3, rules);
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            recover(stage, "a", "b", "c");
-                            stage.run(100);
-                            stage.part("a", "bc", true);
-                            stage.run(10_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            recover(stage, "a", "b", "c");
+            stage.run(100);
+            stage.part("a", "bc", true);
+            stage.run(10_000);
+        });
 
         assertThat(violation.isEmpty()).isEqualTo(inForce);
     }
 
-    /**
-     * Server a does not hear c, but b does. Without the consent of b, a would leave a running
-     * cluster.
-     */
+    /** Server a does not hear c, but b does. Without the consent of b, a would leave a running cluster. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void allThatAreLeftAgreeBeforeAnybodyLeaves(boolean inForce) {
@@ -150,20 +136,20 @@ class SimRecoveryTest {
         recover(stage, "a", "c", "d", "e");
         stage.run(3_000);
 
-        assertThat(stage.host("a").disk().persistentState().orElseThrow().knownView().isFormed())
+        assertThat(stage.host("a")
+                        .disk()
+                        .persistentState()
+                        .orElseThrow()
+                        .knownView()
+                        .isFormed())
                 .isEqualTo(inForce);
     }
 
     private static Network.Delivery butRelays(ServerId from, ServerId to, Message message) {
-        return message.body() instanceof Message.Relay
-                ? Network.Delivery.DROP
-                : Network.Delivery.DELIVER;
+        return message.body() instanceof Message.Relay ? Network.Delivery.DROP : Network.Delivery.DELIVER;
     }
 
-    /**
-     * The order is given on two servers that do not reach each other. When they meet, one gives
-     * way.
-     */
+    /** The order is given on two servers that do not reach each other. When they meet, one gives way. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void oneOfTwoRecoveredClustersGivesWay(boolean inForce) {
@@ -180,28 +166,23 @@ class SimRecoveryTest {
         stage.part("b", "c", false);
         stage.run(20_000);
 
-        boolean one =
-                ids("abc").stream()
-                                .map(id -> stage.cluster().host(id).status().orElseThrow().view())
-                                .distinct()
-                                .count()
-                        == 1;
+        boolean one = ids("abc").stream()
+                        .map(id ->
+                                stage.cluster().host(id).status().orElseThrow().view())
+                        .distinct()
+                        .count()
+                == 1;
         assertThat(one).isEqualTo(inForce);
     }
 
     @Test
     void aRecoveryThatForgetsTheEpochBreaksAnInvariant() {
-        Mutant forgetful =
-                Mutant.of("flip.membership.RecoveryProtocol", "Math.max(epoch(), above)", "above");
+        Mutant forgetful = Mutant.of("flip.membership.RecoveryProtocol", "Math.max(epoch(), above)", "above");
 
-        assertThatThrownBy(
-                        () ->
-                                forgetful.run(
-                                        () -> {
-                                            new SimRecoveryTest()
-                                                    .theSurvivorHoldsEverythingAndTheLostComeBack();
-                                            return true;
-                                        }))
+        assertThatThrownBy(() -> forgetful.run(() -> {
+                    new SimRecoveryTest().theSurvivorHoldsEverythingAndTheLostComeBack();
+                    return true;
+                }))
                 .hasMessageContaining("a recovery went from epoch");
     }
 }

@@ -26,10 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * A group of two data with a driver, scripts and a job. Each scenario is also the control of a
- * checker.
- */
+/** A group of two data with a driver, scripts and a job. Each scenario is also the control of a checker. */
 @Tag("slow")
 class SimStepsTest {
     private static final Timing TIMING = Swarm.timing(100, 250, 60, 0, 3);
@@ -37,8 +34,7 @@ class SimStepsTest {
     /** What happens to a cluster that has converged. */
     private interface Script extends Consumer<SimFixture>, Serializable {}
 
-    private static Arguments control(
-            String mistake, String invariant, Mutant mutant, Script script) {
+    private static Arguments control(String mistake, String invariant, Mutant mutant, Script script) {
         return Arguments.of(mistake, invariant, mutant, script);
     }
 
@@ -47,16 +43,12 @@ class SimStepsTest {
                 control(
                         "the job starts before the last script",
                         "I17",
-                        Mutant.of(
-                                "flip.systems.Acquirer",
-                                "candidate.isBefore(next)",
-                                "next.isBefore(candidate)"),
+                        Mutant.of("flip.systems.Acquirer", "candidate.isBefore(next)", "next.isBefore(candidate)"),
                         SimStepsTest::move),
                 control(
                         "a move ends all steps side by side",
                         "I17",
-                        Mutant.of(
-                                "flip.systems.Releaser", "entitled && (leaving || !all)", "false"),
+                        Mutant.of("flip.systems.Releaser", "entitled && (leaving || !all)", "false"),
                         SimStepsTest::move),
                 control(
                         "an address waits for a script beyond the lease",
@@ -85,9 +77,7 @@ class SimStepsTest {
 
     private static void move(SimFixture stage) {
         SimConfig config = stage.cluster().simConfig();
-        SystemSpec moved =
-                SimConfigs.withServers(
-                        config.systems().get(0), ImmutableList.of(new ServerId("b")));
+        SystemSpec moved = SimConfigs.withServers(config.systems().get(0), ImmutableList.of(new ServerId("b")));
         offer(stage, moved);
         awaitTakeover(stage);
         assertThat(steps(stage, "a")).isEmpty();
@@ -99,32 +89,23 @@ class SimStepsTest {
         SystemSpec spec = config.systems().get(0);
         ImmutableList<Datum> data = ImmutableList.of(SimConfigCodec.datum("z"));
         ImmutableList<ServerId> onB = ImmutableList.of(new ServerId("b"));
-        offer(
-                stage,
-                spec.with(ImmutableList.of(spec.groups().get(0), new DataGroup("web", data, onB))));
+        offer(stage, spec.with(ImmutableList.of(spec.groups().get(0), new DataGroup("web", data, onB))));
         awaitTakeover(stage);
         stage.run(1_000);
-        stage.host("a")
-                .scripts()
-                .breakDown(new DatumStep(new DatumName("lock", "x"), Step.JOB), true);
+        stage.host("a").scripts().breakDown(new DatumStep(new DatumName("lock", "x"), Step.JOB), true);
 
-        offer(
-                stage,
-                spec.with(ImmutableList.of(new DataGroup("db", data, onB), Swarm.group("web"))));
+        offer(stage, spec.with(ImmutableList.of(new DataGroup("db", data, onB), Swarm.group("web"))));
         stage.run(2_000);
 
         assertThat(steps(stage, "a")).contains(Step.JOB);
     }
 
     private static void offer(SimFixture stage, SystemSpec spec) {
-        stage.cluster()
-                .offer(stage.host("a"), stage.cluster().simConfig().with(ImmutableList.of(spec)));
+        stage.cluster().offer(stage.host("a"), stage.cluster().simConfig().with(ImmutableList.of(spec)));
     }
 
     private static void isolateWithHungScript(SimFixture stage) {
-        stage.host("a")
-                .scripts()
-                .breakDown(new DatumStep(new DatumName("lock", "x"), Step.SCRIPTS), true);
+        stage.host("a").scripts().breakDown(new DatumStep(new DatumName("lock", "x"), Step.SCRIPTS), true);
         // The next driver knows no address, so only the agent can release them.
         stage.host("a").deliver(new Event.Lost("lock", "x", Step.SCRIPTS, "gone"));
         stage.host("a").drivers().of(Drivers.NAMES.get(0)).kill();
@@ -153,18 +134,16 @@ class SimStepsTest {
     /** Starts a cluster in which the server a holds the group. */
     private static SimFixture start() {
         SimConfig plain = SimFixture.simConfig(3, 2, TIMING);
-        DataGroup group =
-                new DataGroup(
-                        "db",
-                        ImmutableList.of(SimConfigCodec.datum("x"), SimConfigCodec.datum("y")),
-                        ImmutableList.of(new ServerId("a")));
-        SystemSpec spec =
-                SimConfigs.withSteps(
-                        plain.systems().get(0).with(ImmutableList.of(group)),
-                        ImmutableList.of(
-                                new ResourceAgent.Driver(Drivers.NAMES.get(0)),
-                                SimConfigCodec.scripts(),
-                                new ResourceAgent.Driver(ResourceAgent.JOBS)));
+        DataGroup group = new DataGroup(
+                "db",
+                ImmutableList.of(SimConfigCodec.datum("x"), SimConfigCodec.datum("y")),
+                ImmutableList.of(new ServerId("a")));
+        SystemSpec spec = SimConfigs.withSteps(
+                plain.systems().get(0).with(ImmutableList.of(group)),
+                ImmutableList.of(
+                        new ResourceAgent.Driver(Drivers.NAMES.get(0)),
+                        SimConfigCodec.scripts(),
+                        new ResourceAgent.Driver(ResourceAgent.JOBS)));
         return SimFixture.with(plain.with(ImmutableList.of(spec)), Rules.ALL);
     }
 
@@ -179,8 +158,8 @@ class SimStepsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("controls")
-    void onlyTheMistakeBreaksTheInvariant(
-            String mistake, String invariant, Mutant mutant, Script script) throws Exception {
+    void onlyTheMistakeBreaksTheInvariant(String mistake, String invariant, Mutant mutant, Script script)
+            throws Exception {
         script.accept(start());
 
         assertThat(mutant.run(() -> violatedIn(script))).as(mistake).contains(invariant);

@@ -26,25 +26,23 @@ class SleepTest {
         ScriptBehavior slow = new ScriptBehavior(guard / 4, guard * 9 / 10, guard / 10, 0, 0, 0);
         stage.host("a").scripts().scriptBehavior(slow);
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            stage.host("b").sleep(Sleep.SUSPENDED, true);
-                            stage.host("c").sleep(Sleep.SUSPENDED, true);
-                            stage.run(millis);
-                            stage.host("b").resume();
-                            stage.host("c").resume();
-                            stage.run(3); // Their answers arrive.
-                            stage.part("a", "bc", true);
-                            stage.run(10_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            stage.host("b").sleep(Sleep.SUSPENDED, true);
+            stage.host("c").sleep(Sleep.SUSPENDED, true);
+            stage.run(millis);
+            stage.host("b").resume();
+            stage.host("c").resume();
+            stage.run(3); // Their answers arrive.
+            stage.part("a", "bc", true);
+            stage.run(10_000);
+        });
 
         assertThat(violation).isEmpty();
     }
 
     /**
-     * I3, seed 71001307: a is cut off while it sleeps. After it wakes up, no message comes, and its
-     * next ping is due only in up to two seconds.
+     * I3, seed 71001307: a is cut off while it sleeps. After it wakes up, no message comes, and its next ping is due
+     * only in up to two seconds.
      */
     @ParameterizedTest
     @ValueSource(longs = {0, 500, 1000, 1500})
@@ -54,15 +52,13 @@ class SleepTest {
         stage.cluster().segment().share(false);
         stage.run(offset);
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            stage.part("a", "bc", true);
-                            stage.host("a").sleep(Sleep.SUSPENDED, true);
-                            stage.run(20_000);
-                            stage.host("a").resume();
-                            stage.run(5_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            stage.part("a", "bc", true);
+            stage.host("a").sleep(Sleep.SUSPENDED, true);
+            stage.run(20_000);
+            stage.host("a").resume();
+            stage.run(5_000);
+        });
 
         assertThat(violation).isEmpty();
     }
@@ -73,18 +69,16 @@ class SleepTest {
         SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, DATA), Rules.ALL);
         stage.cluster().segment().share(false);
 
-        Optional<Violation> violation =
-                stage.violatedBy(
-                        () -> {
-                            stage.part("a", "bc", true);
-                            for (int times = 0; times < 10; times++) {
-                                stage.host("a").sleep(Sleep.SUSPENDED, false);
-                                stage.run(100);
-                                stage.host("a").resume();
-                                stage.run(50);
-                            }
-                            stage.run(5_000);
-                        });
+        Optional<Violation> violation = stage.violatedBy(() -> {
+            stage.part("a", "bc", true);
+            for (int times = 0; times < 10; times++) {
+                stage.host("a").sleep(Sleep.SUSPENDED, false);
+                stage.run(100);
+                stage.host("a").resume();
+                stage.run(50);
+            }
+            stage.run(5_000);
+        });
 
         assertThat(violation).isEmpty();
     }

@@ -16,23 +16,20 @@ class StormTest {
     private static final Mutant UNMOVED_BY_ANSWERS =
             Mutant.of("flip.membership.Probe", "againAt = Moment.later(againAt, until);", "");
 
-    /**
-     * Core that also repeats pings while their answers may be on the way, through relays at once.
-     */
-    private static final Mutant SHORT_TIMEOUTS =
-            UNMOVED_BY_ANSWERS
-                    .and(
-                            "flip.membership.RoundTripTime",
-                            "long highest = pingTimeout.toNanos() / 2;",
-                            "long highest = pingTimeout.toNanos() / 5;")
-                    .and(
-                            "flip.membership.Prober",
-                            "private static final int MAX_RELAYED = 12;",
-                            "private static final int MAX_RELAYED = 1 << 30;")
-                    .and(
-                            "flip.membership.Prober",
-                            "boolean isRelayed = !now.isBefore(relayedAt);",
-                            "boolean isRelayed = true;");
+    /** Core that also repeats pings while their answers may be on the way, through relays at once. */
+    private static final Mutant SHORT_TIMEOUTS = UNMOVED_BY_ANSWERS
+            .and(
+                    "flip.membership.RoundTripTime",
+                    "long highest = pingTimeout.toNanos() / 2;",
+                    "long highest = pingTimeout.toNanos() / 5;")
+            .and(
+                    "flip.membership.Prober",
+                    "private static final int MAX_RELAYED = 12;",
+                    "private static final int MAX_RELAYED = 1 << 30;")
+            .and(
+                    "flip.membership.Prober",
+                    "boolean isRelayed = !now.isBefore(relayedAt);",
+                    "boolean isRelayed = true;");
 
     @ParameterizedTest
     @CsvSource({"10, SLOW, 10", "25, SLOW, 1", "50, SLOW, 1", "10, STILL, 1", "10, LOSSY, 1"})

@@ -10,17 +10,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A voter pauses again and again, for instance because it has used up its share of the processors.
- * It must still agree that a lost server is down.
+ * A voter pauses again and again, for instance because it has used up its share of the processors. It must still agree
+ * that a lost server is down.
  */
 class StutterTest {
     @ParameterizedTest
     @CsvSource({"100, 250, 60, 110, 200", "50, 250, 60, 60, 200", "50, 500, 125, 60, 400"})
-    void aVoterThatPausesOftenStillVotesDownALostServer(
-            long gossip, long ping, long guard, long still, long every) {
+    void aVoterThatPausesOftenStillVotesDownALostServer(long gossip, long ping, long guard, long still, long every) {
         Timing timing = Swarm.timing(gossip, ping, guard, 0, 3);
-        SimFixture stage =
-                SimFixture.with(SimFixture.simConfig(3, 3, timing, "x", "y", "z"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, timing, "x", "y", "z"), Rules.ALL);
         stutter(stage, stage.host("b"), Duration.ofMillis(still), Duration.ofMillis(every));
         stage.run(1_000);
 
@@ -28,7 +26,11 @@ class StutterTest {
         // At most 2 L pass before the voter suspects the server.
         stage.run(timing.longestBinding().multipliedBy(6).toMillis());
 
-        assertThat(stage.host("c").status().orElseThrow().view().isUp(stage.host("a").id()))
+        assertThat(stage.host("c")
+                        .status()
+                        .orElseThrow()
+                        .view()
+                        .isUp(stage.host("a").id()))
                 .isFalse();
     }
 
@@ -45,8 +47,7 @@ class StutterTest {
         stage.host("b").resume();
         stage.run(5_000);
 
-        assertThat(stage.lines())
-                .noneMatch(line -> line.matches(" *[0-9.]+ b +[ac] is suspected.*"));
+        assertThat(stage.lines()).noneMatch(line -> line.matches(" *[0-9.]+ b +[ac] is suspected.*"));
     }
 
     private static void stutter(SimFixture stage, SimHost host, Duration still, Duration every) {

@@ -17,21 +17,15 @@ class TwoDriversTest {
     private static final Timing TIMING = Swarm.timing(100, 300, 100, 0, 3);
     private static final List<ServerId> LEFT = List.of(new ServerId("b"), new ServerId("c"));
 
-    /**
-     * Trace of a cluster whose first server holds x and y with these drivers. Then its agent is
-     * killed.
-     */
+    /** Trace of a cluster whose first server holds x and y with these drivers. Then its agent is killed. */
     private static List<String> afterAKill(String driverOfX, String driverOfY) {
         SimConfig bare = SimFixture.simConfig(3, 2, TIMING, "x");
         ImmutableList<ServerId> carriers = bare.systems().get(0).servers();
-        SimConfig simConfig =
-                SimConfig.of(
-                        1,
-                        TIMING,
-                        bare.servers(),
-                        ImmutableList.of(
-                                heldBy("lock", "x", driverOfX, carriers),
-                                heldBy("key", "y", driverOfY, carriers)));
+        SimConfig simConfig = SimConfig.of(
+                1,
+                TIMING,
+                bare.servers(),
+                ImmutableList.of(heldBy("lock", "x", driverOfX, carriers), heldBy("key", "y", driverOfY, carriers)));
         SimFixture stage = SimFixture.with(simConfig, Rules.ALL);
         stage.run(5_000); // By then there is a will, if there is ever one.
         assertThat(List.of(holders(stage, "lock", "x"), holders(stage, "key", "y")))
@@ -44,14 +38,10 @@ class TwoDriversTest {
         return List.copyOf(stage.lines().subList(before, stage.lines().size()));
     }
 
-    private static SystemSpec heldBy(
-            String system, String datum, String driver, ImmutableList<ServerId> carriers) {
+    private static SystemSpec heldBy(String system, String datum, String driver, ImmutableList<ServerId> carriers) {
         return SimConfigs.withTool(
                 SimFixture.system(
-                        system,
-                        SystemSpec.NoQuorumPolicy.STOP,
-                        carriers,
-                        ImmutableList.of(Swarm.group(datum))),
+                        system, SystemSpec.NoQuorumPolicy.STOP, carriers, ImmutableList.of(Swarm.group(datum))),
                 new ResourceAgent.Driver(driver));
     }
 

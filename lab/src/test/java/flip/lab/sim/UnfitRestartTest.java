@@ -13,12 +13,9 @@ class UnfitRestartTest {
     @Test
     void aRestartOfAServerWithoutItsInterfaceMovesNothing() {
         SimFixture stage =
-                SimFixture.with(
-                        SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"),
-                        Rules.ALL);
+                SimFixture.with(SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
         SimHost unfit = stage.host("a");
-        unfit.health()
-                .hostBecomes(stage.cluster().simConfig().systems().get(0).name(), Fitness.UNFIT);
+        unfit.health().hostBecomes(stage.cluster().simConfig().systems().get(0).name(), Fitness.UNFIT);
         stage.run(5_000);
         int before = stage.lines().size();
 

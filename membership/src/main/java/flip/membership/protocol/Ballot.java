@@ -11,8 +11,8 @@ public record Ballot(long counter, String proposer) implements Comparable<Ballot
     public static final Ballot ZERO = new Ballot(0, "");
 
     /**
-     * Largest plausible step between two ballots. A forged or damaged ballot near the highest
-     * number would leave no number for the next proposer.
+     * Largest plausible step between two ballots. A forged or damaged ballot near the highest number would leave no
+     * number for the next proposer.
      */
     private static final long MAX_LEAP = 1L << 32;
 

@@ -8,18 +8,15 @@ public sealed interface Change {
     /** The server comes up with this new incarnation. */
     record Up(ServerId server, Incarnation incarnation) implements Change {}
 
-    /**
-     * This incarnation is given nothing more. It stays up, with its lease, until it has released
-     * the rest.
-     */
+    /** This incarnation is given nothing more. It stays up, with its lease, until it has released the rest. */
     record Leaving(ServerId server, Incarnation incarnation) implements Change {}
 
     /** The server leaves. Its new incarnation proves that the one before holds nothing any more. */
     record Out(ServerId server, Incarnation incarnation) implements Change {}
 
     /**
-     * A server is admitted under another identity, because it lost its disk or is new. With the
-     * same identity, it takes its vacant seat.
+     * A server is admitted under another identity, because it lost its disk or is new. With the same identity, it takes
+     * its vacant seat.
      */
     record Admit(ServerId server, long formerIdentity, long identity) implements Change {}
 

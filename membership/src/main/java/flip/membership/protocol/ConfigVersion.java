@@ -11,9 +11,7 @@ public record ConfigVersion(long version, long digest) {
     // Written out, because each message needs them, and those of a record are slow.
     @Override
     public boolean equals(Object other) {
-        return other instanceof ConfigVersion that
-                && version == that.version
-                && digest == that.digest;
+        return other instanceof ConfigVersion that && version == that.version && digest == that.digest;
     }
 
     @Override

@@ -11,13 +11,10 @@ import java.util.Comparator;
  * @param system name of the system
  * @param group name of the group within that system
  */
-public record Exclusion(ServerId server, String system, String group)
-        implements Comparable<Exclusion> {
+public record Exclusion(ServerId server, String system, String group) implements Comparable<Exclusion> {
 
     private static final Comparator<Exclusion> ORDER =
-            comparing(Exclusion::server)
-                    .thenComparing(Exclusion::system)
-                    .thenComparing(Exclusion::group);
+            comparing(Exclusion::server).thenComparing(Exclusion::system).thenComparing(Exclusion::group);
 
     @Override
     public int compareTo(Exclusion other) {

@@ -9,10 +9,7 @@ public enum Fitness {
     WAITING(0),
     /** A minor check fails, or the server has failed too often. */
     AVOIDED(1),
-    /**
-     * A check has begun to fail. The server keeps its data, but no unfit server hands data over to
-     * it.
-     */
+    /** A check has begun to fail. The server keeps its data, but no unfit server hands data over to it. */
     FALLING(-1),
     /** The server was unfit, and its checks have begun to pass. */
     RISING(-1),
@@ -30,8 +27,8 @@ public enum Fitness {
     }
 
     /**
-     * Returns whether data move here from a server of the other fitness. Both must be decided: a
-     * fault that all servers share reaches them at slightly different times.
+     * Returns whether data move here from a server of the other fitness. Both must be decided: a fault that all servers
+     * share reaches them at slightly different times.
      */
     public boolean isBetterThan(Fitness other) {
         return isDecided() && rank < other.rank;

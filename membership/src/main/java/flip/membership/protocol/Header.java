@@ -8,18 +8,17 @@ import java.time.Duration;
  *
  * @param sender server that made the message; a relay does not change it
  * @param identity identity of the sender
- * @param incarnation incarnation of the sender. It is 0 before the start sweep is over, and while
- *     the sender cannot act on the known view (R20). A server with 0 only votes.
+ * @param incarnation incarnation of the sender. It is 0 before the start sweep is over, and while the sender cannot act
+ *     on the known view (R20). A server with 0 only votes.
  * @param sequenceNumber number of this message; it only grows, also across restarts
- * @param echo sequence number that the sender has seen from the receiver: that of the ping which an
- *     answer answers, or else the highest; 0 when there is none
+ * @param echo sequence number that the sender has seen from the receiver: that of the ping which an answer answers, or
+ *     else the highest; 0 when there is none
  * @param clusterId cluster id of the view that the sender knows
  * @param generation generation of that view
  * @param epoch epoch of that view
- * @param settled highest epoch for which the sender has settled: it holds nothing outside the plan
- *     of that epoch
- * @param configVersion document that the sender offers for the view after that one, or else the one
- *     in force. Before a cluster is formed, this is the configuration that it would form one with.
+ * @param settled highest epoch for which the sender has settled: it holds nothing outside the plan of that epoch
+ * @param configVersion document that the sender offers for the view after that one, or else the one in force. Before a
+ *     cluster is formed, this is the configuration that it would form one with.
  * @param wants whether the sender wants to be up or out
  * @param leased whether the sender holds a valid lease
  * @param problems problems of the sender that the status of every server shows

@@ -6,16 +6,14 @@ import java.util.Comparator;
 /**
  * Result of the checks of one server for one system.
  *
- * @param reason why the server is not fit, or else why it is no primary; cut to {@link
- *     #MAX_REASON_BYTES}
- * @param standby whether the server leaves the data to the others, unless it is fitter than they
- *     are. For a system that follows an election: whether the server lacks the lock
- * @param penalty sum of the penalties of an avoided server. It is 0 if a cause has no penalty, or
- *     if the server is not avoided
+ * @param reason why the server is not fit, or else why it is no primary; cut to {@link #MAX_REASON_BYTES}
+ * @param standby whether the server leaves the data to the others, unless it is fitter than they are. For a system that
+ *     follows an election: whether the server lacks the lock
+ * @param penalty sum of the penalties of an avoided server. It is 0 if a cause has no penalty, or if the server is not
+ *     avoided
  * @param role result of the role checks
  */
-public record HealthCondition(
-        Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role) {
+public record HealthCondition(Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role) {
     /** Highest sum of penalties. */
     public static final int MAX_PENALTY = 32_000;
 
@@ -27,13 +25,11 @@ public record HealthCondition(
 
     /** Order by fitness, and then by the weight of the failures. */
     public static final Comparator<HealthCondition> BEST_FIRST =
-            Comparator.comparing(HealthCondition::fitness)
-                    .thenComparingInt(HealthCondition::weight);
+            Comparator.comparing(HealthCondition::fitness).thenComparingInt(HealthCondition::weight);
 
     public HealthCondition {
         if (penalty < 0 || penalty > MAX_PENALTY) {
-            throw new IllegalArgumentException(
-                    "a penalty must be from 0 to " + MAX_PENALTY + ", not " + penalty);
+            throw new IllegalArgumentException("a penalty must be from 0 to " + MAX_PENALTY + ", not " + penalty);
         }
         reason = truncate(reason, MAX_REASON_BYTES);
     }
@@ -47,9 +43,7 @@ public record HealthCondition(
         return new HealthCondition(fitness, reason, standby, sum, role);
     }
 
-    /**
-     * Weight of the failures; 0 if there are none. A failure without a penalty outweighs any sum.
-     */
+    /** Weight of the failures; 0 if there are none. A failure without a penalty outweighs any sum. */
     public int weight() {
         if (fitness != Fitness.AVOIDED && fitness != Fitness.UNFIT) {
             return 0;
@@ -59,9 +53,7 @@ public record HealthCondition(
 
     /** Returns whether data move here from a server in the other condition. A tie moves nothing. */
     public boolean isBetterThan(HealthCondition other) {
-        return fitness == other.fitness
-                ? weight() < other.weight()
-                : fitness.isBetterThan(other.fitness);
+        return fitness == other.fitness ? weight() < other.weight() : fitness.isBetterThan(other.fitness);
     }
 
     /** The same condition with a reason of at most so many bytes. */
@@ -80,8 +72,7 @@ public record HealthCondition(
 
     /** The reason for readers on any server: it names the host that it speaks of. */
     public String reasonOf(ServerId server) {
-        return reason.replace("this host", server.value())
-                + (penalty > 0 ? " (total penalty " + penalty + ")" : "");
+        return reason.replace("this host", server.value()) + (penalty > 0 ? " (total penalty " + penalty + ")" : "");
     }
 
     /** Sentence for people. */
@@ -89,9 +80,9 @@ public record HealthCondition(
         return server
                 + switch (fitness) {
                     case FIT ->
-                            role == ServiceRole.PRIMARY
-                                    ? " is a primary of "
-                                    : standby ? " stands by for " : " is fit for ";
+                        role == ServiceRole.PRIMARY
+                                ? " is a primary of "
+                                : standby ? " stands by for " : " is fit for ";
                     case FALLING -> " may become unfit for ";
                     case WAITING -> " waits for the failback of ";
                     case AVOIDED -> " is avoided for ";

@@ -3,8 +3,7 @@ package flip.membership.protocol;
 /**
  * Numbered run of one identity, from nothing held to nothing held.
  *
- * @param identity random number that a server makes with its first persistent state; 0 when there
- *     is none
+ * @param identity random number that a server makes with its first persistent state; 0 when there is none
  * @param number number of the run, which only grows; 0 before the first
  */
 public record Incarnation(long identity, long number) {
@@ -20,9 +19,7 @@ public record Incarnation(long identity, long number) {
     // Written out, because each message needs them, and those of a record are slow.
     @Override
     public boolean equals(Object other) {
-        return other instanceof Incarnation that
-                && identity == that.identity
-                && number == that.number;
+        return other instanceof Incarnation that && identity == that.identity && number == that.number;
     }
 
     @Override

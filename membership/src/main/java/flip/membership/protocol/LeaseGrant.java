@@ -3,8 +3,8 @@ package flip.membership.protocol;
 import java.time.Duration;
 
 /**
- * Permission of one voter to hold data for a limited time (Gray and Cheriton 1989, §2). The holder
- * counts from the moment when it sent its ping, so no clocks are compared.
+ * Permission of one voter to hold data for a limited time (Gray and Cheriton 1989, §2). The holder counts from the
+ * moment when it sent its ping, so no clocks are compared.
  *
  * @param generation generation in which the voter grants
  * @param incarnation incarnation of the holder

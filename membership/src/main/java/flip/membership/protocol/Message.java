@@ -3,16 +3,16 @@ package flip.membership.protocol;
 import com.google.common.collect.ImmutableList;
 
 /**
- * A message between two servers: a header, which every message carries, and one of the bodies
- * below. Servers say nothing else to each other.
+ * A message between two servers: a header, which every message carries, and one of the bodies below. Servers say
+ * nothing else to each other.
  *
  * @param header the sender, its incarnation, and what it knows
  * @param body content
  */
 public record Message(Header header, Body body) {
     /**
-     * Highest number that a message may contain. A server that counts on from a number it was told
-     * therefore never reaches the end of numbers, where counting would start again from below.
+     * Highest number that a message may contain. A server that counts on from a number it was told therefore never
+     * reaches the end of numbers, where counting would start again from below.
      */
     public static final long MAX_NUMBER = 1L << 62;
 
@@ -34,8 +34,8 @@ public record Message(Header header, Body body) {
     public record Ack(long pingNumber, LeaseGrant grant) implements Body {}
 
     /**
-     * Asks the receiver to forward a ping or its answer unchanged (SWIM's ping-req). The target
-     * treats the inner message as if it had come directly.
+     * Asks the receiver to forward a ping or its answer unchanged (SWIM's ping-req). The target treats the inner
+     * message as if it had come directly.
      *
      * @param target final receiver
      * @param inner a ping or an ack, never another relay
@@ -43,9 +43,8 @@ public record Message(Header header, Body body) {
     public record Relay(ServerId target, Message inner) implements Body {
         public Relay {
             if (!(inner.body() instanceof Ping) && !(inner.body() instanceof Ack)) {
-                throw new IllegalArgumentException(
-                        "only a ping or an ack is relayed, not "
-                                + inner.body().getClass().getSimpleName());
+                throw new IllegalArgumentException("only a ping or an ack is relayed, not "
+                        + inner.body().getClass().getSimpleName());
             }
         }
     }
@@ -74,12 +73,7 @@ public record Message(Header header, Body body) {
      * @param knownView newest view that the voter knows to be chosen
      * @param votes one vote for each change, in the same order
      */
-    public record Promised(
-            Round round,
-            Ballot acceptedBallot,
-            View accepted,
-            View knownView,
-            ImmutableList<Vote> votes)
+    public record Promised(Round round, Ballot acceptedBallot, View accepted, View knownView, ImmutableList<Vote> votes)
             implements Body {}
 
     /** Step 3 of a round: asks a voter to accept the view. */
@@ -111,19 +105,17 @@ public record Message(Header header, Body body) {
     public record ConfigurationOffered(ConfigVersion configVersion, String text) implements Body {}
 
     /**
-     * Asks not to be given these groups for now, and reports the conditions of the sender. The
-     * request replaces every earlier one of the sender.
+     * Asks not to be given these groups for now, and reports the conditions of the sender. The request replaces every
+     * earlier one of the sender.
      *
      * @param incarnation incarnation of the sender; a request ends with its incarnation
      * @param exclusions all exclusions that the sender wants, each with the sender as its server
      */
-    public record ExclusionRequest(
-            long incarnation, ImmutableList<Exclusion> exclusions, ServerConditions conditions)
+    public record ExclusionRequest(long incarnation, ImmutableList<Exclusion> exclusions, ServerConditions conditions)
             implements Body {}
 
     /**
-     * Tells which neighbours and TCP clients the sender knows, so that the next owner of an address
-     * can tell them.
+     * Tells which neighbours and TCP clients the sender knows, so that the next owner of an address can tell them.
      *
      * @param text a line of the address watch (docs/reference/watch.md)
      */
@@ -151,10 +143,7 @@ public record Message(Header header, Body body) {
 
     // Validation (docs/internals/design.md, "Changes"). The agent handles these itself.
 
-    /**
-     * Asks whether a configuration can work on the host of the receiver. The answer repeats the
-     * random number.
-     */
+    /** Asks whether a configuration can work on the host of the receiver. The answer repeats the random number. */
     public record ValidationRequest(long nonce, String text) implements Body {}
 
     /**
@@ -168,27 +157,25 @@ public record Message(Header header, Body body) {
     }
 
     /**
-     * Whose link probes the sender hears on one network segment. Two servers exchange these only
-     * while one of them does not hear the other there.
+     * Whose link probes the sender hears on one network segment. Two servers exchange these only while one of them does
+     * not hear the other there.
      *
      * @param hearsOthers whether the sender hears a third server
      * @param everHeard whether the sender has heard any server there since it began to listen
      */
-    public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard)
-            implements Body {}
+    public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard) implements Body {}
 
     // Recovery by an operator (docs/internals/design.md, "When the quorum is lost").
 
     /**
-     * Asks a voter whether it agrees to a recovery order. After all have agreed, the same message
-     * tells them to follow the order.
+     * Asks a voter whether it agrees to a recovery order. After all have agreed, the same message tells them to follow
+     * the order.
      *
      * @param recovery recovery order of the operator
      * @param configVersion version and digest of the configuration that the new cluster will have
      * @param ordered whether the receiver must follow the order; false while it is only asked
      */
-    public record RecoveryAsked(
-            RecoveryOrder recovery, ConfigVersion configVersion, boolean ordered) implements Body {}
+    public record RecoveryAsked(RecoveryOrder recovery, ConfigVersion configVersion, boolean ordered) implements Body {}
 
     /**
      * Answers a recovery order.
@@ -197,8 +184,7 @@ public record Message(Header header, Body body) {
      * @param ordered whether the receiver was told to follow
      * @param refusal reason for a refusal; empty when the sender agrees, or follows
      */
-    public record RecoveryAnswered(long orderDigest, boolean ordered, String refusal)
-            implements Body {
+    public record RecoveryAnswered(long orderDigest, boolean ordered, String refusal) implements Body {
         /** Longest reason in bytes of UTF-8; every reason in the code is shorter. */
         public static final int MAX_REFUSAL_LENGTH = 512;
     }
@@ -206,8 +192,8 @@ public record Message(Header header, Body body) {
     // Last will (docs/internals/design.md, "The last will").
 
     /**
-     * Tells that the sender is gone and holds nothing. A resident driver sends it for its agent.
-     * The header has the agent's next incarnation, which wants to be out.
+     * Tells that the sender is gone and holds nothing. A resident driver sends it for its agent. The header has the
+     * agent's next incarnation, which wants to be out.
      */
     public record LastWill() implements Body {}
 

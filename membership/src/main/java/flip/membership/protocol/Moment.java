@@ -11,10 +11,7 @@ public record Moment(long nanos) implements Comparable<Moment> {
     /** Earlier than every moment of a clock. */
     public static final Moment NEVER = new Moment(Long.MIN_VALUE / 2);
 
-    /**
-     * Later than every moment of a clock: the wake-up time of a machine that only waits for
-     * messages.
-     */
+    /** Later than every moment of a clock: the wake-up time of a machine that only waits for messages. */
     public static final Moment FOREVER = new Moment(Long.MAX_VALUE / 2);
 
     public Moment plus(Duration length) {

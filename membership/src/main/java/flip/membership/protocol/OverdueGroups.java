@@ -3,8 +3,7 @@ package flip.membership.protocol;
 import com.google.common.collect.ImmutableList;
 
 /**
- * Groups that a server should hold, and has lacked for longer than a handover takes. Only the
- * status reads them.
+ * Groups that a server should hold, and has lacked for longer than a handover takes. Only the status reads them.
  *
  * @param configVersion version of the document in force on that server
  * @param indexes places of the groups in any plan of that document; the oldest {@link #MAX_GROUPS}

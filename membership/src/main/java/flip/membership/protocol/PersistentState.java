@@ -1,21 +1,20 @@
 package flip.membership.protocol;
 
 /**
- * Everything that a server must remember across a restart. It is durable before the server sends
- * anything that depends on it.
+ * Everything that a server must remember across a restart. It is durable before the server sends anything that depends
+ * on it.
  *
  * @param identity random number that stands for this server with this disk; never 0
  * @param incarnation highest incarnation that the server used, or that a last will of it names
- * @param sequenceLimit every message so far has a lower sequence number, and the next start begins
- *     here or later
+ * @param sequenceLimit every message so far has a lower sequence number, and the next start begins here or later
  * @param knownView newest view that the server knows to be chosen
  * @param promised lowest ballot that the server still accepts, in the generation of the known view
  * @param acceptedBallot ballot of the view that the server accepted last, in that generation
  * @param accepted that view
- * @param configurationText configuration that the known view puts in force. While the server lacks
- *     it, the one before; empty when there was none.
- * @param candidateText configuration that may be agreed to next; empty when there is none. A voter
- *     that agreed to it still has it after a restart, even if the file is gone.
+ * @param configurationText configuration that the known view puts in force. While the server lacks it, the one before;
+ *     empty when there was none.
+ * @param candidateText configuration that may be agreed to next; empty when there is none. A voter that agreed to it
+ *     still has it after a restart, even if the file is gone.
  * @param possibleHoldings data that the next start must release; added when the state is written
  * @param recovery recovery order that the server follows while it waits for a cluster to form
  */

@@ -9,8 +9,8 @@ import java.util.Set;
 /**
  * Former cluster ids of a recovered cluster, and the voters whose seats are vacant.
  *
- * @param formerClusterIds ids of the clusters that this one replaces, oldest first; 0 stands for a
- *     cluster that was never formed
+ * @param formerClusterIds ids of the clusters that this one replaces, oldest first; 0 stands for a cluster that was
+ *     never formed
  * @param baseEpoch epoch above which the last recovery began; 0 without one
  * @param vacant lost and new voters; each votes after it is admitted
  */
@@ -20,16 +20,12 @@ public record RecoveryHistory(
     public static final int MAX_RECOVERIES = 64;
 
     /** History of a cluster that was never recovered. */
-    public static final RecoveryHistory NONE =
-            new RecoveryHistory(ImmutableList.of(), 0, ImmutableSortedSet.of());
+    public static final RecoveryHistory NONE = new RecoveryHistory(ImmutableList.of(), 0, ImmutableSortedSet.of());
 
     public RecoveryHistory {
         if (formerClusterIds.size() > MAX_RECOVERIES) {
             throw new IllegalArgumentException(
-                    "a cluster can be recovered at most "
-                            + MAX_RECOVERIES
-                            + " times, not "
-                            + formerClusterIds.size());
+                    "a cluster can be recovered at most " + MAX_RECOVERIES + " times, not " + formerClusterIds.size());
         }
     }
 

@@ -6,8 +6,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import java.time.Duration;
 
 /**
- * Operator's statement that voters are lost for good. Every remaining voter keeps it until a
- * cluster is formed without the lost ones.
+ * Operator's statement that voters are lost for good. Every remaining voter keeps it until a cluster is formed without
+ * the lost ones.
  *
  * @param lost voters that will never act again under their identity
  * @param formerClusterIds ids of the clusters that end with this order, oldest first
@@ -15,22 +15,19 @@ import java.time.Duration;
  * @param longestBinding longest L + g that was ever in force in those clusters
  */
 public record RecoveryOrder(
-        ImmutableSortedSet<ServerId> lost,
-        ImmutableList<Long> formerClusterIds,
-        long epoch,
-        Duration longestBinding) {
+        ImmutableSortedSet<ServerId> lost, ImmutableList<Long> formerClusterIds, long epoch, Duration longestBinding) {
     public static final RecoveryOrder NONE =
             new RecoveryOrder(ImmutableSortedSet.of(), ImmutableList.of(), 0, Duration.ZERO);
 
     /**
-     * Distance to the first epoch of the new cluster. The lost voters may have agreed to views that
-     * nobody else knows, but not to so many.
+     * Distance to the first epoch of the new cluster. The lost voters may have agreed to views that nobody else knows,
+     * but not to so many.
      */
     public static final long EPOCH_GAP = 1_000_000;
 
     /**
-     * Highest epoch that an operator may name. A million times a later one still fits 63 bits, as
-     * the tokens of elections must.
+     * Highest epoch that an operator may name. A million times a later one still fits 63 bits, as the tokens of
+     * elections must.
      */
     public static final long MAX_FLOOR = 9_000_000_000_000L;
 
@@ -39,8 +36,8 @@ public record RecoveryOrder(
     }
 
     /**
-     * Returns whether both are the same order. Epoch and longest grant may differ, because every
-     * server adds what it knows.
+     * Returns whether both are the same order. Epoch and longest grant may differ, because every server adds what it
+     * knows.
      */
     public boolean isSameOrder(RecoveryOrder other) {
         return lost.equals(other.lost) && formerClusterIds.equals(other.formerClusterIds);
@@ -49,9 +46,6 @@ public record RecoveryOrder(
     /** Returns this order with at least that epoch and at least that longest grant. */
     public RecoveryOrder atLeast(long otherEpoch, Duration otherGrant) {
         return new RecoveryOrder(
-                lost,
-                formerClusterIds,
-                Math.max(epoch, otherEpoch),
-                Comparators.max(longestBinding, otherGrant));
+                lost, formerClusterIds, Math.max(epoch, otherEpoch), Comparators.max(longestBinding, otherGrant));
     }
 }

@@ -8,13 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Statement of a server that has not settled yet: of all that a plan gives to others, it may hold
- * only these groups (R11). All servers derive the same plan from a view, so a group is named by its
- * index in that plan.
+ * Statement of a server that has not settled yet: of all that a plan gives to others, it may hold only these groups
+ * (R11). All servers derive the same plan from a view, so a group is named by its index in that plan.
  *
  * @param epoch epoch of the plan
- * @param pending indexes of the groups, in at most {@link #MAX_RANGES} ranges of the form [from,
- *     to)
+ * @param pending indexes of the groups, in at most {@link #MAX_RANGES} ranges of the form [from, to)
  */
 public record ReleaseProgress(long epoch, ImmutableRangeSet<Integer> pending) {
     /** Most ranges. Two headers with so many still fit one datagram. */
@@ -23,10 +21,7 @@ public record ReleaseProgress(long epoch, ImmutableRangeSet<Integer> pending) {
     /** No statement. No plan has the epoch 0. */
     public static final ReleaseProgress NONE = new ReleaseProgress(0, ImmutableRangeSet.of());
 
-    /**
-     * Makes a statement. If there are too many ranges, the smallest gaps count as pending, too.
-     * That is safe.
-     */
+    /** Makes a statement. If there are too many ranges, the smallest gaps count as pending, too. That is safe. */
     public static ReleaseProgress of(long epoch, BitSet pending) {
         List<Range<Integer>> gaps = new ArrayList<>();
         int first = pending.nextSetBit(0);
@@ -39,22 +34,17 @@ public record ReleaseProgress(long epoch, ImmutableRangeSet<Integer> pending) {
             gaps.add(Range.closedOpen(from, to));
             from = pending.nextClearBit(to);
         }
-        List<Range<Integer>> widest =
-                gaps.stream()
-                        .sorted(
-                                Comparator.comparingInt(
-                                        gap -> gap.lowerEndpoint() - gap.upperEndpoint()))
-                        .limit(MAX_RANGES - 1)
-                        .toList();
+        List<Range<Integer>> widest = gaps.stream()
+                .sorted(Comparator.comparingInt(gap -> gap.lowerEndpoint() - gap.upperEndpoint()))
+                .limit(MAX_RANGES - 1)
+                .toList();
         return new ReleaseProgress(
                 epoch,
                 ImmutableRangeSet.of(Range.closedOpen(first, pending.length()))
                         .difference(ImmutableRangeSet.copyOf(widest)));
     }
 
-    /**
-     * Returns whether the server has released the group with that index in the plan of that epoch.
-     */
+    /** Returns whether the server has released the group with that index in the plan of that epoch. */
     public boolean hasReleased(long planEpoch, int group) {
         return epoch == planEpoch && !pending.contains(group);
     }

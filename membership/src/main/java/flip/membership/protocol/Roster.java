@@ -26,18 +26,16 @@ public final class Roster {
      * @param all at least one and at most {@link #MAX_SERVERS}, with unique ids
      */
     public Roster(ImmutableList<Server> all) {
-        servers =
-                ImmutableList.sortedCopyOf(
-                        comparingInt(Server::priority).thenComparing(Server::id), all);
+        servers = ImmutableList.sortedCopyOf(comparingInt(Server::priority).thenComparing(Server::id), all);
         if (servers.isEmpty() || servers.size() > MAX_SERVERS) {
-            throw new IllegalArgumentException(
-                    "a roster has 1 to " + MAX_SERVERS + " servers, not " + servers.size());
+            throw new IllegalArgumentException("a roster has 1 to " + MAX_SERVERS + " servers, not " + servers.size());
         }
         if (servers.stream().map(Server::id).distinct().count() != servers.size()) {
             throw new IllegalArgumentException("a server id appears twice in " + servers);
         }
         byId = ImmutableSortedMap.copyOf(Maps.uniqueIndex(servers, Server::id));
-        voters = ImmutableSortedSet.copyOf(Maps.filterValues(byId, Server::voter).keySet());
+        voters =
+                ImmutableSortedSet.copyOf(Maps.filterValues(byId, Server::voter).keySet());
     }
 
     public static Roster of(Collection<Server> servers) {

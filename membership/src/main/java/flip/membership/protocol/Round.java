@@ -1,8 +1,7 @@
 package flip.membership.protocol;
 
 /**
- * Attempt to change the view, to which a message of the agreement belongs. A round stays within one
- * generation.
+ * Attempt to change the view, to which a message of the agreement belongs. A round stays within one generation.
  *
  * @param clusterId id of the cluster; 0 while it is being formed
  * @param generation generation whose voters and quorum count; 0 while the cluster is being formed

@@ -6,15 +6,12 @@ import com.google.common.collect.ImmutableList;
  * Configured machine that runs the agent.
  *
  * @param id name of the server
- * @param hosts address or host name under which the others reach it; or several addresses, one for
- *     each network path
+ * @param hosts address or host name under which the others reach it; or several addresses, one for each network path
  * @param port UDP and TCP port, 1 to 65535
- * @param priority order in which servers are given data, lower first; {@link #LAST} when none is
- *     configured
+ * @param priority order in which servers are given data, lower first; {@link #LAST} when none is configured
  * @param voter whether its vote counts towards the quorum
  */
-public record Server(
-        ServerId id, ImmutableList<String> hosts, int port, int priority, boolean voter) {
+public record Server(ServerId id, ImmutableList<String> hosts, int port, int priority, boolean voter) {
     /** Priority of a server for which none is configured. */
     public static final int LAST = Integer.MAX_VALUE;
 
@@ -23,8 +20,7 @@ public record Server(
             throw new IllegalArgumentException("server " + id + " needs an address");
         }
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException(
-                    "the port of server " + id + " must be 1 to 65535, not " + port);
+            throw new IllegalArgumentException("the port of server " + id + " must be 1 to 65535, not " + port);
         }
     }
 

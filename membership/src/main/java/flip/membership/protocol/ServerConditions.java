@@ -4,11 +4,10 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 
 /**
- * All that one server reports about its systems. A view takes the report as a whole, so any number
- * of systems move in one round.
+ * All that one server reports about its systems. A view takes the report as a whole, so any number of systems move in
+ * one round.
  *
- * @param health condition of each system for which the server is not fit, or which follows an
- *     election
+ * @param health condition of each system for which the server is not fit, or which follows an election
  * @param failed systems of which so many groups fail there that the server is given none
  * @param fenced fences that have succeeded or timed out, so that nobody waits for them any more
  */
@@ -16,9 +15,7 @@ public record ServerConditions(
         ImmutableSortedMap<String, HealthCondition> health,
         ImmutableSortedSet<String> failed,
         ImmutableSortedSet<Fence> fenced) {
-    /**
-     * Most bytes of the conditions of all servers. Two full views must fit into a frame of 1 MiB.
-     */
+    /** Most bytes of the conditions of all servers. Two full views must fit into a frame of 1 MiB. */
     public static final int MAX_TOTAL_BYTES = 240 * 1024;
 
     /** Part of that for reasons. A valid configuration cannot need more than the rest. */
@@ -26,8 +23,7 @@ public record ServerConditions(
 
     /** Conditions of a server on which all is well. */
     public static final ServerConditions NONE =
-            new ServerConditions(
-                    ImmutableSortedMap.of(), ImmutableSortedSet.of(), ImmutableSortedSet.of());
+            new ServerConditions(ImmutableSortedMap.of(), ImmutableSortedSet.of(), ImmutableSortedSet.of());
 
     public boolean isEmpty() {
         return equals(NONE);

@@ -15,15 +15,12 @@ public record ServerId(String value) implements Comparable<ServerId> {
             char c = value.charAt(at);
             if (c <= ' ' || c == 0x7f || Character.isSurrogate(c)) {
                 throw new IllegalArgumentException(
-                        "a server's id has no blanks or control characters, unlike \""
-                                + value
-                                + "\"");
+                        "a server's id has no blanks or control characters, unlike \"" + value + "\"");
             }
             bytes += c < 0x80 ? 1 : c < 0x800 ? 2 : 3;
         }
         if (bytes < 1 || bytes > MAX_BYTES) {
-            throw new IllegalArgumentException(
-                    "a server's id has 1 to " + MAX_BYTES + " bytes, not " + bytes);
+            throw new IllegalArgumentException("a server's id has 1 to " + MAX_BYTES + " bytes, not " + bytes);
         }
     }
 

@@ -3,8 +3,8 @@ package flip.membership.protocol;
 /**
  * State of one server in a view.
  *
- * @param incarnation incarnation that is up; of a server that is down or out, the last one that
- *     ended. Its identity is 0 before one was admitted.
+ * @param incarnation incarnation that is up; of a server that is down or out, the last one that ended. Its identity is
+ *     0 before one was admitted.
  * @param state up, down, or out: left gracefully, or not up yet
  * @param voter whether the server votes in the generation of the view
  * @param leaving whether the incarnation is up only to release its data
@@ -40,17 +40,14 @@ public record ServerState(Incarnation incarnation, State state, boolean voter, b
         return incarnation.isAfter(this.incarnation);
     }
 
-    /**
-     * Returns whether this incarnation has ended, or belongs to an identity that a later view
-     * replaced.
-     */
+    /** Returns whether this incarnation has ended, or belongs to an identity that a later view replaced. */
     public boolean hasEnded(Incarnation asked) {
         return identity() != asked.identity() || showsEnded(asked);
     }
 
     /**
-     * Returns whether this state proves that the incarnation has ended. The state of another
-     * identity proves nothing: the incarnation may be newer than this view.
+     * Returns whether this state proves that the incarnation has ended. The state of another identity proves nothing:
+     * the incarnation may be newer than this view.
      */
     public boolean showsEnded(Incarnation asked) {
         return incarnation.isAfter(asked) || (incarnation.equals(asked) && state != State.UP);

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Immutable states of the servers in a view, sorted by id. The voters are also kept apart: each
- * event asks for them, and they are few among hundreds of servers.
+ * Immutable states of the servers in a view, sorted by id. The voters are also kept apart: each event asks for them,
+ * and they are few among hundreds of servers.
  */
 public final class ServerStates extends ForwardingMap<ServerId, ServerState> {
     private final ImmutableMap<ServerId, ServerState> all;

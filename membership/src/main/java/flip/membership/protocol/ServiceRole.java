@@ -1,9 +1,6 @@
 package flip.membership.protocol;
 
-/**
- * Role of a server's service, by the checks with {@code "role": true}. It is no part of its
- * fitness.
- */
+/** Role of a server's service, by the checks with {@code "role": true}. It is no part of its fitness. */
 public enum ServiceRole {
     /** The system has no role check, or has only just got one. */
     UNKNOWN,

@@ -6,52 +6,37 @@ import java.time.Duration;
  * All durations of the protocol. Combinations that would be unsafe or useless are refused.
  *
  * @param gossipInterval G: time between two pings to one member
- * @param pingTimeout L: time without a round trip before a member is suspected; also the length of
- *     a lease
- * @param guard g: extra wait after a lease has ended, before a voter may vote its holder down. It
- *     covers clock drift over L, and the time for {@code down} scripts.
+ * @param pingTimeout L: time without a round trip before a member is suspected; also the length of a lease
+ * @param guard g: extra wait after a lease has ended, before a voter may vote its holder down. It covers clock drift
+ *     over L, and the time for {@code down} scripts.
  * @param mature time that a server must have run before it asks to be up
- * @param pingPerInterval number of members that are pinged in each interval in addition to the
- *     voters
+ * @param pingPerInterval number of members that are pinged in each interval in addition to the voters
  */
 public record Timing(
-        Duration gossipInterval,
-        Duration pingTimeout,
-        Duration guard,
-        Duration mature,
-        int pingPerInterval) {
+        Duration gossipInterval, Duration pingTimeout, Duration guard, Duration mature, int pingPerInterval) {
     /** Clock rates of two servers differ by less than one part in this many, by assumption. */
     public static final int DRIFT_DIVISOR = 100;
 
     public Timing {
-        require(
-                gossipInterval.toMillis() >= 10,
-                "gossip_interval must be at least 10 ms",
-                gossipInterval);
+        require(gossipInterval.toMillis() >= 10, "gossip_interval must be at least 10 ms", gossipInterval);
         require(
                 pingTimeout.compareTo(gossipInterval) > 0,
-                "ping_timeout must be longer than gossip_interval ("
-                        + gossipInterval.toMillis()
-                        + " ms)",
+                "ping_timeout must be longer than gossip_interval (" + gossipInterval.toMillis() + " ms)",
                 pingTimeout);
         require(
-                guard.compareTo(pingTimeout.dividedBy(DRIFT_DIVISOR).multipliedBy(2)) >= 0
-                        && guard.toMillis() >= 1,
+                guard.compareTo(pingTimeout.dividedBy(DRIFT_DIVISOR).multipliedBy(2)) >= 0 && guard.toMillis() >= 1,
                 "guard must be at least a fiftieth of ping_timeout, since clocks drift",
                 guard);
         require(!mature.isNegative(), "mature must not be negative", mature);
         if (pingPerInterval < 0 || pingPerInterval > Roster.MAX_SERVERS) {
             throw new IllegalArgumentException(
-                    "ping_per_interval must be 0 to "
-                            + Roster.MAX_SERVERS
-                            + ", not "
-                            + pingPerInterval);
+                    "ping_per_interval must be 0 to " + Roster.MAX_SERVERS + ", not " + pingPerInterval);
         }
     }
 
     /**
-     * L + g: longest time for which a grant binds its voter. After that time even a voter that
-     * restarted, and forgot its grants, may vote.
+     * L + g: longest time for which a grant binds its voter. After that time even a voter that restarted, and forgot
+     * its grants, may vote.
      */
     public Duration longestBinding() {
         return pingTimeout.plus(guard);

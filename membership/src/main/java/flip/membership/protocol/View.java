@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Agreed facts of a cluster: which servers are up, and which configuration is in force. A quorum of
- * voters chooses each view. It is the value of a CASPaxos register (Rystsov 2018, §2).
+ * Agreed facts of a cluster: which servers are up, and which configuration is in force. A quorum of voters chooses each
+ * view. It is the value of a CASPaxos register (Rystsov 2018, §2).
  *
  * @param clusterId random number that a cluster gets when it forms; 0 before
- * @param generation number of the voter set; grows when the voters, the identity of one, or the
- *     quorum change. It is 0 before the cluster is formed.
+ * @param generation number of the voter set; grows when the voters, the identity of one, or the quorum change. It is 0
+ *     before the cluster is formed.
  * @param epoch number of the view, one higher for each view
  * @param configVersion version and digest of the configuration in force
  * @param longestBinding longest L + g ({@link Timing#longestBinding}) that was ever in force
@@ -38,8 +38,8 @@ public record View(
         ImmutableSortedMap<ServerId, ServerConditions> conditions,
         RecoveryHistory recoveryHistory) {
     /**
-     * Most servers that a view can remember: more than a roster has, because a view keeps servers
-     * that later configurations lack.
+     * Most servers that a view can remember: more than a roster has, because a view keeps servers that later
+     * configurations lack.
      */
     public static final int MAX_SERVERS = 4 * Roster.MAX_SERVERS;
 
@@ -47,16 +47,8 @@ public record View(
     public static final int MAX_EXCLUSIONS = 256;
 
     /** View of a server that knows no cluster yet. */
-    public static final View NONE =
-            new View(
-                    0,
-                    0,
-                    0,
-                    new ConfigVersion(0, 0),
-                    Duration.ZERO,
-                    0,
-                    ImmutableSortedMap.of(),
-                    ImmutableSortedSet.of());
+    public static final View NONE = new View(
+            0, 0, 0, new ConfigVersion(0, 0), Duration.ZERO, 0, ImmutableSortedMap.of(), ImmutableSortedSet.of());
 
     /** Makes a view of a cluster that was never recovered, without conditions. */
     public View(
@@ -82,9 +74,7 @@ public record View(
     }
 
     /** The same view with other exclusions and conditions, to tell what would happen. */
-    public View with(
-            ImmutableSortedSet<Exclusion> otherExclusions,
-            Map<ServerId, ServerConditions> otherConditions) {
+    public View with(ImmutableSortedSet<Exclusion> otherExclusions, Map<ServerId, ServerConditions> otherConditions) {
         return new View(
                 clusterId,
                 generation,
@@ -99,7 +89,9 @@ public record View(
     }
 
     public boolean hasRoomFor(Roster roster) {
-        long more = roster.ids().stream().filter(id -> !serverStates.containsKey(id)).count();
+        long more = roster.ids().stream()
+                .filter(id -> !serverStates.containsKey(id))
+                .count();
         return serverStates.size() + more <= MAX_SERVERS;
     }
 
@@ -157,9 +149,7 @@ public record View(
     /** Returns whether the server may be given data: it is up, and not leaving. */
     public boolean isAvailable(ServerId id) {
         ServerState serverState = serverStates.get(id);
-        return serverState != null
-                && serverState.state() == ServerState.State.UP
-                && !serverState.leaving();
+        return serverState != null && serverState.state() == ServerState.State.UP && !serverState.leaving();
     }
 
     /** Returns whether the server votes, and has this identity. */
@@ -183,8 +173,8 @@ public record View(
     }
 
     /**
-     * Number of grants that make a lease: N - Q + 1. Any set of so many voters has a member in
-     * every quorum (docs/internals/design.md, "Leases").
+     * Number of grants that make a lease: N - Q + 1. Any set of so many voters has a member in every quorum
+     * (docs/internals/design.md, "Leases").
      */
     public int grantsForLease() {
         return countVoters() - quorum + 1;
@@ -203,8 +193,7 @@ public record View(
     }
 
     /**
-     * Returns whether the seat of this voter is vacant: the voter is new or was lost, and votes
-     * after it is admitted.
+     * Returns whether the seat of this voter is vacant: the voter is new or was lost, and votes after it is admitted.
      */
     public boolean isVacant(ServerId id) {
         return recoveryHistory.vacant().contains(id);
@@ -235,16 +224,14 @@ public record View(
     }
 
     /**
-     * Returns whether this cluster replaces the other one by a recovery order. Two orders may be
-     * given apart from each other at the same time. Then the cluster that began at the higher epoch
-     * wins, so that fencing tokens grow. Next count more recoveries, then the higher id. So all
-     * servers choose the same one.
+     * Returns whether this cluster replaces the other one by a recovery order. Two orders may be given apart from each
+     * other at the same time. Then the cluster that began at the higher epoch wins, so that fencing tokens grow. Next
+     * count more recoveries, then the higher id. So all servers choose the same one.
      */
     public boolean succeeds(View other) {
-        Comparator<View> rank =
-                Comparator.<View>comparingLong(view -> view.recoveryHistory.baseEpoch())
-                        .thenComparingInt(view -> view.lineage().size())
-                        .thenComparingLong(View::clusterId);
+        Comparator<View> rank = Comparator.<View>comparingLong(view -> view.recoveryHistory.baseEpoch())
+                .thenComparingInt(view -> view.lineage().size())
+                .thenComparingLong(View::clusterId);
         return clusterId != other.clusterId()
                 // The id 0 stands for no cluster, so it is no common origin.
                 && lineage().stream().anyMatch(id -> id != 0 && other.lineage().contains(id))

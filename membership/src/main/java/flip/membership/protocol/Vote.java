@@ -22,8 +22,8 @@ public sealed interface Vote {
         /** The voter has not run, or not voted in this generation, for L + g. */
         STARTED,
         /**
-         * The voter had no round trip within L with the server, or with a quorum, or the server
-         * does not know the newest view.
+         * The voter had no round trip within L with the server, or with a quorum, or the server does not know the
+         * newest view.
          */
         NOT_REACHED,
         /** The change does not fit the view that the voter knows. */

@@ -25,8 +25,7 @@ final class ChangeCodec {
     private static final int OPPOSED = 2;
 
     /** The index in this list is what is written, so a new reason goes to the end. */
-    private static final ImmutableList<Vote.Reason> REASONS =
-            ImmutableList.copyOf(Vote.Reason.values());
+    private static final ImmutableList<Vote.Reason> REASONS = ImmutableList.copyOf(Vote.Reason.values());
 
     /** The shortest is an exclusion with an id of one letter and two empty names. */
     static final WireList<Change> CHANGES =
@@ -89,10 +88,7 @@ final class ChangeCodec {
             case INCLUDE -> new Change.Include(ViewCodec.readExclusion(in));
             case SET_CONDITIONS -> new Change.SetConditions(server(in), ConditionCodec.read(in));
             case ADMIT ->
-                    new Change.Admit(
-                            server(in),
-                            in.fixed("a change's former identity"),
-                            in.fixed("a change's identity"));
+                new Change.Admit(server(in), in.fixed("a change's former identity"), in.fixed("a change's identity"));
             case DOWN -> new Change.Down(server(in), ViewCodec.readIncarnation(in));
             case UP -> new Change.Up(server(in), ViewCodec.readIncarnation(in));
             case LEAVING -> new Change.Leaving(server(in), ViewCodec.readIncarnation(in));

@@ -20,47 +20,37 @@ public final class ConditionCodec {
     /** The index in this list is what is written. */
     private static final ImmutableList<Fitness> FITNESS = ImmutableList.copyOf(Fitness.values());
 
-    private static final ImmutableList<ServiceRole> ROLES =
-            ImmutableList.copyOf(ServiceRole.values());
+    private static final ImmutableList<ServiceRole> ROLES = ImmutableList.copyOf(ServiceRole.values());
 
-    private static final WireList<Map.Entry<String, HealthCondition>> HEALTH =
-            new WireList<>(
-                    "health conditions",
-                    ServerConditions.MAX_TOTAL_BYTES / 4,
-                    4,
-                    ConditionCodec::writeHealth,
-                    ConditionCodec::readHealth);
-    private static final WireList<String> FAILED =
-            new WireList<>(
-                    "failed systems",
-                    ServerConditions.MAX_TOTAL_BYTES / 4,
-                    1,
-                    ConditionCodec::writeSystem,
-                    ConditionCodec::readSystem);
-    private static final WireList<Fence> FENCED =
-            new WireList<>(
-                    "fences",
-                    ServerConditions.MAX_TOTAL_BYTES / 12,
-                    12,
-                    ConditionCodec::writeFence,
-                    ConditionCodec::readFence);
+    private static final WireList<Map.Entry<String, HealthCondition>> HEALTH = new WireList<>(
+            "health conditions",
+            ServerConditions.MAX_TOTAL_BYTES / 4,
+            4,
+            ConditionCodec::writeHealth,
+            ConditionCodec::readHealth);
+    private static final WireList<String> FAILED = new WireList<>(
+            "failed systems",
+            ServerConditions.MAX_TOTAL_BYTES / 4,
+            1,
+            ConditionCodec::writeSystem,
+            ConditionCodec::readSystem);
+    private static final WireList<Fence> FENCED = new WireList<>(
+            "fences", ServerConditions.MAX_TOTAL_BYTES / 12, 12, ConditionCodec::writeFence, ConditionCodec::readFence);
 
-    static final WireList<Map.Entry<ServerId, ServerConditions>> BY_SERVER =
-            new WireList<>(
-                    "servers with conditions",
-                    View.MAX_SERVERS,
-                    5,
-                    (out, entry) -> {
-                        out.id(entry.getKey());
-                        write(out, entry.getValue());
-                    },
-                    in -> Map.entry(in.id("a condition's server"), read(in)));
+    static final WireList<Map.Entry<ServerId, ServerConditions>> BY_SERVER = new WireList<>(
+            "servers with conditions",
+            View.MAX_SERVERS,
+            5,
+            (out, entry) -> {
+                out.id(entry.getKey());
+                write(out, entry.getValue());
+            },
+            in -> Map.entry(in.id("a condition's server"), read(in)));
 
     private ConditionCodec() {}
 
     /** Returns whether a view with these conditions has room for the next report of a server. */
-    public static boolean hasRoom(
-            Map<ServerId, ServerConditions> present, ServerId server, ServerConditions next) {
+    public static boolean hasRoom(Map<ServerId, ServerConditions> present, ServerId server, ServerConditions next) {
         Map<ServerId, ServerConditions> all = new TreeMap<>(present);
         all.put(server, next);
         WireWriter out = new WireWriter();
@@ -68,18 +58,14 @@ public final class ConditionCodec {
         return next.isEmpty() || out.toBytes().length <= ServerConditions.MAX_TOTAL_BYTES;
     }
 
-    /**
-     * Most bytes that one server of a system adds to the conditions of a view, without the reason.
-     */
+    /** Most bytes that one server of a system adds to the conditions of a view, without the reason. */
     public static int maxBytes(ServerId server, String system, boolean hasFence) {
         WireWriter out = new WireWriter();
         Fence fence = new Fence(system, server, new Incarnation(0, Long.MAX_VALUE));
         write(
                 out,
                 new ServerConditions(
-                        ImmutableSortedMap.of(
-                                system,
-                                HealthCondition.FIT.withPenalty(HealthCondition.MAX_PENALTY)),
+                        ImmutableSortedMap.of(system, HealthCondition.FIT.withPenalty(HealthCondition.MAX_PENALTY)),
                         ImmutableSortedSet.of(system),
                         hasFence ? ImmutableSortedSet.of(fence) : ImmutableSortedSet.of()));
         return out.toBytes().length + 1; // The length of a long reason takes a second byte.
@@ -107,8 +93,7 @@ public final class ConditionCodec {
         out.octet(ROLES.indexOf(entry.getValue().role()));
     }
 
-    private static Map.Entry<String, HealthCondition> readHealth(WireReader in)
-            throws WireException {
+    private static Map.Entry<String, HealthCondition> readHealth(WireReader in) throws WireException {
         return Map.entry(
                 readSystem(in),
                 new HealthCondition(
@@ -122,11 +107,7 @@ public final class ConditionCodec {
     private static int readPenalty(WireReader in) throws WireException {
         long penalty = in.number("a penalty");
         if (penalty > HealthCondition.MAX_PENALTY) {
-            throw in.refusal(
-                    "a penalty must be at most "
-                            + HealthCondition.MAX_PENALTY
-                            + ", not "
-                            + penalty);
+            throw in.refusal("a penalty must be at most " + HealthCondition.MAX_PENALTY + ", not " + penalty);
         }
         return (int) penalty;
     }

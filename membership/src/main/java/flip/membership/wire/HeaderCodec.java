@@ -22,11 +22,10 @@ final class HeaderCodec {
     static void write(WireWriter message, Header header) {
         WireWriter out = new WireWriter();
         boolean hasOverdue = !header.overdueGroups().equals(OverdueGroups.NONE);
-        out.number(
-                (header.wants() == Header.Wants.OUT ? WANTS_OUT : 0)
-                        | (header.leased() ? LEASED : 0)
-                        | (hasOverdue ? HAS_OVERDUE_GROUPS : 0)
-                        | marks(header.problems()));
+        out.number((header.wants() == Header.Wants.OUT ? WANTS_OUT : 0)
+                | (header.leased() ? LEASED : 0)
+                | (hasOverdue ? HAS_OVERDUE_GROUPS : 0)
+                | marks(header.problems()));
         out.id(header.sender());
         out.fixed(header.identity());
         out.number(header.incarnation());

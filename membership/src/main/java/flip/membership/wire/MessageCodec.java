@@ -38,13 +38,12 @@ final class MessageCodec {
     /** Longest key in bytes. No configuration file is longer. */
     private static final int MAX_KEY_LENGTH = 4 * 1024 * 1024;
 
-    private static final WireList<String> KEYS =
-            new WireList<>(
-                    "keys",
-                    Message.KeysOffered.MAX_KEYS,
-                    1,
-                    (out, key) -> out.text(key, MAX_KEY_LENGTH),
-                    in -> in.text("a key", MAX_KEY_LENGTH));
+    private static final WireList<String> KEYS = new WireList<>(
+            "keys",
+            Message.KeysOffered.MAX_KEYS,
+            1,
+            (out, key) -> out.text(key, MAX_KEY_LENGTH),
+            in -> in.text("a key", MAX_KEY_LENGTH));
 
     /** Longest configuration in bytes: UTF-8 needs at most three for one Java character. */
     static final int MAX_CONFIGURATION = 3 * ClusterConfig.MAX_BYTES;
@@ -203,41 +202,35 @@ final class MessageCodec {
             case CHOSEN -> new Message.Chosen(ViewCodec.read(in));
             case VIEW_WANTED -> new Message.ViewWanted();
             case LINK_REPORT ->
-                    new Message.LinkReport(
-                            in.fixed("a segment"),
-                            in.flag("whether the receiver is heard"),
-                            in.flag("whether others are heard"),
-                            in.flag("whether anybody was heard"));
+                new Message.LinkReport(
+                        in.fixed("a segment"),
+                        in.flag("whether the receiver is heard"),
+                        in.flag("whether others are heard"),
+                        in.flag("whether anybody was heard"));
             case CONTACTS -> new Message.Contacts(in.text("contacts", Message.Contacts.MAX_BYTES));
             case KEYS_WANTED -> new Message.KeysWanted(in.fixed("a nonce"));
             case KEYS_OFFERED -> new Message.KeysOffered(in.fixed("a nonce"), KEYS.read(in));
-            case VALIDATION_REQUEST ->
-                    new Message.ValidationRequest(in.fixed("a nonce"), readConfigurationText(in));
+            case VALIDATION_REQUEST -> new Message.ValidationRequest(in.fixed("a nonce"), readConfigurationText(in));
             case VALIDATION_RESULT ->
-                    new Message.ValidationResult(
-                            in.fixed("a nonce"),
-                            in.text("a refusal", Message.ValidationResult.MAX_REFUSAL_BYTES));
+                new Message.ValidationResult(
+                        in.fixed("a nonce"), in.text("a refusal", Message.ValidationResult.MAX_REFUSAL_BYTES));
             case LAST_WILL -> new Message.LastWill();
-            case CONFIGURATION_WANTED ->
-                    new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));
+            case CONFIGURATION_WANTED -> new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));
             case CONFIGURATION_OFFERED ->
-                    new Message.ConfigurationOffered(
-                            ViewCodec.readConfigVersion(in), readConfigurationText(in));
+                new Message.ConfigurationOffered(ViewCodec.readConfigVersion(in), readConfigurationText(in));
             case EXCLUSION_REQUEST ->
-                    new Message.ExclusionRequest(
-                            in.number("the incarnation that asks"),
-                            ViewCodec.EXCLUSIONS.read(in),
-                            ConditionCodec.read(in));
+                new Message.ExclusionRequest(
+                        in.number("the incarnation that asks"), ViewCodec.EXCLUSIONS.read(in), ConditionCodec.read(in));
             case RECOVERY_ASKED ->
-                    new Message.RecoveryAsked(
-                            RecoveryCodec.read(in),
-                            ViewCodec.readConfigVersion(in),
-                            in.flag("whether the order must be followed"));
+                new Message.RecoveryAsked(
+                        RecoveryCodec.read(in),
+                        ViewCodec.readConfigVersion(in),
+                        in.flag("whether the order must be followed"));
             case RECOVERY_ANSWERED ->
-                    new Message.RecoveryAnswered(
-                            in.fixed("the digest of the recovery order"),
-                            in.flag("whether the order had to be followed"),
-                            in.text("a refusal", Message.RecoveryAnswered.MAX_REFUSAL_LENGTH));
+                new Message.RecoveryAnswered(
+                        in.fixed("the digest of the recovery order"),
+                        in.flag("whether the order had to be followed"),
+                        in.text("a refusal", Message.RecoveryAnswered.MAX_REFUSAL_LENGTH));
             default -> new Message.Unknown(kind);
         };
     }
@@ -247,11 +240,7 @@ final class MessageCodec {
         Ballot acceptedBallot = readBallot(in);
         View accepted = ViewCodec.read(in);
         return new Message.Promised(
-                round,
-                acceptedBallot,
-                accepted,
-                ViewCodec.readSecond(in, accepted),
-                ChangeCodec.VOTES.read(in));
+                round, acceptedBallot, accepted, ViewCodec.readSecond(in, accepted), ChangeCodec.VOTES.read(in));
     }
 
     private static Message.Ack readAck(WireReader in) throws WireException {
@@ -278,10 +267,7 @@ final class MessageCodec {
     }
 
     private static Round readRound(WireReader in) throws WireException {
-        return new Round(
-                in.fixed("a round's cluster id"),
-                in.number("a round's generation"),
-                readBallot(in));
+        return new Round(in.fixed("a round's cluster id"), in.number("a round's generation"), readBallot(in));
     }
 
     static void writeBallot(WireWriter out, Ballot ballot) {
@@ -297,10 +283,7 @@ final class MessageCodec {
         String text = in.text("a configuration", MAX_CONFIGURATION);
         if (text.length() > ClusterConfig.MAX_BYTES) {
             throw in.refusal(
-                    "a configuration has at most "
-                            + ClusterConfig.MAX_BYTES
-                            + " characters, not "
-                            + text.length());
+                    "a configuration has at most " + ClusterConfig.MAX_BYTES + " characters, not " + text.length());
         }
         return text;
     }

@@ -15,8 +15,8 @@ import java.util.function.Function;
 /** Writes and reads the persistent state as bytes. */
 final class PersistentStateCodec {
     /**
-     * Version of the format. Additions go to the end and keep the number. No release has written a
-     * lower one, so there is no reader for it.
+     * Version of the format. Additions go to the end and keep the number. No release has written a lower one, so there
+     * is no reader for it.
      */
     static final int VERSION = 7;
 
@@ -25,28 +25,24 @@ final class PersistentStateCodec {
 
     private static final String CONFIGURATIONS = "configurations of what is held";
 
-    private static final WireList<String> DATA =
-            new WireList<>(
-                    "data",
-                    MAX_NAMES,
-                    1,
-                    (out, datum) -> out.text(datum, ViewCodec.MAX_NAME_LENGTH),
-                    in -> in.text("a datum's name", ViewCodec.MAX_NAME_LENGTH));
+    private static final WireList<String> DATA = new WireList<>(
+            "data",
+            MAX_NAMES,
+            1,
+            (out, datum) -> out.text(datum, ViewCodec.MAX_NAME_LENGTH),
+            in -> in.text("a datum's name", ViewCodec.MAX_NAME_LENGTH));
 
-    private static final WireList<Map.Entry<String, ImmutableSortedSet<String>>> SYSTEMS =
-            new WireList<>(
-                    "systems",
-                    MAX_NAMES,
-                    2,
-                    (out, system) -> {
-                        out.text(system.getKey(), ViewCodec.MAX_NAME_LENGTH);
-                        DATA.write(out, system.getValue());
-                    },
-                    in ->
-                            Map.entry(
-                                    in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
-                                    ImmutableSortedSet.copyOf(
-                                            DATA.readSorted(in, Function.identity()))));
+    private static final WireList<Map.Entry<String, ImmutableSortedSet<String>>> SYSTEMS = new WireList<>(
+            "systems",
+            MAX_NAMES,
+            2,
+            (out, system) -> {
+                out.text(system.getKey(), ViewCodec.MAX_NAME_LENGTH);
+                DATA.write(out, system.getValue());
+            },
+            in -> Map.entry(
+                    in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
+                    ImmutableSortedSet.copyOf(DATA.readSorted(in, Function.identity()))));
 
     private PersistentStateCodec() {}
 
@@ -60,8 +56,7 @@ final class PersistentStateCodec {
         ViewCodec.writeSecond(out, persistentState.knownView(), persistentState.accepted());
         out.text(persistentState.configurationText(), MessageCodec.MAX_CONFIGURATION);
         out.text(persistentState.candidateText(), MessageCodec.MAX_CONFIGURATION);
-        writePossibleHoldings(
-                out, persistentState.possibleHoldings(), persistentState.configurationText());
+        writePossibleHoldings(out, persistentState.possibleHoldings(), persistentState.configurationText());
         out.flag(!persistentState.recovery().isNone());
         if (!persistentState.recovery().isNone()) {
             RecoveryCodec.write(out, persistentState.recovery());
@@ -80,9 +75,7 @@ final class PersistentStateCodec {
         String candidateText = MessageCodec.readConfigurationText(in);
         PossibleHoldings possibleHoldings = readPossibleHoldings(in, text);
         RecoveryOrder recovery =
-                in.flag("whether there is a recovery order")
-                        ? RecoveryCodec.read(in)
-                        : RecoveryOrder.NONE;
+                in.flag("whether there is a recovery order") ? RecoveryCodec.read(in) : RecoveryOrder.NONE;
         return new PersistentState(
                 identity,
                 incarnation,
@@ -97,12 +90,8 @@ final class PersistentStateCodec {
                 recovery);
     }
 
-    /**
-     * Writes an empty text for the configuration that the state already has, so that it is not
-     * written twice.
-     */
-    private static void writePossibleHoldings(
-            WireWriter out, PossibleHoldings possibleHoldings, String own) {
+    /** Writes an empty text for the configuration that the state already has, so that it is not written twice. */
+    private static void writePossibleHoldings(WireWriter out, PossibleHoldings possibleHoldings, String own) {
         out.flag(possibleHoldings.foreign());
         out.count(possibleHoldings.parts().size(), PossibleHoldings.MAX_PARTS, CONFIGURATIONS);
         for (PossibleHoldings.Part part : possibleHoldings.parts()) {
@@ -112,8 +101,7 @@ final class PersistentStateCodec {
         }
     }
 
-    private static PossibleHoldings readPossibleHoldings(WireReader in, String own)
-            throws WireException {
+    private static PossibleHoldings readPossibleHoldings(WireReader in, String own) throws WireException {
         boolean foreign = in.flag("whether there may be foreign data");
         int count = in.count(PossibleHoldings.MAX_PARTS, 2, CONFIGURATIONS);
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
@@ -122,10 +110,8 @@ final class PersistentStateCodec {
             if (text.equals(own) && !own.isEmpty()) {
                 throw in.refusal("the configuration in force must be written once");
             }
-            parts.add(
-                    new PossibleHoldings.Part(
-                            text.isEmpty() ? own : text,
-                            ImmutableSortedMap.copyOf(SYSTEMS.readSorted(in, Map.Entry::getKey))));
+            parts.add(new PossibleHoldings.Part(
+                    text.isEmpty() ? own : text, ImmutableSortedMap.copyOf(SYSTEMS.readSorted(in, Map.Entry::getKey))));
         }
         return new PossibleHoldings(foreign, parts.build());
     }

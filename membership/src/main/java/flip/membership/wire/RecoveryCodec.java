@@ -10,21 +10,15 @@ import java.util.function.Function;
 
 /** Writes and reads recovery orders and recovery histories as bytes. */
 public final class RecoveryCodec {
-    private static final WireList<Long> CLUSTER_IDS =
-            new WireList<>(
-                    "former clusters",
-                    RecoveryHistory.MAX_RECOVERIES,
-                    8,
-                    WireWriter::fixed,
-                    in -> in.fixed("the id of a former cluster"));
+    private static final WireList<Long> CLUSTER_IDS = new WireList<>(
+            "former clusters",
+            RecoveryHistory.MAX_RECOVERIES,
+            8,
+            WireWriter::fixed,
+            in -> in.fixed("the id of a former cluster"));
 
     private static final WireList<ServerId> IDS =
-            new WireList<>(
-                    "lost voters",
-                    View.MAX_SERVERS,
-                    2,
-                    WireWriter::id,
-                    in -> in.id("a lost voter"));
+            new WireList<>("lost voters", View.MAX_SERVERS, 2, WireWriter::id, in -> in.id("a lost voter"));
 
     private RecoveryCodec() {}
 
@@ -60,10 +54,7 @@ public final class RecoveryCodec {
 
     static RecoveryHistory readHistory(WireReader in) throws WireException {
         RecoveryHistory history =
-                new RecoveryHistory(
-                        CLUSTER_IDS.read(in),
-                        in.number("the base epoch of a recovery"),
-                        readIds(in));
+                new RecoveryHistory(CLUSTER_IDS.read(in), in.number("the base epoch of a recovery"), readIds(in));
         if (history.equals(RecoveryHistory.NONE)) {
             throw in.refusal("a history must name a former cluster or a vacant seat");
         }

@@ -1,9 +1,9 @@
 package flip.membership.wire;
 
 /**
- * Hash of 64 bits that is the same on every machine and in every version. It is FNV-1a with the
- * last mixing step of MurmurHash3, so every input bit affects every output bit. The hash tells
- * views apart. It does not protect against forgery; sealing does.
+ * Hash of 64 bits that is the same on every machine and in every version. It is FNV-1a with the last mixing step of
+ * MurmurHash3, so every input bit affects every output bit. The hash tells views apart. It does not protect against
+ * forgery; sealing does.
  */
 final class StableHash {
     private static final long OFFSET = 0xcbf29ce484222325L;

@@ -25,22 +25,16 @@ public final class ViewCodec {
     private static final int LEAVING = 3;
 
     /** The shortest has an id of one letter and two empty names. */
-    static final WireList<Exclusion> EXCLUSIONS =
-            new WireList<>(
-                    "exclusions",
-                    View.MAX_EXCLUSIONS,
-                    2 + 1 + 1,
-                    ViewCodec::writeExclusion,
-                    ViewCodec::readExclusion);
+    static final WireList<Exclusion> EXCLUSIONS = new WireList<>(
+            "exclusions", View.MAX_EXCLUSIONS, 2 + 1 + 1, ViewCodec::writeExclusion, ViewCodec::readExclusion);
 
     /** The shortest has an id of one letter, the marks, the identity and the incarnation. */
-    private static final WireList<Map.Entry<ServerId, ServerState>> SERVER_STATES =
-            new WireList<>(
-                    "server states",
-                    View.MAX_SERVERS,
-                    2 + 1 + 8 + 1,
-                    ViewCodec::writeServerState,
-                    in -> Map.entry(in.id("a server state's server"), readServerState(in)));
+    private static final WireList<Map.Entry<ServerId, ServerState>> SERVER_STATES = new WireList<>(
+            "server states",
+            View.MAX_SERVERS,
+            2 + 1 + 8 + 1,
+            ViewCodec::writeServerState,
+            in -> Map.entry(in.id("a server state's server"), readServerState(in)));
 
     private ViewCodec() {}
 
@@ -70,9 +64,8 @@ public final class ViewCodec {
         int voters = view.countVoters();
         int majority = voters / 2 + 1;
         if (view.isFormed() && (view.quorum() < majority || view.quorum() > voters)) {
-            throw in.refusal(
-                    "a view's quorum must be %d to %d, a majority of its voters, not %d"
-                            .formatted(majority, voters, view.quorum()));
+            throw in.refusal("a view's quorum must be %d to %d, a majority of its voters, not %d"
+                    .formatted(majority, voters, view.quorum()));
         }
         return view;
     }
@@ -83,8 +76,7 @@ public final class ViewCodec {
     }
 
     static ConfigVersion readConfigVersion(WireReader in) throws WireException {
-        return new ConfigVersion(
-                in.number("a configuration's version"), in.fixed("a configuration's digest"));
+        return new ConfigVersion(in.number("a configuration's version"), in.fixed("a configuration's digest"));
     }
 
     static void writeIncarnation(WireWriter out, Incarnation incarnation) {
@@ -105,8 +97,7 @@ public final class ViewCodec {
         int quorum = Ints.saturatedCast(in.number("a view's quorum"));
         ImmutableSortedMap<ServerId, ServerState> serverStates = readServerStates(in);
         boolean recovered = clusterId != 0 && serverStates.isEmpty();
-        RecoveryHistory recoveryHistory =
-                recovered ? RecoveryCodec.readHistory(in) : RecoveryHistory.NONE;
+        RecoveryHistory recoveryHistory = recovered ? RecoveryCodec.readHistory(in) : RecoveryHistory.NONE;
         return new View(
                 clusterId,
                 generation,
@@ -116,8 +107,7 @@ public final class ViewCodec {
                 quorum,
                 new ServerStates(recovered ? readServerStates(in) : serverStates),
                 ImmutableSortedSet.copyOf(EXCLUSIONS.readSorted(in, Function.identity())),
-                ImmutableSortedMap.copyOf(
-                        ConditionCodec.BY_SERVER.readSorted(in, Map.Entry::getKey)),
+                ImmutableSortedMap.copyOf(ConditionCodec.BY_SERVER.readSorted(in, Map.Entry::getKey)),
                 recoveryHistory);
     }
 
@@ -143,32 +133,28 @@ public final class ViewCodec {
 
     private static void writeServerState(WireWriter out, Map.Entry<ServerId, ServerState> entry) {
         ServerState serverState = entry.getValue();
-        int state =
-                switch (serverState.state()) {
-                    case UP -> serverState.leaving() ? LEAVING : 0;
-                    case DOWN -> 1;
-                    case OUT -> 2;
-                };
+        int state = switch (serverState.state()) {
+            case UP -> serverState.leaving() ? LEAVING : 0;
+            case DOWN -> 1;
+            case OUT -> 2;
+        };
         out.id(entry.getKey());
         out.octet(state | (serverState.voter() ? VOTER : 0));
         writeIncarnation(out, serverState.incarnation());
     }
 
-    private static ImmutableSortedMap<ServerId, ServerState> readServerStates(WireReader in)
-            throws WireException {
+    private static ImmutableSortedMap<ServerId, ServerState> readServerStates(WireReader in) throws WireException {
         return ImmutableSortedMap.copyOf(SERVER_STATES.readSorted(in, Map.Entry::getKey));
     }
 
     private static ServerState readServerState(WireReader in) throws WireException {
         int marks = in.choice(VOTER + STATE, "a server state's marks");
-        ServerState.State state =
-                switch (marks & STATE) {
-                    case 1 -> ServerState.State.DOWN;
-                    case 2 -> ServerState.State.OUT;
-                    default -> ServerState.State.UP;
-                };
-        return new ServerState(
-                readIncarnation(in), state, (marks & VOTER) != 0, (marks & STATE) == LEAVING);
+        ServerState.State state = switch (marks & STATE) {
+            case 1 -> ServerState.State.DOWN;
+            case 2 -> ServerState.State.OUT;
+            default -> ServerState.State.UP;
+        };
+        return new ServerState(readIncarnation(in), state, (marks & VOTER) != 0, (marks & STATE) == LEAVING);
     }
 
     static void writeExclusion(WireWriter out, Exclusion exclusion) {

@@ -6,23 +6,20 @@ import flip.membership.protocol.RecoveryOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Turns messages and persistent states into bytes, and back. The agent does the sealing and
- * framing.
+ * Turns messages and persistent states into bytes, and back. The agent does the sealing and framing.
  *
- * <p>Servers of different versions form one cluster, so each version reads what a later one writes.
- * It skips unknown marks and unknown kinds of messages. It also skips what follows the known fields
- * of a header, a body or a state. A view has exactly one encoding.
+ * <p>Servers of different versions form one cluster, so each version reads what a later one writes. It skips unknown
+ * marks and unknown kinds of messages. It also skips what follows the known fields of a header, a body or a state. A
+ * view has exactly one encoding.
  */
 public final class Wire {
     /**
-     * First byte of each message. Others are refused, so a new number needs all servers to restart
-     * at once. Additions keep the number.
+     * First byte of each message. Others are refused, so a new number needs all servers to restart at once. Additions
+     * keep the number.
      */
     public static final int VERSION = 6;
 
-    /**
-     * Longest message in bytes. It has room for two of the largest views, or for one configuration.
-     */
+    /** Longest message in bytes. It has room for two of the largest views, or for one configuration. */
     public static final int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 
     /** Longest persistent state in bytes, with all configurations that it may have. */
@@ -47,8 +44,7 @@ public final class Wire {
      * @throws WireException when the bytes are no message
      */
     public static Message decode(byte[] bytes) throws WireException {
-        return MessageCodec.readMessage(
-                begin(bytes, MAX_MESSAGE_BYTES, VERSION, Message.MAX_NUMBER));
+        return MessageCodec.readMessage(begin(bytes, MAX_MESSAGE_BYTES, VERSION, Message.MAX_NUMBER));
     }
 
     /** Encodes a persistent state. The agent adds a checksum. */
@@ -66,13 +62,12 @@ public final class Wire {
      */
     public static PersistentState decodeState(byte[] bytes) throws WireException {
         // The server's own numbers may be above the highest one that a message can carry.
-        return PersistentStateCodec.read(
-                begin(bytes, MAX_STATE_BYTES, PersistentStateCodec.VERSION, Long.MAX_VALUE));
+        return PersistentStateCodec.read(begin(bytes, MAX_STATE_BYTES, PersistentStateCodec.VERSION, Long.MAX_VALUE));
     }
 
     /**
-     * Returns whether the bytes begin like a persistent state of an unknown format. If their
-     * checksum is right, another version of flip can read them.
+     * Returns whether the bytes begin like a persistent state of an unknown format. If their checksum is right, another
+     * version of flip can read them.
      */
     public static boolean isStateOfOtherVersion(byte[] bytes) {
         return bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) != PersistentStateCodec.VERSION;
@@ -91,20 +86,18 @@ public final class Wire {
         return StableHash.of(bytes, bytes.length);
     }
 
-    private static WireReader begin(byte[] bytes, int longest, int version, long highest)
-            throws WireException {
+    private static WireReader begin(byte[] bytes, int longest, int version, long highest) throws WireException {
         WireReader in = new WireReader(bytes, highest);
         if (bytes.length > longest) {
             throw in.refusal("a message has at most " + longest + " bytes, not " + bytes.length);
         }
         int found = in.octet("the version");
         if (found != version) {
-            throw new WireException(
-                    "the version of the format must be "
-                            + version
-                            + ", not "
-                            + found
-                            + ", at byte 0: this server runs an older or a newer flip");
+            throw new WireException("the version of the format must be "
+                    + version
+                    + ", not "
+                    + found
+                    + ", at byte 0: this server runs an older or a newer flip");
         }
         return in;
     }

@@ -16,8 +16,7 @@ import java.util.function.Function;
  * @param writer writes one element
  * @param reader reads one element
  */
-record WireList<T>(
-        String what, int most, int each, BiConsumer<WireWriter, T> writer, Reader<T> reader) {
+record WireList<T>(String what, int most, int each, BiConsumer<WireWriter, T> writer, Reader<T> reader) {
     interface Reader<T> {
         T read(WireReader in) throws WireException;
     }
@@ -37,8 +36,7 @@ record WireList<T>(
     }
 
     /** Reads a list that is sorted by a key, and has each key once. */
-    <K extends Comparable<K>> ImmutableList<T> readSorted(WireReader in, Function<T, K> key)
-            throws WireException {
+    <K extends Comparable<K>> ImmutableList<T> readSorted(WireReader in, Function<T, K> key) throws WireException {
         ImmutableList<T> list = read(in);
         if (!Comparators.isInStrictOrder(list, Comparator.comparing(key))) {
             throw in.refusal(what + " must be sorted, each there once");

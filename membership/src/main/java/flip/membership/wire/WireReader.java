@@ -7,16 +7,15 @@ import flip.membership.protocol.ServerId;
 import java.time.Duration;
 
 /**
- * Reads values from bytes that anybody may have sent. Every length is compared with the remaining
- * bytes before memory is allocated. Each value is accepted in one encoding only.
+ * Reads values from bytes that anybody may have sent. Every length is compared with the remaining bytes before memory
+ * is allocated. Each value is accepted in one encoding only.
  */
 public final class WireReader {
     /** Most bytes of a number: 64 bits in groups of seven. */
     static final int MAX_NUMBER_LENGTH = 10;
 
     /**
-     * Longest duration that is accepted. It is far above every configured duration, and far below
-     * the end of moments.
+     * Longest duration that is accepted. It is far above every configured duration, and far below the end of moments.
      */
     static final Duration MAX_DURATION = Duration.ofDays(365);
 
@@ -42,8 +41,8 @@ public final class WireReader {
     }
 
     /**
-     * Begins a part that was written with its length. A later version may have written more than
-     * this one reads; the rest is skipped.
+     * Begins a part that was written with its length. A later version may have written more than this one reads; the
+     * rest is skipped.
      */
     WireReader part(String what) throws WireException {
         int start = at;
@@ -97,9 +96,7 @@ public final class WireReader {
         int start = at;
         long value = bits(what);
         if (value < 0 || value > highest) {
-            throw refusal(
-                    start,
-                    what + " must be 0 to " + highest + ", not " + Long.toUnsignedString(value));
+            throw refusal(start, what + " must be 0 to " + highest + ", not " + Long.toUnsignedString(value));
         }
         return value;
     }

@@ -7,10 +7,7 @@ import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import java.util.Arrays;
 
-/**
- * Writes values into a growing array of bytes. The values come from this process, so a wrong one is
- * a bug.
- */
+/** Writes values into a growing array of bytes. The values come from this process, so a wrong one is a bug. */
 public final class WireWriter {
     private byte[] bytes = new byte[256];
     private int size;
@@ -40,9 +37,7 @@ public final class WireWriter {
         }
     }
 
-    /**
-     * Writes one byte for each seven bits, the lowest first, for numbers that are usually small.
-     */
+    /** Writes one byte for each seven bits, the lowest first, for numbers that are usually small. */
     public void number(long value) {
         room(WireReader.MAX_NUMBER_LENGTH);
         long rest = value;
@@ -60,8 +55,7 @@ public final class WireWriter {
 
     void duration(Duration value) {
         if (value.isNegative()) {
-            throw new IllegalArgumentException(
-                    "a duration in a message must not be negative, unlike " + value);
+            throw new IllegalArgumentException("a duration in a message must not be negative, unlike " + value);
         }
         number(value.toNanos());
     }
@@ -77,8 +71,7 @@ public final class WireWriter {
     /** Writes the number of elements that follow. */
     public void count(int value, int most, String what) {
         if (value < 0 || value > most) {
-            throw new IllegalArgumentException(
-                    "a message has at most " + most + " " + what + ", not " + value);
+            throw new IllegalArgumentException("a message has at most " + most + " " + what + ", not " + value);
         }
         number(value);
     }

@@ -36,57 +36,39 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/**
- * Random messages and persistent states with any values that their types allow, made from a seed.
- */
+/** Random messages and persistent states with any values that their types allow, made from a seed. */
 final class RandomMessages {
     private static final String LETTERS = "abcxyz019-._~é€漢";
 
     private static final long MAX_NANOS = WireReader.MAX_DURATION.toNanos();
 
     private final SplittableRandom random;
-    private final List<Supplier<Message.Body>> bodies =
-            List.of(
-                    Message.Ping::new,
-                    this::ack,
-                    () -> new Message.Relay(id(), new Message(header(), probe())),
-                    () -> new Message.Prepare(round(), list(5, this::change)),
-                    this::promised,
-                    () -> new Message.Accept(round(), view()),
-                    () -> new Message.Accepted(round()),
-                    () -> new Message.Refused(round(), ballot()),
-                    () -> new Message.Chosen(view()),
-                    Message.ViewWanted::new,
-                    () ->
-                            new Message.ConfigurationWanted(
-                                    new ConfigVersion(number(), random().nextLong())),
-                    () ->
-                            new Message.ConfigurationOffered(
-                                    new ConfigVersion(number(), number()), text(40)),
-                    () ->
-                            new Message.ExclusionRequest(
-                                    number(), list(5, this::exclusion), conditions()),
-                    () ->
-                            new Message.RecoveryAsked(
-                                    recovery(),
-                                    new ConfigVersion(number(), random().nextLong()),
-                                    random().nextBoolean()),
-                    () ->
-                            new Message.RecoveryAnswered(
-                                    random().nextLong(), random().nextBoolean(), text(40)),
-                    Message.LastWill::new,
-                    () -> new Message.Contacts(text(40)),
-                    () -> new Message.ValidationRequest(random().nextLong(), "{}"),
-                    () -> new Message.ValidationResult(random().nextLong(), "no"),
-                    () ->
-                            new Message.LinkReport(
-                                    random().nextLong(),
-                                    random().nextBoolean(),
-                                    random().nextBoolean(),
-                                    random().nextBoolean()),
-                    () -> new Message.KeysWanted(random().nextLong()),
-                    () -> new Message.KeysOffered(random().nextLong(), ImmutableList.of(text(40))),
-                    () -> new Message.Unknown(100 + random().nextInt(100)));
+    private final List<Supplier<Message.Body>> bodies = List.of(
+            Message.Ping::new,
+            this::ack,
+            () -> new Message.Relay(id(), new Message(header(), probe())),
+            () -> new Message.Prepare(round(), list(5, this::change)),
+            this::promised,
+            () -> new Message.Accept(round(), view()),
+            () -> new Message.Accepted(round()),
+            () -> new Message.Refused(round(), ballot()),
+            () -> new Message.Chosen(view()),
+            Message.ViewWanted::new,
+            () -> new Message.ConfigurationWanted(new ConfigVersion(number(), random().nextLong())),
+            () -> new Message.ConfigurationOffered(new ConfigVersion(number(), number()), text(40)),
+            () -> new Message.ExclusionRequest(number(), list(5, this::exclusion), conditions()),
+            () -> new Message.RecoveryAsked(
+                    recovery(), new ConfigVersion(number(), random().nextLong()), random().nextBoolean()),
+            () -> new Message.RecoveryAnswered(random().nextLong(), random().nextBoolean(), text(40)),
+            Message.LastWill::new,
+            () -> new Message.Contacts(text(40)),
+            () -> new Message.ValidationRequest(random().nextLong(), "{}"),
+            () -> new Message.ValidationResult(random().nextLong(), "no"),
+            () -> new Message.LinkReport(
+                    random().nextLong(), random().nextBoolean(), random().nextBoolean(), random().nextBoolean()),
+            () -> new Message.KeysWanted(random().nextLong()),
+            () -> new Message.KeysOffered(random().nextLong(), ImmutableList.of(text(40))),
+            () -> new Message.Unknown(100 + random().nextInt(100)));
 
     RandomMessages(long seed) {
         random = new SplittableRandom(seed);
@@ -150,14 +132,9 @@ final class RandomMessages {
     }
 
     private PossibleHoldings.Part part() {
-        ImmutableSortedMap.Builder<String, ImmutableSortedSet<String>> systems =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<String, ImmutableSortedSet<String>> systems = ImmutableSortedMap.naturalOrder();
         ImmutableSortedSet.copyOf(list(3, () -> text(12)))
-                .forEach(
-                        system ->
-                                systems.put(
-                                        system,
-                                        ImmutableSortedSet.copyOf(list(3, () -> text(12)))));
+                .forEach(system -> systems.put(system, ImmutableSortedSet.copyOf(list(3, () -> text(12)))));
         return new PossibleHoldings.Part("{" + text(60), systems.buildOrThrow());
     }
 
@@ -165,12 +142,9 @@ final class RandomMessages {
         if (random.nextInt(8) == 0) {
             return View.NONE;
         }
-        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates = ImmutableSortedMap.naturalOrder();
         int voters = 1;
-        serverStates.put(
-                new ServerId("voter"),
-                new ServerState(new Incarnation(1, 0), ServerState.State.OUT, true));
+        serverStates.put(new ServerId("voter"), new ServerState(new Incarnation(1, 0), ServerState.State.OUT, true));
         for (ServerId id : ImmutableSortedSet.copyOf(list(6, this::id))) {
             ServerState serverState = serverState();
             serverStates.put(id, serverState);
@@ -192,11 +166,7 @@ final class RandomMessages {
     private Message.Body promised() {
         View accepted = view();
         return new Message.Promised(
-                round(),
-                ballot(),
-                accepted,
-                random.nextBoolean() ? accepted : view(),
-                list(5, this::vote));
+                round(), ballot(), accepted, random.nextBoolean() ? accepted : view(), list(5, this::vote));
     }
 
     private Message.Body probe() {
@@ -206,9 +176,7 @@ final class RandomMessages {
     private Message.Body ack() {
         return new Message.Ack(
                 random.nextLong(),
-                random.nextBoolean()
-                        ? LeaseGrant.NONE
-                        : new LeaseGrant(number(), number(), duration()));
+                random.nextBoolean() ? LeaseGrant.NONE : new LeaseGrant(number(), number(), duration()));
     }
 
     private Header header() {
@@ -236,8 +204,7 @@ final class RandomMessages {
     }
 
     private ServerState serverState() {
-        return new ServerState(
-                incarnation(), oneOf(ServerState.State.values()), random.nextBoolean());
+        return new ServerState(incarnation(), oneOf(ServerState.State.values()), random.nextBoolean());
     }
 
     private Incarnation incarnation() {
@@ -247,18 +214,14 @@ final class RandomMessages {
     private Change change() {
         return switch (random.nextInt(8)) {
             case 0 ->
-                    random.nextBoolean()
-                            ? new Change.Down(id(), incarnation())
-                            : new Change.Leaving(id(), incarnation());
+                random.nextBoolean() ? new Change.Down(id(), incarnation()) : new Change.Leaving(id(), incarnation());
             case 1 -> new Change.Up(id(), incarnation());
             case 2 -> new Change.Out(id(), incarnation());
             case 3 -> new Change.Admit(id(), random.nextLong(), random.nextLong());
             case 4 -> new Change.Configure(new ConfigVersion(number(), random.nextLong()));
             case 5 -> new Change.Exclude(exclusion());
             case 6 ->
-                    random.nextBoolean()
-                            ? new Change.Include(exclusion())
-                            : new Change.SetConditions(id(), conditions());
+                random.nextBoolean() ? new Change.Include(exclusion()) : new Change.SetConditions(id(), conditions());
             default -> new Change.Form(new ConfigVersion(number(), random.nextLong()));
         };
     }
@@ -283,10 +246,7 @@ final class RandomMessages {
         return random.nextInt(4) == 0 ? Ballot.ZERO : new Ballot(number(), id().value());
     }
 
-    /**
-     * Picks an id. There are few different ones, so that equal ones meet, and now and then a long
-     * one.
-     */
+    /** Picks an id. There are few different ones, so that equal ones meet, and now and then a long one. */
     private ServerId id() {
         return switch (random.nextInt(8)) {
             case 0 -> new ServerId("a" + text(19));
@@ -342,16 +302,9 @@ final class RandomMessages {
                                 text(200),
                                 random.nextBoolean(),
                                 random.nextInt(HealthCondition.MAX_PENALTY + 1),
-                                List.of(ServiceRole.values())
-                                        .get(random.nextInt(ServiceRole.values().length)))),
+                                List.of(ServiceRole.values()).get(random.nextInt(ServiceRole.values().length)))),
                 ImmutableSortedSet.copyOf(list(3, () -> text(9))),
-                ImmutableSortedSet.copyOf(
-                        list(
-                                3,
-                                () ->
-                                        new Fence(
-                                                text(9),
-                                                id(),
-                                                new Incarnation(random.nextLong(), number())))));
+                ImmutableSortedSet.copyOf(list(
+                        3, () -> new Fence(text(9), id(), new Incarnation(random.nextLong(), number())))));
     }
 }

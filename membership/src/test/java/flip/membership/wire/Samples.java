@@ -37,8 +37,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Fixed samples: one message of each kind. They are the meaning of the bytes in the folder
- * compatibility, so their values stay.
+ * Fixed samples: one message of each kind. They are the meaning of the bytes in the folder compatibility, so their
+ * values stay.
  */
 public final class Samples {
     public static final ServerId FLIP = new ServerId("flip");
@@ -107,12 +107,8 @@ public final class Samples {
                 2,
                 ImmutableSortedMap.of(
                         FLIP, new ServerState(new Incarnation(11, 3), ServerState.State.UP, true),
-                        FLIP1,
-                                new ServerState(
-                                        new Incarnation(12, 4), ServerState.State.DOWN, true),
-                        FLIP2,
-                                new ServerState(
-                                        new Incarnation(0, 0), ServerState.State.OUT, false)),
+                        FLIP1, new ServerState(new Incarnation(12, 4), ServerState.State.DOWN, true),
+                        FLIP2, new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false)),
                 ImmutableSortedSet.of(new Exclusion(FLIP, "ip", "192.168.0.1")));
     }
 
@@ -133,22 +129,12 @@ public final class Samples {
                 new ConfigVersion(0, 0x7fffffffffffffffL),
                 Duration.ofMillis(1875),
                 1,
-                new ServerStates(
-                        ImmutableSortedMap.of(
-                                FLIP,
-                                        new ServerState(
-                                                new Incarnation(11, 0),
-                                                ServerState.State.OUT,
-                                                true),
-                                FLIP1,
-                                        new ServerState(
-                                                new Incarnation(0, 0),
-                                                ServerState.State.OUT,
-                                                false))),
+                new ServerStates(ImmutableSortedMap.of(
+                        FLIP, new ServerState(new Incarnation(11, 0), ServerState.State.OUT, true),
+                        FLIP1, new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false))),
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
-                new RecoveryHistory(
-                        ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)));
+                new RecoveryHistory(ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)));
     }
 
     /** State of a server that follows a recovery order. */
@@ -184,13 +170,9 @@ public final class Samples {
                                 new PossibleHoldings.Part(
                                         "{\"servers\":{}}",
                                         ImmutableSortedMap.of(
-                                                "ip",
-                                                ImmutableSortedSet.of(
-                                                        "192.168.0.1", "192.168.0.2"))),
+                                                "ip", ImmutableSortedSet.of("192.168.0.1", "192.168.0.2"))),
                                 new PossibleHoldings.Part(
-                                        "{}",
-                                        ImmutableSortedMap.of(
-                                                "job", ImmutableSortedSet.of("backup"))))),
+                                        "{}", ImmutableSortedMap.of("job", ImmutableSortedSet.of("backup"))))),
                 RecoveryOrder.NONE);
     }
 
@@ -202,14 +184,10 @@ public final class Samples {
         Message ack = new Message(header(), new Message.Ack(5, LeaseGrant.NONE));
         all.put("relay-of-an-ack", new Message(header(), new Message.Relay(FLIP2, ack)));
         all.put("ping-with-all-marks", new Message(markedHeader(), new Message.Ping()));
-        all.put(
-                "chosen-with-conditions",
-                new Message(header(), new Message.Chosen(viewWithConditions())));
+        all.put("chosen-with-conditions", new Message(header(), new Message.Chosen(viewWithConditions())));
         all.put("promised-with-all-reasons", new Message(header(), promisedWithAllReasons()));
         for (Header.Problem problem : Header.Problem.values()) {
-            all.put(
-                    "ping-with-" + problem,
-                    new Message(header(ImmutableSet.of(problem)), new Message.Ping()));
+            all.put("ping-with-" + problem, new Message(header(ImmutableSet.of(problem)), new Message.Ping()));
         }
         return all.buildOrThrow();
     }
@@ -231,25 +209,20 @@ public final class Samples {
                 ImmutableSet.of(Header.Problem.DETOUR, Header.Problem.OUTDATED_SETTINGS),
                 Duration.ofMillis(12),
                 new ReleaseProgress(
-                        9,
-                        ImmutableRangeSet.unionOf(
-                                List.of(Range.closedOpen(1, 3), Range.closedOpen(200, 201)))),
+                        9, ImmutableRangeSet.unionOf(List.of(Range.closedOpen(1, 3), Range.closedOpen(200, 201)))),
                 new OverdueGroups(10, ImmutableList.of(0, 300)));
     }
 
     private static View viewWithConditions() {
-        ServerConditions conditions =
-                new ServerConditions(
-                        ImmutableSortedMap.of(
-                                "a",
-                                        new HealthCondition(
-                                                Fitness.FIT, "", false, 0, ServiceRole.PRIMARY),
-                                "b", new HealthCondition(Fitness.WAITING, "b", false),
-                                "c", new HealthCondition(Fitness.FALLING, "c", false),
-                                "d", new HealthCondition(Fitness.RISING, "d", true),
-                                "e", new HealthCondition(Fitness.UNFIT, "é", false)),
-                        ImmutableSortedSet.of(),
-                        ImmutableSortedSet.of());
+        ServerConditions conditions = new ServerConditions(
+                ImmutableSortedMap.of(
+                        "a", new HealthCondition(Fitness.FIT, "", false, 0, ServiceRole.PRIMARY),
+                        "b", new HealthCondition(Fitness.WAITING, "b", false),
+                        "c", new HealthCondition(Fitness.FALLING, "c", false),
+                        "d", new HealthCondition(Fitness.RISING, "d", true),
+                        "e", new HealthCondition(Fitness.UNFIT, "é", false)),
+                ImmutableSortedSet.of(),
+                ImmutableSortedSet.of());
         return new View(
                 1,
                 2,
@@ -257,36 +230,25 @@ public final class Samples {
                 new ConfigVersion(4, 5),
                 Duration.ofMillis(6),
                 2,
-                new ServerStates(
-                        ImmutableSortedMap.of(
-                                FLIP,
-                                        new ServerState(
-                                                new Incarnation(11, 3),
-                                                ServerState.State.UP,
-                                                true,
-                                                true),
-                                FLIP1,
-                                        new ServerState(
-                                                new Incarnation(12, 4),
-                                                ServerState.State.UP,
-                                                true))),
+                new ServerStates(ImmutableSortedMap.of(
+                        FLIP, new ServerState(new Incarnation(11, 3), ServerState.State.UP, true, true),
+                        FLIP1, new ServerState(new Incarnation(12, 4), ServerState.State.UP, true))),
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(FLIP, conditions(), FLIP1, conditions),
                 View.NONE.recoveryHistory());
     }
 
     private static Message.Promised promisedWithAllReasons() {
-        ImmutableList<Vote> votes =
-                Stream.of(
-                                Vote.Reason.STARTED,
-                                Vote.Reason.NOT_REACHED,
-                                Vote.Reason.NOT_FITTING,
-                                Vote.Reason.SELF,
-                                Vote.Reason.CONFIGURATION,
-                                Vote.Reason.FORMING,
-                                Vote.Reason.NOT_ASKED)
-                        .map(Vote.Opposed::new)
-                        .collect(ImmutableList.toImmutableList());
+        ImmutableList<Vote> votes = Stream.of(
+                        Vote.Reason.STARTED,
+                        Vote.Reason.NOT_REACHED,
+                        Vote.Reason.NOT_FITTING,
+                        Vote.Reason.SELF,
+                        Vote.Reason.CONFIGURATION,
+                        Vote.Reason.FORMING,
+                        Vote.Reason.NOT_ASKED)
+                .map(Vote.Opposed::new)
+                .collect(ImmutableList.toImmutableList());
         return new Message.Promised(ROUND, ROUND.ballot(), view(), view(), votes);
     }
 
@@ -294,9 +256,7 @@ public final class Samples {
         Exclusion exclusion = new Exclusion(FLIP, "ip", "192.168.0.1");
         return ImmutableMap.<String, Message.Body>builder()
                 .put("ping", new Message.Ping())
-                .put(
-                        "ack",
-                        new Message.Ack(1L << 60, new LeaseGrant(1, 3, Duration.ofMillis(1500))))
+                .put("ack", new Message.Ack(1L << 60, new LeaseGrant(1, 3, Duration.ofMillis(1500))))
                 .put("ack-without-grant", new Message.Ack(1L << 60, LeaseGrant.NONE))
                 .put(
                         "prepare",
@@ -322,27 +282,18 @@ public final class Samples {
                                 View.NONE,
                                 ImmutableList.of(
                                         new Vote.Agreed(),
-                                        new Vote.NotYet(
-                                                Duration.ofMillis(300), Vote.Reason.GRANTED),
+                                        new Vote.NotYet(Duration.ofMillis(300), Vote.Reason.GRANTED),
                                         new Vote.Opposed(Vote.Reason.REACHED))))
                 .put("accept", new Message.Accept(ROUND, view()))
                 .put("accepted", new Message.Accepted(ROUND))
                 .put("refused", new Message.Refused(ROUND, new Ballot(9, "flip2")))
                 .put("chosen", new Message.Chosen(view()))
                 .put("view-wanted", new Message.ViewWanted())
-                .put(
-                        "configuration-wanted",
-                        new Message.ConfigurationWanted(new ConfigVersion(2, 3)))
-                .put(
-                        "configuration-offered",
-                        new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
-                .put(
-                        "excluding",
-                        new Message.ExclusionRequest(3, ImmutableList.of(exclusion), conditions()))
+                .put("configuration-wanted", new Message.ConfigurationWanted(new ConfigVersion(2, 3)))
+                .put("configuration-offered", new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
+                .put("excluding", new Message.ExclusionRequest(3, ImmutableList.of(exclusion), conditions()))
                 .put("chosen-recovered", new Message.Chosen(recovered()))
-                .put(
-                        "recovery-asked",
-                        new Message.RecoveryAsked(recovery(), new ConfigVersion(2, 3), true))
+                .put("recovery-asked", new Message.RecoveryAsked(recovery(), new ConfigVersion(2, 3), true))
                 .put("recovery-answered", new Message.RecoveryAnswered(9, false, "no"))
                 .put("will", new Message.LastWill())
                 .put("contacts", new Message.Contacts("10.0.0.9,020000000009"))
@@ -357,9 +308,7 @@ public final class Samples {
 
     private static ServerConditions conditions() {
         return new ServerConditions(
-                ImmutableSortedMap.of(
-                        "ip",
-                        new HealthCondition(Fitness.AVOIDED, "no", true, 300, ServiceRole.STANDBY)),
+                ImmutableSortedMap.of("ip", new HealthCondition(Fitness.AVOIDED, "no", true, 300, ServiceRole.STANDBY)),
                 ImmutableSortedSet.of("web"),
                 ImmutableSortedSet.of(new Fence("ip", FLIP, new Incarnation(11, 2))));
     }

@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Holds the wire format against the bytes of each release. See compatibility/README.md. */
 class WireCompatibilityTest {
-    private static final Path RELEASES =
-            Path.of(System.getProperty("flip.repository", ".."), "compatibility");
+    private static final Path RELEASES = Path.of(System.getProperty("flip.repository", ".."), "compatibility");
     private static final String FILE = "wire.properties";
     private static final byte RELAY = 2;
 
@@ -50,10 +49,8 @@ class WireCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("frozen")
-    void aSampleHasItsMeaningAndIsStillWritten(Map.Entry<String, String> sample)
-            throws WireException {
-        Object meaning =
-                requireNonNull(meanings().get(sample.getKey()), "this sample has lost its meaning");
+    void aSampleHasItsMeaningAndIsStillWritten(Map.Entry<String, String> sample) throws WireException {
+        Object meaning = requireNonNull(meanings().get(sample.getKey()), "this sample has lost its meaning");
         byte[] frozen = HexFormat.of().parseHex(sample.getValue());
 
         if (meaning instanceof Message message) {
@@ -76,17 +73,14 @@ class WireCompatibilityTest {
         missing.forEach((name, meaning) -> lines.append(name + " = " + hex(meaning) + "\n"));
 
         assertThat(missing)
-                .withFailMessage(
-                        "Add these lines to %s in the folder of the coming release:%n%s",
-                        FILE, lines)
+                .withFailMessage("Add these lines to %s in the folder of the coming release:%n%s", FILE, lines)
                 .isEmpty();
     }
 
     @Test
     void eachKindAndEachConstantIsInASample() throws ReflectiveOperationException {
         Set<Object> possible = new HashSet<>();
-        Set<Object> sampled =
-                new HashSet<>(Set.of(Vote.Reason.UNKNOWN, Message.Unknown.class)); // Only read.
+        Set<Object> sampled = new HashSet<>(Set.of(Vote.Reason.UNKNOWN, Message.Unknown.class)); // Only read.
 
         visit(meanings().values(), possible, sampled);
 

@@ -27,9 +27,8 @@ class WireFormatTest {
 
         assertThatThrownBy(() -> Wire.decode(bytes))
                 .isInstanceOf(WireException.class)
-                .hasMessage(
-                        "the version of the format must be 6, not 3, at byte 0: "
-                                + "this server runs an older or a newer flip");
+                .hasMessage("the version of the format must be 6, not 3, at byte 0: "
+                        + "this server runs an older or a newer flip");
     }
 
     @Test
@@ -42,9 +41,8 @@ class WireFormatTest {
 
         assertThat(Wire.isStateOfOtherVersion(bytes)).isTrue();
         assertThatThrownBy(() -> Wire.decodeState(bytes))
-                .hasMessage(
-                        "the version of the format must be 7, not 8, at byte 0: "
-                                + "this server runs an older or a newer flip");
+                .hasMessage("the version of the format must be 7, not 8, at byte 0: "
+                        + "this server runs an older or a newer flip");
     }
 
     @Test
@@ -53,8 +51,7 @@ class WireFormatTest {
         String text = new String(bytes, ISO_8859_1);
         bytes[text.lastIndexOf("192.168.0.2") + 10] = '1';
 
-        assertThatThrownBy(() -> Wire.decodeState(bytes))
-                .hasMessageContaining("data must be sorted, each there once");
+        assertThatThrownBy(() -> Wire.decodeState(bytes)).hasMessageContaining("data must be sorted, each there once");
     }
 
     @Test
@@ -62,8 +59,7 @@ class WireFormatTest {
         byte[] bytes = Arrays.copyOf(ping(), ping().length + 3);
         bytes[1] = 99;
 
-        assertThat(Wire.decode(bytes))
-                .isEqualTo(new Message(Samples.header(), new Message.Unknown(99)));
+        assertThat(Wire.decode(bytes)).isEqualTo(new Message(Samples.header(), new Message.Unknown(99)));
     }
 
     @Test
@@ -71,29 +67,24 @@ class WireFormatTest {
         for (Message message : Samples.messages().values()) {
             byte[] bytes = Wire.encode(message);
             int headerEnd = 3 + bytes[2];
-            byte[] more =
-                    Bytes.concat(
-                            Arrays.copyOf(bytes, headerEnd),
-                            new byte[] {1, 2, 3},
-                            Arrays.copyOfRange(bytes, headerEnd, bytes.length),
-                            new byte[] {4, 5});
+            byte[] more = Bytes.concat(
+                    Arrays.copyOf(bytes, headerEnd),
+                    new byte[] {1, 2, 3},
+                    Arrays.copyOfRange(bytes, headerEnd, bytes.length),
+                    new byte[] {4, 5});
             more[2] = (byte) (more[2] + 3);
 
             assertThat(Wire.decode(more)).isEqualTo(message);
         }
         byte[] state = Wire.encodeState(Samples.persistentState());
-        assertThat(Wire.decodeState(Arrays.copyOf(state, state.length + 3)))
-                .isEqualTo(Samples.persistentState());
+        assertThat(Wire.decodeState(Arrays.copyOf(state, state.length + 3))).isEqualTo(Samples.persistentState());
     }
 
     @Test
     void aMarkOfALaterVersionIsSkipped() throws WireException {
         byte[] bytes = ping();
         byte[] more =
-                Bytes.concat(
-                        Arrays.copyOf(bytes, 4),
-                        new byte[] {0x40},
-                        Arrays.copyOfRange(bytes, 4, bytes.length));
+                Bytes.concat(Arrays.copyOf(bytes, 4), new byte[] {0x40}, Arrays.copyOfRange(bytes, 4, bytes.length));
         more[2]++;
         more[3] |= (byte) 0x80;
 
@@ -105,8 +96,7 @@ class WireFormatTest {
         byte[] bytes = ping();
         bytes[2]++;
 
-        assertThatThrownBy(() -> Wire.decode(bytes))
-                .hasMessage("a header has at most 54 bytes, not 55, at byte 2");
+        assertThatThrownBy(() -> Wire.decode(bytes)).hasMessage("a header has at most 54 bytes, not 55, at byte 2");
     }
 
     @Test
@@ -135,16 +125,14 @@ class WireFormatTest {
         Arrays.fill(bytes, (byte) 0xff);
         bytes[9] = 2;
 
-        assertThatThrownBy(() -> reader(bytes).number("the epoch"))
-                .hasMessage("the epoch must fit 64 bits, at byte 0");
+        assertThatThrownBy(() -> reader(bytes).number("the epoch")).hasMessage("the epoch must fit 64 bits, at byte 0");
     }
 
     @Test
     void textThatIsNoUtf8IsRefused() {
         byte[] overlong = {2, (byte) 0xc0, (byte) 0x80};
 
-        assertThatThrownBy(() -> reader(overlong).text("a name", 9))
-                .hasMessage("a name must be UTF-8, at byte 1");
+        assertThatThrownBy(() -> reader(overlong).text("a name", 9)).hasMessage("a name must be UTF-8, at byte 1");
     }
 
     @Test
@@ -174,15 +162,14 @@ class WireFormatTest {
                         "NOT_ASKED");
 
         for (Vote.Reason reason : Vote.Reason.values()) {
-            Message message =
-                    new Message(
-                            Samples.header(),
-                            new Message.Promised(
-                                    Samples.ROUND,
-                                    Ballot.ZERO,
-                                    View.NONE,
-                                    View.NONE,
-                                    ImmutableList.of(new Vote.Opposed(reason))));
+            Message message = new Message(
+                    Samples.header(),
+                    new Message.Promised(
+                            Samples.ROUND,
+                            Ballot.ZERO,
+                            View.NONE,
+                            View.NONE,
+                            ImmutableList.of(new Vote.Opposed(reason))));
 
             assertThat(Wire.decode(Wire.encode(message))).isEqualTo(message);
         }
@@ -192,22 +179,18 @@ class WireFormatTest {
     void aRoundWithTooManyChangesIsRefused() {
         Round round = Samples.ROUND;
         Change change = new Change.Form(new ConfigVersion(1, 1));
-        ImmutableList<Change> most =
-                ImmutableList.copyOf(Collections.nCopies(Message.Prepare.MAX_CHANGES, change));
+        ImmutableList<Change> most = ImmutableList.copyOf(Collections.nCopies(Message.Prepare.MAX_CHANGES, change));
         ImmutableList<Change> more =
                 ImmutableList.<Change>builder().addAll(most).add(change).build();
 
         assertThat(new Message.Prepare(round, most).changes()).hasSize(64);
-        assertThatThrownBy(() -> new Message.Prepare(round, more))
-                .hasMessage("a round has at most 64 changes, not 65");
+        assertThatThrownBy(() -> new Message.Prepare(round, more)).hasMessage("a round has at most 64 changes, not 65");
     }
 
     @Test
     void aTextThatIsNoUnicodeIsNotEncoded() {
         Message message =
-                new Message(
-                        Samples.header(),
-                        new Message.ConfigurationOffered(new ConfigVersion(1, 2), "\ud800"));
+                new Message(Samples.header(), new Message.ConfigurationOffered(new ConfigVersion(1, 2), "\ud800"));
 
         assertThatThrownBy(() -> Wire.encode(message))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -224,10 +207,8 @@ class WireFormatTest {
 
         assertThat(reader.number("the epoch")).isEqualTo(1L << 62);
         assertThatThrownBy(() -> reader.number("the epoch"))
-                .hasMessage(
-                        "the epoch must be 0 to 4611686018427387904, not 4611686018427387905, at byte 9");
-        assertThatThrownBy(() -> reader.number("the epoch"))
-                .hasMessageContaining("not 18446744073709551615");
+                .hasMessage("the epoch must be 0 to 4611686018427387904, not 4611686018427387905, at byte 9");
+        assertThatThrownBy(() -> reader.number("the epoch")).hasMessageContaining("not 18446744073709551615");
     }
 
     @Test
@@ -250,9 +231,7 @@ class WireFormatTest {
 
             assertThatThrownBy(() -> Wire.decode(chosen(view)))
                     .isInstanceOf(WireException.class)
-                    .hasMessageContaining(
-                            "a view's quorum must be 2 to 2, a majority of its voters, not "
-                                    + quorum);
+                    .hasMessageContaining("a view's quorum must be 2 to 2, a majority of its voters, not " + quorum);
         }
     }
 

@@ -142,19 +142,10 @@ class WireTest {
 
     @Test
     void aRelayedProbeWithTheLongestIdsFitsOneDatagram() {
-        Message ack =
-                new Message(
-                        Samples.largest("sender"),
-                        new Message.Ack(
-                                -1,
-                                new LeaseGrant(
-                                        Message.MAX_NUMBER,
-                                        Message.MAX_NUMBER,
-                                        WireReader.MAX_DURATION)));
-        Message relayed =
-                new Message(
-                        Samples.largest("relay"),
-                        new Message.Relay(Samples.longest("target"), ack));
+        Message ack = new Message(
+                Samples.largest("sender"),
+                new Message.Ack(-1, new LeaseGrant(Message.MAX_NUMBER, Message.MAX_NUMBER, WireReader.MAX_DURATION)));
+        Message relayed = new Message(Samples.largest("relay"), new Message.Relay(Samples.longest("target"), ack));
         assertThat(Wire.encode(ack).length).isLessThan(DATAGRAM);
         assertThat(Wire.encode(relayed).length).isLessThanOrEqualTo(DATAGRAM);
     }
@@ -170,11 +161,9 @@ class WireTest {
     void aViewThatIsAcceptedAndKnownIsWrittenOnce() {
         View view = Samples.view();
         Message.Promised both =
-                new Message.Promised(
-                        Samples.ROUND, Samples.ROUND.ballot(), view, view, ImmutableList.of());
+                new Message.Promised(Samples.ROUND, Samples.ROUND.ballot(), view, view, ImmutableList.of());
         Message.Promised one =
-                new Message.Promised(
-                        Samples.ROUND, Samples.ROUND.ballot(), view, View.NONE, ImmutableList.of());
+                new Message.Promised(Samples.ROUND, Samples.ROUND.ballot(), view, View.NONE, ImmutableList.of());
 
         assertThat(Wire.encode(new Message(Samples.header(), both)).length)
                 .isLessThan(Wire.encode(new Message(Samples.header(), one)).length);
@@ -183,8 +172,7 @@ class WireTest {
     @Test
     void theLargestMessageFitsTheLimit() throws WireException {
         long most = Long.MAX_VALUE;
-        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<ServerId, ServerState> serverStates = ImmutableSortedMap.naturalOrder();
         for (int at = 0; at < View.MAX_SERVERS; at++) {
             serverStates.put(
                     Samples.longest("server" + at),
@@ -195,34 +183,32 @@ class WireTest {
         for (int at = 0; at < View.MAX_EXCLUSIONS; at++) {
             exclusions.add(new Exclusion(Samples.longest("x"), name, name + at));
         }
-        View view =
-                new View(
-                        -1,
-                        most,
-                        most,
-                        new ConfigVersion(most, -1),
-                        WireReader.MAX_DURATION,
-                        View.MAX_SERVERS,
-                        serverStates.buildOrThrow(),
-                        exclusions.build());
+        View view = new View(
+                -1,
+                most,
+                most,
+                new ConfigVersion(most, -1),
+                WireReader.MAX_DURATION,
+                View.MAX_SERVERS,
+                serverStates.buildOrThrow(),
+                exclusions.build());
         ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
         for (int part = 0; part < PossibleHoldings.MAX_PARTS; part++) {
             String text = part + "€".repeat(ClusterConfig.MAX_FILE - 1);
             parts.add(new PossibleHoldings.Part(text, ImmutableSortedMap.of()));
         }
-        PersistentState persistentState =
-                new PersistentState(
-                        1,
-                        most,
-                        -1,
-                        view,
-                        Samples.ROUND.ballot(),
-                        Samples.ROUND.ballot(),
-                        View.NONE,
-                        "€".repeat(ClusterConfig.MAX_FILE),
-                        "€".repeat(ClusterConfig.MAX_FILE),
-                        new PossibleHoldings(false, parts.build()),
-                        RecoveryOrder.NONE);
+        PersistentState persistentState = new PersistentState(
+                1,
+                most,
+                -1,
+                view,
+                Samples.ROUND.ballot(),
+                Samples.ROUND.ballot(),
+                View.NONE,
+                "€".repeat(ClusterConfig.MAX_FILE),
+                "€".repeat(ClusterConfig.MAX_FILE),
+                new PossibleHoldings(false, parts.build()),
+                RecoveryOrder.NONE);
 
         byte[] bytes = Wire.encodeState(persistentState);
 

@@ -18,8 +18,7 @@ public record ClusterSpec(
         ImmutableSortedMap<ServerId, Integer> weights,
         Revision revision) {
     /** Makes the cluster spec of a file in which all servers have the same share. */
-    public ClusterSpec(
-            ClusterConfig configuration, ImmutableSortedMap<String, SystemSpec> systems) {
+    public ClusterSpec(ClusterConfig configuration, ImmutableSortedMap<String, SystemSpec> systems) {
         this(configuration, systems, ImmutableSortedMap.of(), Revision.FIRST);
     }
 

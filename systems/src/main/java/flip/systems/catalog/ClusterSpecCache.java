@@ -10,8 +10,7 @@ import java.util.Optional;
 /** Cluster specs of the configurations that were read last. */
 public final class ClusterSpecCache implements ClusterSpecReader {
     /**
-     * Most cluster specs in the cache, more than can be in force or proposed at a time. A forgotten
-     * one is read again.
+     * Most cluster specs in the cache, more than can be in force or proposed at a time. A forgotten one is read again.
      */
     static final int MAX_ENTRIES = 8;
 
@@ -27,11 +26,10 @@ public final class ClusterSpecCache implements ClusterSpecReader {
 
     @Override
     public ClusterSpec read(String text) {
-        return used(
-                clusterSpecs.stream()
-                        .filter(clusterSpec -> clusterSpec.configuration().text().equals(text))
-                        .findFirst()
-                        .orElseGet(() -> reader.read(text)));
+        return used(clusterSpecs.stream()
+                .filter(clusterSpec -> clusterSpec.configuration().text().equals(text))
+                .findFirst()
+                .orElseGet(() -> reader.read(text)));
     }
 
     /** Cluster specs in the cache. */

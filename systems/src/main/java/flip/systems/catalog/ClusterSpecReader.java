@@ -6,8 +6,8 @@ public interface ClusterSpecReader {
     /**
      * Reads a text as it applies to this server.
      *
-     * @throws IllegalArgumentException when the text is no valid configuration; the message says
-     *     what is wrong, where, and what would be right
+     * @throws IllegalArgumentException when the text is no valid configuration; the message says what is wrong, where,
+     *     and what would be right
      */
     ClusterSpec read(String text);
 }

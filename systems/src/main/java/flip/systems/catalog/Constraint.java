@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Instruction of an operator to a running cluster. It is part of the agreed document, and no file
- * undoes it.
+ * Instruction of an operator to a running cluster. It is part of the agreed document, and no file undoes it.
  *
  * @param server id of the server that it is about; empty if there is none
  * @param system name of the system; empty for all
@@ -33,10 +32,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
         FAILBACK,
         /** A ban by which a rolling drain has moved one group. The drain ends it. */
         DRAIN_STEP,
-        /**
-         * A short move that tests a stand-in. It overrides an operator's move, and leaves that in
-         * force.
-         */
+        /** A short move that tests a stand-in. It overrides an operator's move, and leaves that in force. */
         DRILL
     }
 
@@ -50,11 +46,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
      * @param initiator agent that runs the drain or drill of which the order is a step
      */
     public record Metadata(
-            String author,
-            long atMillis,
-            long untilMillis,
-            String reason,
-            Optional<Initiator> initiator) {
+            String author, long atMillis, long untilMillis, String reason, Optional<Initiator> initiator) {
         /** Most characters of author and reason. */
         public static final int MAX_LENGTH = 200;
 
@@ -64,22 +56,16 @@ public record Constraint(Kind kind, String server, String system, String group, 
         }
 
         public Metadata {
-            if (!isLine(author)
-                    || !isLine(reason)
-                    || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
+            if (!isLine(author) || !isLine(reason) || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
                 throw new IllegalArgumentException(
-                        "an author or a reason is one line of at most "
-                                + MAX_LENGTH
-                                + " characters");
+                        "an author or a reason is one line of at most " + MAX_LENGTH + " characters");
             }
         }
     }
 
     /** Agent that runs a command of several steps. The steps end with its incarnation. */
     public record Initiator(ServerId server, long incarnation) {
-        /**
-         * Returns the present incarnation of a server; empty unless that is up, and not leaving.
-         */
+        /** Returns the present incarnation of a server; empty unless that is up, and not leaving. */
         public static Optional<Initiator> of(ServerId server, View view) {
             return view.stateOf(server)
                     .filter(it -> view.isAvailable(server))
@@ -96,16 +82,14 @@ public record Constraint(Kind kind, String server, String system, String group, 
             throw new IllegalArgumentException("a name has no control characters");
         }
         boolean hasServer = kind != Kind.PAUSE && kind != Kind.FAILBACK;
-        boolean fits =
-                switch (kind) {
-                    case DRAIN, PAUSE -> system.isEmpty() && group.isEmpty();
-                    case BAN -> !system.isEmpty();
-                    case MOVE, DRAIN_STEP, DRILL -> !system.isEmpty() && !group.isEmpty();
-                    case FAILBACK -> group.isEmpty();
-                };
+        boolean fits = switch (kind) {
+            case DRAIN, PAUSE -> system.isEmpty() && group.isEmpty();
+            case BAN -> !system.isEmpty();
+            case MOVE, DRAIN_STEP, DRILL -> !system.isEmpty() && !group.isEmpty();
+            case FAILBACK -> group.isEmpty();
+        };
         if (!fits || hasServer == server.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "an order to " + kind + " lacks a name, or has one too many");
+            throw new IllegalArgumentException("an order to " + kind + " lacks a name, or has one too many");
         }
         if (hasServer) {
             ServerId unused = new ServerId(server); // Refuses what can be no id.
@@ -114,10 +98,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
 
     static boolean isLine(String text) {
         return text.codePoints()
-                .noneMatch(
-                        it ->
-                                Character.isISOControl(it)
-                                        || Character.getType(it) == Character.SURROGATE);
+                .noneMatch(it -> Character.isISOControl(it) || Character.getType(it) == Character.SURROGATE);
     }
 
     /** Returns whether the order puts a group on its server. */
@@ -147,12 +128,11 @@ public record Constraint(Kind kind, String server, String system, String group, 
 
     /** The order as a statement, without its note. */
     public String sentence(Collection<SystemSpec> systems) {
-        String what =
-                systems.stream()
-                        .filter(it -> it.name().equals(system))
-                        .map(it -> it.label(group))
-                        .findFirst()
-                        .orElse(system);
+        String what = systems.stream()
+                .filter(it -> it.name().equals(system))
+                .map(it -> it.label(group))
+                .findFirst()
+                .orElse(system);
         return switch (kind) {
             case DRAIN -> server + " is drained";
             case BAN -> server + " is banned from " + what;

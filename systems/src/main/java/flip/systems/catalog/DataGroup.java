@@ -7,8 +7,7 @@ import java.util.Collections;
 import java.util.Optional;
 
 /**
- * Data that move together: one datum of a sharded system, a configured group, or all data of a
- * singleton.
+ * Data that move together: one datum of a sharded system, a configured group, or all data of a singleton.
  *
  * @param name name, unique within its system; a single datum gives its own name
  * @param data at least one, sorted

@@ -6,8 +6,7 @@ import com.google.common.collect.ImmutableSortedMap;
  * Something that a server can hold, such as an address or a job.
  *
  * @param id id, and first argument of the scripts
- * @param configJson merged configuration of this datum on this server, as JSON; second argument of
- *     the scripts
+ * @param configJson merged configuration of this datum on this server, as JSON; second argument of the scripts
  * @param environment a variable FLIP_CONFIG_... for each scalar key of that configuration
  */
 public record Datum(String id, String configJson, ImmutableSortedMap<String, String> environment)

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Text of the one document that a quorum agrees to. The file's part comes first, then a line with
- * two hyphens. The other lines have their fields between tabs:
+ * Text of the one document that a quorum agrees to. The file's part comes first, then a line with two hyphens. The
+ * other lines have their fields between tabs:
  *
  * <pre>
  * revision  NUMBER  AUTHOR  SUMMARY
@@ -30,8 +30,8 @@ import java.util.function.BiFunction;
  * homes     SYSTEM  SERVERS  SERVERS ...
  * </pre>
  *
- * <p>SERVERS are the home and the stand-ins of one group. Each is its place among the servers of
- * the system, in two hexadecimal digits. A text without this part is a plain file.
+ * <p>SERVERS are the home and the stand-ins of one group. Each is its place among the servers of the system, in two
+ * hexadecimal digits. A text without this part is a plain file.
  */
 public final class Document {
     private static final String SEPARATOR = "\n--\n";
@@ -61,13 +61,12 @@ public final class Document {
         for (SystemSpec spec : file.systems().values()) {
             ImmutableList.Builder<DataGroup> groups = ImmutableList.builder();
             for (DataGroup group : spec.groups()) {
-                groups.add(
-                        new DataGroup(
-                                group.name(),
-                                group.data(),
-                                group.preferred(),
-                                ImmutableList.copyOf(preferenceList.apply(spec, group)),
-                                concerning(spec, group, revision.constraints())));
+                groups.add(new DataGroup(
+                        group.name(),
+                        group.data(),
+                        group.preferred(),
+                        ImmutableList.copyOf(preferenceList.apply(spec, group)),
+                        concerning(spec, group, revision.constraints())));
             }
             builder.put(spec.name(), spec.with(groups.build()));
         }
@@ -76,13 +75,7 @@ public final class Document {
         String text = filePart(base.text()) + SEPARATOR + lines(number, revision, systems);
         return new ClusterSpec(
                 new ClusterConfig(
-                        number,
-                        Wire.digest(text),
-                        base.quorum(),
-                        base.roster(),
-                        base.timing(),
-                        text,
-                        base.file()),
+                        number, Wire.digest(text), base.quorum(), base.roster(), base.timing(), text, base.file()),
                 systems,
                 file.weights(),
                 revision);
@@ -125,8 +118,7 @@ public final class Document {
                 text.append('\t');
                 for (ServerId server : group.preferenceList()) {
                     int place = spec.servers().indexOf(server);
-                    text.append(Character.forDigit(place / HEX, HEX))
-                            .append(Character.forDigit(place % HEX, HEX));
+                    text.append(Character.forDigit(place / HEX, HEX)).append(Character.forDigit(place % HEX, HEX));
                 }
             }
             text.append('\n');
@@ -151,9 +143,7 @@ public final class Document {
             return file;
         }
         String rest = text.substring(filePart.length() + SEPARATOR.length());
-        List<List<String>> lines =
-                Lists.transform(
-                        Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);
+        List<List<String>> lines = Lists.transform(Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);
         ImmutableList.Builder<Constraint> constraints = ImmutableList.builder();
         ImmutableList.Builder<String> keyIds = ImmutableList.builder();
         ImmutableSortedSet.Builder<String> manual = ImmutableSortedSet.naturalOrder();
@@ -179,8 +169,7 @@ public final class Document {
                         new ManualChanges(manual.build())),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
-                    return servers(
-                            spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));
+                    return servers(spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));
                 });
     }
 
@@ -188,10 +177,8 @@ public final class Document {
         return new Constraint(
                 Enums.getIfPresent(Constraint.Kind.class, field(line, 1))
                         .toJavaUtil()
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                "the document has an order that this version of flip does not know")),
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "the document has an order that this version of flip does not know")),
                 field(line, 2),
                 field(line, 3),
                 field(line, 4),
@@ -201,10 +188,8 @@ public final class Document {
                         number(field(line, 7), 10),
                         field(line, 8),
                         line.size() > 9
-                                ? Optional.of(
-                                        new Constraint.Initiator(
-                                                new ServerId(field(line, 9)),
-                                                number(field(line, 10), 10)))
+                                ? Optional.of(new Constraint.Initiator(
+                                        new ServerId(field(line, 9)), number(field(line, 10), 10)))
                                 : Optional.empty()));
     }
 
@@ -215,15 +200,13 @@ public final class Document {
             if (place < 0
                     || place >= spec.servers().size()
                     || servers.contains(spec.servers().get(place))) {
-                throw new IllegalArgumentException(
-                        "the homes of " + spec.name() + " do not fit its servers");
+                throw new IllegalArgumentException("the homes of " + spec.name() + " do not fit its servers");
             }
             servers.add(spec.servers().get(place));
         }
         if (servers.isEmpty()
                 != (spec.kind() == SystemSpec.Kind.REPLICATE || spec.servers().isEmpty())) {
-            throw new IllegalArgumentException(
-                    "the homes of " + spec.name() + " do not fit its type");
+            throw new IllegalArgumentException("the homes of " + spec.name() + " do not fit its type");
         }
         return servers;
     }

@@ -83,28 +83,25 @@ public record HealthCheck(
 
     /** The same check with another role and penalty. */
     public HealthCheck with(boolean role, int penalty) {
-        return new HealthCheck(
-                kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http,
-                user);
+        return new HealthCheck(kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http, user);
     }
 
     /** Identifies this check among those of its system. It changes with each setting. */
     public long id() {
-        return Wire.digest(
-                List.of(
-                                kind,
-                                String.join("\0", words),
-                                exists,
-                                interval,
-                                timeout,
-                                rise,
-                                fall,
-                                failure,
-                                role,
-                                penalty,
-                                http,
-                                user.map(RunAs::toString).orElse(""))
-                        .toString());
+        return Wire.digest(List.of(
+                        kind,
+                        String.join("\0", words),
+                        exists,
+                        interval,
+                        timeout,
+                        rise,
+                        fall,
+                        failure,
+                        role,
+                        penalty,
+                        http,
+                        user.map(RunAs::toString).orElse(""))
+                .toString());
     }
 
     /** The URL, address, name or path. */

@@ -44,8 +44,8 @@ public sealed interface ResourceAgent {
     }
 
     /**
-     * Resident program that holds the data of all systems that name it. It releases them by itself
-     * when its agent is silent for too long.
+     * Resident program that holds the data of all systems that name it. It releases them by itself when its agent is
+     * silent for too long.
      *
      * @param named name of the driver, as configured
      */

@@ -28,25 +28,20 @@ public record Revision(
             throw new IllegalArgumentException("an author or a summary is one line");
         }
         if (constraints.size() > Constraint.MAX_CONSTRAINTS) {
-            throw new IllegalArgumentException(
-                    "at most "
-                            + Constraint.MAX_CONSTRAINTS
-                            + " orders can be in force: end some, or write `prefer` in the configuration");
+            throw new IllegalArgumentException("at most "
+                    + Constraint.MAX_CONSTRAINTS
+                    + " orders can be in force: end some, or write `prefer` in the configuration");
         }
     }
 
     public boolean isPaused() {
-        return !constraints.isEmpty()
-                && constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+        return !constraints.isEmpty() && constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
     }
 
     /** Returns whether an operator has ordered a failback of the system since that revision. */
     public boolean hasFailbackSince(Revision before, String system) {
         return constraints.stream()
-                .filter(
-                        it ->
-                                it.kind() == Constraint.Kind.FAILBACK
-                                        && !before.constraints.contains(it))
+                .filter(it -> it.kind() == Constraint.Kind.FAILBACK && !before.constraints.contains(it))
                 .anyMatch(it -> it.system().isEmpty() || it.system().equals(system));
     }
 

@@ -1,9 +1,6 @@
 package flip.systems.catalog;
 
-/**
- * A part of holding a datum. The steps of a system are acquired in this order, and released in
- * reverse.
- */
+/** A part of holding a datum. The steps of a system are acquired in this order, and released in reverse. */
 public enum Step {
     /** The key {@code driver}. */
     DRIVER,

@@ -10,8 +10,7 @@ import java.util.stream.Stream;
  * Checks, job and hooks of a system (docs/guides/health.md).
  *
  * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
- * @param failback time for which a server must be back before data return to it; zero for at once,
- *     or {@link #MANUAL}
+ * @param failback time for which a server must be back before data return to it; zero for at once, or {@link #MANUAL}
  * @param check tells whether a held datum is really there
  * @param run job that runs for each held datum
  * @param restart when a job that ended is started again: always, on-failure or never
@@ -19,10 +18,8 @@ import java.util.stream.Stream;
  * @param fence makes sure that a server which was voted down is off
  * @param fenceTimeout longest wait for that
  * @param follow path of the election whose leader gets all data
- * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the
- *     system
- * @param user user of {@code alive}, {@code down}, {@code check} and {@code run}, if it is not that
- *     of the agent
+ * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the system
+ * @param user user of {@code alive}, {@code down}, {@code check} and {@code run}, if it is not that of the agent
  */
 public record Supervision(
         ImmutableList<HealthCheck> health,
@@ -42,15 +39,11 @@ public record Supervision(
     public static final Duration MANUAL = Duration.ofSeconds(-1);
 
     /** The defaults. */
-    public static final Supervision NONE =
-            of(ImmutableList.of(), false, Duration.ZERO, Program.NONE);
+    public static final Supervision NONE = of(ImmutableList.of(), false, Duration.ZERO, Program.NONE);
 
     /** Makes a supervision with only what decides where data are. */
     public static Supervision of(
-            ImmutableList<HealthCheck> health,
-            boolean releasesWhenAllFail,
-            Duration failback,
-            Program fence) {
+            ImmutableList<HealthCheck> health, boolean releasesWhenAllFail, Duration failback, Program fence) {
         return new Supervision(
                 health,
                 releasesWhenAllFail,
@@ -67,9 +60,7 @@ public record Supervision(
                 Optional.empty());
     }
 
-    /**
-     * The same for a system that follows a path. Such a system also needs the policy {@code stop}.
-     */
+    /** The same for a system that follows a path. Such a system also needs the policy {@code stop}. */
     public Supervision following(String path) {
         return new Supervision(
                 health,
@@ -107,10 +98,9 @@ public record Supervision(
 
     /** All programs that are configured. */
     public List<Program> programs() {
-        Stream<Program> checks =
-                health.stream()
-                        .filter(it -> it.kind() == HealthCheck.Kind.COMMAND)
-                        .map(it -> new Program(it.words()));
+        Stream<Program> checks = health.stream()
+                .filter(it -> it.kind() == HealthCheck.Kind.COMMAND)
+                .map(it -> new Program(it.words()));
         return Stream.concat(checks, Stream.of(check, run, change, fence))
                 .filter(Program::isPresent)
                 .toList();

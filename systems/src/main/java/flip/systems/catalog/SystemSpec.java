@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  * @param timeout time limit of one run
  * @param retries retries of a failed {@code alive} before the group goes to another server
  * @param retryDelay wait before the first retry; each further one doubles it
- * @param failureTimeout shortest time for which a server is not given a group whose {@code alive}
- *     failed there
+ * @param failureTimeout shortest time for which a server is not given a group whose {@code alive} failed there
  * @param handoverTimeout under {@code freeze}, longest wait of a new owner for the release
  * @param parallel most runs at a time
  * @param supervision checks, job and hooks
@@ -73,11 +72,9 @@ public record SystemSpec(
 
     public SystemSpec {
         groups = ImmutableList.sortedCopyOf(groups);
-        if (steps.isEmpty()
-                || !Comparators.isInStrictOrder(steps, Comparator.comparing(ResourceAgent::step))) {
+        if (steps.isEmpty() || !Comparators.isInStrictOrder(steps, Comparator.comparing(ResourceAgent::step))) {
             throw new IllegalArgumentException(
-                    "the steps must be some of driver, scripts and job, in this order, not "
-                            + steps);
+                    "the steps must be some of driver, scripts and job, in this order, not " + steps);
         }
         if (parallel < 1) {
             throw new IllegalArgumentException("parallel must be at least 1, not " + parallel);
@@ -117,10 +114,7 @@ public record SystemSpec(
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    /**
-     * Returns whether the step at this position is a job beside other steps. A group has only one
-     * such job.
-     */
+    /** Returns whether the step at this position is a job beside other steps. A group has only one such job. */
     public boolean isGroupJob(int position) {
         return position > 0 && steps.get(position).step() == Step.JOB;
     }
@@ -152,9 +146,7 @@ public record SystemSpec(
                 .findFirst();
     }
 
-    /**
-     * Name by which an operator knows a group. The group of a singleton goes by its first datum.
-     */
+    /** Name by which an operator knows a group. The group of a singleton goes by its first datum. */
     public String displayName(String group) {
         return groupOf(group)
                 .filter(it -> kind == Kind.SINGLETON)
@@ -162,10 +154,7 @@ public record SystemSpec(
                 .orElse(group);
     }
 
-    /**
-     * A group as messages name it, such as ip/10.0.0.50. The empty name stands for the whole
-     * system.
-     */
+    /** A group as messages name it, such as ip/10.0.0.50. The empty name stands for the whole system. */
     public String label(String group) {
         return group.isEmpty() ? name : name + "/" + displayName(group);
     }

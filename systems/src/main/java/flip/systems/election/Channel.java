@@ -19,18 +19,14 @@ import java.util.stream.Stream;
 /**
  * Reliable, ordered stream of updates to and from one peer, for one term.
  *
- * <p>One packet is unacknowledged at a time (stop-and-wait). Updates that wait are merged by path,
- * so a slow peer costs bounded memory. A repeat also goes through another server, in case one link
- * is cut.
+ * <p>One packet is unacknowledged at a time (stop-and-wait). Updates that wait are merged by path, so a slow peer costs
+ * bounded memory. A repeat also goes through another server, in case one link is cut.
  */
 final class Channel {
     private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(30);
     private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(240);
 
-    /**
-     * Time after a repeat for which new packets also take the relay. Otherwise each would wait for
-     * its repeat.
-     */
+    /** Time after a repeat for which new packets also take the relay. Otherwise each would wait for its repeat. */
     private static final Duration RELAY_TIME = Duration.ofSeconds(2);
 
     private final Term term;
@@ -115,16 +111,16 @@ final class Channel {
             prepareTransmission(now);
             relay.filter(it -> now.isBefore(relayUntil)).ifPresent(relays::add);
         }
-        Packet packet =
-                new Packet(
-                        term.id(),
-                        self,
-                        peer,
-                        Optional.empty(),
-                        received,
-                        hasUpdates ? sequence : 0,
-                        hasUpdates ? inFlight : ImmutableList.of());
-        return Stream.concat(Stream.of(packet), relays.stream().map(packet::via)).toList();
+        Packet packet = new Packet(
+                term.id(),
+                self,
+                peer,
+                Optional.empty(),
+                received,
+                hasUpdates ? sequence : 0,
+                hasUpdates ? inFlight : ImmutableList.of());
+        return Stream.concat(Stream.of(packet), relays.stream().map(packet::via))
+                .toList();
     }
 
     private void prepareTransmission(Moment now) {
@@ -142,8 +138,9 @@ final class Channel {
     }
 
     private Optional<ServerId> nextRelay() {
-        List<ServerId> others =
-                term.members().stream().filter(it -> !it.equals(self) && !it.equals(peer)).toList();
+        List<ServerId> others = term.members().stream()
+                .filter(it -> !it.equals(self) && !it.equals(peer))
+                .toList();
         int next = relay.map(others::indexOf).orElse(-1) + 1;
         return others.isEmpty() ? Optional.empty() : Optional.of(others.get(next % others.size()));
     }

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants the locks of one term. It learns of earlier locks from the reports of all members, so
- * nothing is stored. It never takes a lock back: only the holder's server frees it (E3).
+ * Grants the locks of one term. It learns of earlier locks from the reports of all members, so nothing is stored. It
+ * never takes a lock back: only the holder's server frees it (E3).
  */
 final class Coordinator {
     private static final Duration VIEW_RETRY_DELAY = Duration.ofSeconds(5);
@@ -39,7 +39,10 @@ final class Coordinator {
 
     private static final class Lock {
         final Map<ServerId, Claimant> claimants = new TreeMap<>();
-        @Nullable Claimant holder;
+
+        @Nullable
+        Claimant holder;
+
         long token = Leader.VACANT;
 
         /** Empty until the holder's server has announced its leader. */
@@ -70,11 +73,7 @@ final class Coordinator {
     private Moment requestViewAt = Moment.FOREVER;
 
     Coordinator(
-            Moment now,
-            Term term,
-            Function<ServerId, Channel> channels,
-            ElectionWorld world,
-            long maxGrantsPerEpoch) {
+            Moment now, Term term, Function<ServerId, Channel> channels, ElectionWorld world, long maxGrantsPerEpoch) {
         this.channels = channels;
         this.world = world;
         this.maxGrantsPerEpoch = maxGrantsPerEpoch;
@@ -168,18 +167,15 @@ final class Coordinator {
         if (lock.holder != null || awaitsFormerPermits || grantsInEpoch == maxGrantsPerEpoch) {
             return;
         }
-        Optional<Claimant> first =
-                lock.claimants.values().stream()
-                        .filter(it -> it.ticket != 0)
-                        .min(Comparator.comparing(it -> it.waitingSince));
+        Optional<Claimant> first = lock.claimants.values().stream()
+                .filter(it -> it.ticket != 0)
+                .min(Comparator.comparing(it -> it.waitingSince));
         if (first.isEmpty()) {
             return;
         }
         Claimant winner = first.get();
         // E2: each later term has only higher epochs.
-        lock.assign(
-                winner,
-                Math.multiplyExact(epoch, ElectionLimits.TOKENS_PER_EPOCH) + ++grantsInEpoch);
+        lock.assign(winner, Math.multiplyExact(epoch, ElectionLimits.TOKENS_PER_EPOCH) + ++grantsInEpoch);
         winner.knownToken = Leader.UNKNOWN;
         channels.apply(winner.server).put(path, new Update.Grant(winner.ticket, lock.token));
         if (grantsInEpoch == maxGrantsPerEpoch / 2 + 1) {

@@ -14,10 +14,7 @@ public sealed interface ElectionEvent {
     /** A packet has arrived, which was sealed with a key of this cluster. */
     record Received(Packet packet) implements ElectionEvent {}
 
-    /**
-     * The node has another state. These events and the answers come in the order in which the
-     * states were read.
-     */
+    /** The node has another state. These events and the answers come in the order in which the states were read. */
     record NodeChanged(NodeState state) implements ElectionEvent {}
 
     /** The answer to {@link ElectionWorld#askNode}. The state was read after that call. */

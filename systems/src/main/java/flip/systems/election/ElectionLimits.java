@@ -9,10 +9,7 @@ public final class ElectionLimits {
     /** Time for which a permit is valid, from the moment at which the client sent its ping. */
     public static final Duration PERMIT = Duration.ofSeconds(1);
 
-    /**
-     * Time after which a permit is surely over. The margin covers clock drift, and the kill of a
-     * command.
-     */
+    /** Time after which a permit is surely over. The margin covers clock drift, and the kill of a command. */
     public static final Duration LOCK_DELAY = PERMIT.plusMillis(250);
 
     public static final Duration MIN_TTL = Duration.ofSeconds(2);
@@ -24,8 +21,8 @@ public final class ElectionLimits {
     public static final int MAX_VALUE_BYTES = 512;
 
     /**
-     * A token is an epoch times this, plus a count. After a recovery, epochs are as high as the
-     * time in milliseconds. So a larger factor would not fit 63 bits.
+     * A token is an epoch times this, plus a count. After a recovery, epochs are as high as the time in milliseconds.
+     * So a larger factor would not fit 63 bits.
      */
     public static final long TOKENS_PER_EPOCH = 1_000_000;
 

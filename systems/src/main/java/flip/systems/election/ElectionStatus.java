@@ -10,8 +10,7 @@ import java.util.Optional;
  * Elections as one server sees them.
  *
  * @param coordinator empty while this server is not up
- * @param awaited servers whose report or acknowledgement is missing here, each with the time of
- *     that wait
+ * @param awaited servers whose report or acknowledgement is missing here, each with the time of that wait
  * @param waitReason why this server enters no candidates; empty if it does
  * @param maxRefs most candidates and watchers on this server
  * @param paths those with a candidate, a watcher or a lock on this server, sorted
@@ -26,13 +25,10 @@ public record ElectionStatus(
     /**
      * One path.
      *
-     * @param leader last one that this server has heard of; empty if there is none, or none is
-     *     known
-     * @param locked whether this server has the lock. The lock outlasts a closed connection by a
-     *     moment
+     * @param leader last one that this server has heard of; empty if there is none, or none is known
+     * @param locked whether this server has the lock. The lock outlasts a closed connection by a moment
      * @param candidates on this server, with the leader
      * @param watchers on this server
      */
-    public record PathStatus(
-            String path, Optional<Leader> leader, boolean locked, int candidates, int watchers) {}
+    public record PathStatus(String path, Optional<Leader> leader, boolean locked, int candidates, int watchers) {}
 }

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ServerId;
 
 /**
- * Operations that an {@link Elector} calls. The agent and the simulator carry them out. None may
- * block, or call the elector.
+ * Operations that an {@link Elector} calls. The agent and the simulator carry them out. None may block, or call the
+ * elector.
  */
 public interface ElectionWorld {
     /** Sends a packet to a server, which may be a relay. The packet may be lost. */
@@ -18,15 +18,12 @@ public interface ElectionWorld {
     void close(long connection, EndReason reason);
 
     /**
-     * Asks the node for its state. Exactly one {@link ElectionEvent.NodeAnswered} must follow, also
-     * if the node has ended.
+     * Asks the node for its state. Exactly one {@link ElectionEvent.NodeAnswered} must follow, also if the node has
+     * ended.
      */
     void askNode();
 
-    /**
-     * Asks for any new view, because the tokens of this epoch run out. The call is repeated if none
-     * comes.
-     */
+    /** Asks for any new view, because the tokens of this epoch run out. The call is repeated if none comes. */
     void requestView();
 
     /** Tells the node which of its followed paths have their leader on this server. */

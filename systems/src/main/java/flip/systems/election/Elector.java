@@ -13,22 +13,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The elections of one server, as a state machine: takes events, and calls the {@link
- * ElectionWorld}. Not thread-safe.
+ * The elections of one server, as a state machine: takes events, and calls the {@link ElectionWorld}. Not thread-safe.
  *
- * <p>A program leads while it has two things. The <em>lock</em> of its path comes from the {@link
- * Coordinator}, and is kept in {@link LocalLocks}. A <em>permit</em> comes from {@link Sessions},
- * lasts one second, and needs the lease of this server. So a server that is voted down has no
- * leader a second later. The coordinator of the next {@link Term} waits for that, and asks all
- * other servers for their locks.
+ * <p>A program leads while it has two things. The <em>lock</em> of its path comes from the {@link Coordinator}, and is
+ * kept in {@link LocalLocks}. A <em>permit</em> comes from {@link Sessions}, lasts one second, and needs the lease of
+ * this server. So a server that is voted down has no leader a second later. The coordinator of the next {@link Term}
+ * waits for that, and asks all other servers for their locks.
  *
- * <p>Elections only read the node's state, so no failover waits for them (E4).
- * docs/internals/elections.md has the invariants E1 to E4.
+ * <p>Elections only read the node's state, so no failover waits for them (E4). docs/internals/elections.md has the
+ * invariants E1 to E4.
  */
 public final class Elector {
     /**
-     * Time from a new term to the report. The failover of addresses goes first, and the coordinator
-     * learns of the view meanwhile.
+     * Time from a new term to the report. The failover of addresses goes first, and the coordinator learns of the view
+     * meanwhile.
      */
     private static final Duration REPORT_DELAY = Duration.ofMillis(200);
 
@@ -120,8 +118,7 @@ public final class Elector {
 
     private OwnCoordinator newCoordinator(Moment now) {
         Channel outbound = new Channel(term, self, self);
-        Function<ServerId, Channel> channels =
-                server -> server.equals(self) ? outbound : transport.channel(server);
+        Function<ServerId, Channel> channels = server -> server.equals(self) ? outbound : transport.channel(server);
         return new OwnCoordinator(
                 new Coordinator(now, term, channels, world, maxGrantsPerEpoch),
                 new Channel(term, self, self),
@@ -145,7 +142,8 @@ public final class Elector {
             locks.report(
                     now,
                     own.map(OwnCoordinator::inbound)
-                            .orElseGet(() -> transport.channel(term.coordinator().orElseThrow())));
+                            .orElseGet(
+                                    () -> transport.channel(term.coordinator().orElseThrow())));
         }
     }
 
@@ -172,9 +170,7 @@ public final class Elector {
         return ElectionLimits.maxRefs(node.serverCount());
     }
 
-    /**
-     * Moment at which {@link ElectionEvent.Ticked} is due; {@link Moment#FOREVER} if there is none.
-     */
+    /** Moment at which {@link ElectionEvent.Ticked} is due; {@link Moment#FOREVER} if there is none. */
     public Moment wakeAt() {
         Moment wake = Moment.earlier(reportAt, transport.wakeAt());
         wake = Moment.earlier(wake, Moment.earlier(sessions.wakeAt(), locks.wakeAt()));

@@ -21,15 +21,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The paths in which programs of this server take part, and the locks that they have.
  *
- * <p>Only the first candidate of each path is entered with the coordinator, under a
- * <em>ticket</em>. Each change of that candidate draws a new ticket. So a grant that was on its way
- * finds no taker, and the coordinator frees it on the next claim.
+ * <p>Only the first candidate of each path is entered with the coordinator, under a <em>ticket</em>. Each change of
+ * that candidate draws a new ticket. So a grant that was on its way finds no taker, and the coordinator frees it on the
+ * next claim.
  */
 final class LocalLocks {
     private static final class PathState {
         final String name;
         final Set<Participant> participants = new LinkedHashSet<>();
-        @Nullable Participant entered;
+
+        @Nullable
+        Participant entered;
+
         long ticket;
 
         /** Set while the ticket has the lock. Its connection may be closed by now. */
@@ -68,8 +71,8 @@ final class LocalLocks {
     }
 
     /**
-     * Returns whether there is room for one more participant. Orphans and unsent updates have room
-     * of their own, so a program that restarts is not refused.
+     * Returns whether there is room for one more participant. Orphans and unsent updates have room of their own, so a
+     * program that restarts is not refused.
      */
     boolean hasRoom(int maxRefs) {
         return refs < maxRefs
@@ -114,10 +117,7 @@ final class LocalLocks {
         }
     }
 
-    /**
-     * Enters candidates, or withdraws those that wait. A lock would be of no use where there are no
-     * permits.
-     */
+    /** Enters candidates, or withdraws those that wait. A lock would be of no use where there are no permits. */
     void setEligible(Moment now, boolean isEligible) {
         if (eligible != isEligible) {
             eligible = isEligible;
@@ -134,9 +134,7 @@ final class LocalLocks {
         coordinator = Optional.empty();
     }
 
-    /**
-     * Forgets the locks of an incarnation that has ended. The next term waits for their permits.
-     */
+    /** Forgets the locks of an incarnation that has ended. The next term waits for their permits. */
     void dropOrphans() {
         orphans.forEach(orphan -> paths.remove(orphan.path().name));
         orphans.clear();
@@ -190,13 +188,12 @@ final class LocalLocks {
         if (path.lock.isPresent()) {
             return false;
         }
-        Participant first =
-                eligible
-                        ? path.participants.stream()
-                                .filter(it -> it.isCandidate() && !it.suspended)
-                                .findFirst()
-                                .orElse(null)
-                        : null;
+        Participant first = eligible
+                ? path.participants.stream()
+                        .filter(it -> it.isCandidate() && !it.suspended)
+                        .findFirst()
+                        .orElse(null)
+                : null;
         if (first == path.entered) {
             return false;
         }
@@ -211,14 +208,7 @@ final class LocalLocks {
 
     private void claim(Moment now, PathState path) {
         Duration waited = path.entered == null ? Duration.ZERO : now.since(path.entered.joinedAt);
-        send(
-                path,
-                new Update.Claim(
-                        path.name,
-                        path.ticket,
-                        Leader.tokenOf(path.lock),
-                        waited,
-                        path.knownToken));
+        send(path, new Update.Claim(path.name, path.ticket, Leader.tokenOf(path.lock), waited, path.knownToken));
         if (path.lock.isPresent()) {
             send(path, new Update.Announce(path.name, path.lock));
         }
@@ -257,18 +247,13 @@ final class LocalLocks {
     }
 
     ImmutableList<ElectionStatus.PathStatus> status() {
-        return paths.values().stream()
-                .map(LocalLocks::statusOf)
-                .collect(ImmutableList.toImmutableList());
+        return paths.values().stream().map(LocalLocks::statusOf).collect(ImmutableList.toImmutableList());
     }
 
     private static ElectionStatus.PathStatus statusOf(PathState path) {
-        int candidates = (int) path.participants.stream().filter(Participant::isCandidate).count();
+        int candidates = (int)
+                path.participants.stream().filter(Participant::isCandidate).count();
         return new ElectionStatus.PathStatus(
-                path.name,
-                path.leader,
-                path.lock.isPresent(),
-                candidates,
-                path.participants.size() - candidates);
+                path.name, path.leader, path.lock.isPresent(), candidates, path.participants.size() - candidates);
     }
 }

@@ -24,8 +24,7 @@ public record NodeState(
         ImmutableSet<String> followedPaths) {
     /** State while no node runs. */
     public static final NodeState NONE =
-            new NodeState(
-                    View.NONE, new Incarnation(0, 0), false, false, false, 1, ImmutableSet.of());
+            new NodeState(View.NONE, new Incarnation(0, 0), false, false, false, 1, ImmutableSet.of());
 
     boolean isUp(ServerId self) {
         return incarnation.number() != 0 && view.isUp(self, incarnation);

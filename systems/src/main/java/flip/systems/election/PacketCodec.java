@@ -11,16 +11,10 @@ import java.util.Optional;
 
 /** Turns packets into bytes, and back. The agent seals them. */
 public final class PacketCodec {
-    /**
-     * Room for the updates of one packet. With the longest header and the seal, they fit one
-     * datagram.
-     */
+    /** Room for the updates of one packet. With the longest header and the seal, they fit one datagram. */
     static final int MAX_UPDATE_BYTES = 920;
 
-    /**
-     * First byte of each packet. It is far from the versions of the membership's messages, which
-     * use the same port.
-     */
+    /** First byte of each packet. It is far from the versions of the membership's messages, which use the same port. */
     private static final int VERSION = 0xE1;
 
     private static final int CLAIM = 0;
@@ -65,9 +59,7 @@ public final class PacketCodec {
         ServerId from = in.id("the sender");
         ServerId to = in.id("the receiver");
         Optional<ServerId> relay =
-                in.flag("the flag of the relay")
-                        ? Optional.of(in.id("the relay"))
-                        : Optional.empty();
+                in.flag("the flag of the relay") ? Optional.of(in.id("the relay")) : Optional.empty();
         long ack = in.number("the acknowledgement");
         long sequence = in.number("the sequence number");
         ImmutableList.Builder<Update> updates = ImmutableList.builder();
@@ -123,12 +115,12 @@ public final class PacketCodec {
 
         return switch (in.choice(ANNOUNCE, "the kind of update")) {
             case CLAIM ->
-                    new Update.Claim(
-                            readPath(in),
-                            in.number("the ticket"),
-                            in.number("the token"),
-                            readWait(in),
-                            in.signed("the known token"));
+                new Update.Claim(
+                        readPath(in),
+                        in.number("the ticket"),
+                        in.number("the token"),
+                        readWait(in),
+                        in.signed("the known token"));
             case WITHDRAW -> new Update.Withdraw(readPath(in));
             case REPORTED -> new Update.Reported();
             case GRANT -> readGrant(in);
@@ -136,9 +128,7 @@ public final class PacketCodec {
         };
     }
 
-    /**
-     * A standby may wait for years, which is more than {@link WireReader} allows for a duration.
-     */
+    /** A standby may wait for years, which is more than {@link WireReader} allows for a duration. */
     private static Duration readWait(WireReader in) throws WireException {
         long maxMillis = Duration.ofNanos(Moment.FOREVER.nanos()).toMillis();
         return Duration.ofMillis(Math.min(in.number("the wait"), maxMillis));
@@ -157,12 +147,11 @@ public final class PacketCodec {
         if (token == Leader.VACANT) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Leader(
-                        in.text("the id", ElectionLimits.MAX_ID_BYTES),
-                        in.text("the value", ElectionLimits.MAX_VALUE_BYTES),
-                        in.id("the server"),
-                        token));
+        return Optional.of(new Leader(
+                in.text("the id", ElectionLimits.MAX_ID_BYTES),
+                in.text("the value", ElectionLimits.MAX_VALUE_BYTES),
+                in.id("the server"),
+                token));
     }
 
     private static String readPath(WireReader in) throws WireException {

@@ -20,12 +20,7 @@ final class Participant {
     /** Token of the leader of which the program was told last. */
     long knownToken = Leader.UNKNOWN;
 
-    Participant(
-            long connection,
-            long ref,
-            String path,
-            Optional<ClientRequest.Join> candidacy,
-            Moment joinedAt) {
+    Participant(long connection, long ref, String path, Optional<ClientRequest.Join> candidacy, Moment joinedAt) {
         this.connection = connection;
         this.ref = ref;
         this.path = path;

@@ -43,12 +43,11 @@ final class Sessions {
         }
 
         void updateExpiry() {
-            suspendAt =
-                    hasPinged && !suspended ? heardAt.plus(ElectionLimits.PERMIT) : Moment.FOREVER;
-            expiresAt =
-                    ttls.isEmpty()
-                            ? Moment.FOREVER
-                            : Moment.earlier(heardAt, refusedSince).plus(ttls.elementSet().first());
+            suspendAt = hasPinged && !suspended ? heardAt.plus(ElectionLimits.PERMIT) : Moment.FOREVER;
+            expiresAt = ttls.isEmpty()
+                    ? Moment.FOREVER
+                    : Moment.earlier(heardAt, refusedSince)
+                            .plus(ttls.elementSet().first());
         }
     }
 
@@ -56,15 +55,10 @@ final class Sessions {
     private final ElectionWorld world;
     private final Map<Long, Session> sessions = new LinkedHashMap<>();
 
-    /**
-     * Pings by connection that came before the open question to the node. Empty if none is open.
-     */
+    /** Pings by connection that came before the open question to the node. Empty if none is open. */
     private final Map<Long, Long> askedPings = new LinkedHashMap<>();
 
-    /**
-     * Pings that came later. E1: the node's answer may be older than they are, so they need the
-     * next one.
-     */
+    /** Pings that came later. E1: the node's answer may be older than they are, so they need the next one. */
     private final Map<Long, Long> newPings = new LinkedHashMap<>();
 
     Sessions(LocalLocks locks, ElectionWorld world) {
@@ -87,15 +81,9 @@ final class Sessions {
             newPings.put(connection, ping.n());
             askNode();
         } else if (request instanceof ClientRequest.Join join) {
-            add(
-                    session,
-                    new Participant(connection, join.ref(), join.path(), Optional.of(join), now),
-                    maxRefs);
+            add(session, new Participant(connection, join.ref(), join.path(), Optional.of(join), now), maxRefs);
         } else if (request instanceof ClientRequest.Watch watch) {
-            add(
-                    session,
-                    new Participant(connection, watch.ref(), watch.path(), Optional.empty(), now),
-                    maxRefs);
+            add(session, new Participant(connection, watch.ref(), watch.path(), Optional.empty(), now), maxRefs);
         } else if (request instanceof ClientRequest.Leave leave) {
             leave(now, session, leave.ref());
         }
@@ -105,10 +93,7 @@ final class Sessions {
 
     private void add(Session session, Participant participant, int maxRefs) {
         Optional<ClientEvent> refusal =
-                participant
-                        .candidacy
-                        .flatMap(Sessions::validate)
-                        .or(() -> admit(session, participant, maxRefs));
+                participant.candidacy.flatMap(Sessions::validate).or(() -> admit(session, participant, maxRefs));
         if (refusal.isPresent()) {
             world.reply(session.connection, refusal.get());
             return;
@@ -140,9 +125,7 @@ final class Sessions {
         if (participant.ref <= session.lastRef) {
             return refuse(participant.ref, Refusal.STALE_REF, session.lastRef);
         }
-        return locks.hasRoom(maxRefs)
-                ? Optional.empty()
-                : refuse(participant.ref, Refusal.TOO_MANY_REFS, maxRefs);
+        return locks.hasRoom(maxRefs) ? Optional.empty() : refuse(participant.ref, Refusal.TOO_MANY_REFS, maxRefs);
     }
 
     private static Optional<ClientEvent> refuse(long ref, Refusal refusal, long bound) {
@@ -170,13 +153,12 @@ final class Sessions {
 
     /** Answers the pings that came before the node was asked. */
     void nodeAnswered(Moment now, NodeState node) {
-        askedPings.forEach(
-                (connection, n) -> {
-                    Session session = sessions.get(connection);
-                    if (session != null) {
-                        answer(now, session, n, node);
-                    }
-                });
+        askedPings.forEach((connection, n) -> {
+            Session session = sessions.get(connection);
+            if (session != null) {
+                answer(now, session, n, node);
+            }
+        });
         askedPings.clear();
         askNode();
     }
@@ -195,17 +177,13 @@ final class Sessions {
             world.reply(session.connection, new ClientEvent.Wait(n, reason.get()));
         }
         setSuspended(now, session, reason.isPresent());
-        session.refusedSince =
-                leads && reason.isPresent()
-                        ? Moment.earlier(session.refusedSince, now)
-                        : Moment.FOREVER;
+        session.refusedSince = leads && reason.isPresent() ? Moment.earlier(session.refusedSince, now) : Moment.FOREVER;
         session.updateExpiry();
     }
 
     /**
-     * Passes over candidates without a fresh permit. They keep their places and locks. A paused one
-     * would block its path for its ttl. A refused one would lead for the rest of an old permit, and
-     * then lose (E3).
+     * Passes over candidates without a fresh permit. They keep their places and locks. A paused one would block its
+     * path for its ttl. A refused one would lead for the rest of an old permit, and then lose (E3).
      */
     private void setSuspended(Moment now, Session session, boolean suspended) {
         if (session.suspended != suspended) {
@@ -222,9 +200,7 @@ final class Sessions {
                 close(
                         now,
                         session.connection,
-                        session.refusedSince.isBefore(session.heardAt)
-                                ? EndReason.NO_LEASE
-                                : EndReason.SILENT);
+                        session.refusedSince.isBefore(session.heardAt) ? EndReason.NO_LEASE : EndReason.SILENT);
             } else if (!session.suspendAt.isAfter(now)) {
                 setSuspended(now, session, true);
             }
@@ -233,10 +209,7 @@ final class Sessions {
 
     /** Closes the connections that pass a test. */
     void closeIf(Moment now, Predicate<Long> test, EndReason reason) {
-        sessions.keySet().stream()
-                .filter(test)
-                .toList()
-                .forEach(connection -> close(now, connection, reason));
+        sessions.keySet().stream().filter(test).toList().forEach(connection -> close(now, connection, reason));
     }
 
     private void close(Moment now, long connection, EndReason reason) {
@@ -244,10 +217,7 @@ final class Sessions {
         world.close(connection, reason);
     }
 
-    /**
-     * Forgets a connection that has ended. A leader that was refused permits ends its connection
-     * for that reason.
-     */
+    /** Forgets a connection that has ended. A leader that was refused permits ends its connection for that reason. */
     void disconnected(Moment now, long connection) {
         Session session = sessions.get(connection);
         boolean wasRefused = session != null && !session.refusedSince.isAfter(now);
@@ -262,10 +232,7 @@ final class Sessions {
         newPings.remove(connection);
         // E1: the program may not know of the end yet, and lead until its permit is over.
         Moment freeAt = session.permittedAt.plus(ElectionLimits.LOCK_DELAY);
-        session.participants
-                .descendingMap()
-                .values()
-                .forEach(it -> locks.remove(now, it, freeAt, reason));
+        session.participants.descendingMap().values().forEach(it -> locks.remove(now, it, freeAt, reason));
     }
 
     Optional<Duration> ttl(long connection) {

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Run of views with the same voters, and the same state and incarnation of each server. A term has
- * one coordinator. Views that only move data do not disturb it.
+ * Run of views with the same voters, and the same state and incarnation of each server. A term has one coordinator.
+ * Views that only move data do not disturb it.
  *
- * <p>No incarnation comes up again (I11), so no term returns. A server that has skipped views
- * therefore sees from the newest one whether its term has ended.
+ * <p>No incarnation comes up again (I11), so no term returns. A server that has skipped views therefore sees from the
+ * newest one whether its term has ended.
  *
  * @param id digest of those facts; the same on all servers
  * @param members servers that are up: voters first, then by id. Empty for {@link #NONE}
@@ -26,24 +26,15 @@ record Term(long id, ImmutableList<ServerId> members) {
     static Term of(View view) {
         StringBuilder facts = new StringBuilder(view.clusterId() + " " + view.generation());
         view.serverStates()
-                .forEach(
-                        (id, it) ->
-                                Joiner.on(' ')
-                                        .appendTo(
-                                                facts,
-                                                "",
-                                                id,
-                                                it.identity(),
-                                                it.incarnation().number(),
-                                                it.state()));
+                .forEach((id, it) -> Joiner.on(' ')
+                        .appendTo(facts, "", id, it.identity(), it.incarnation().number(), it.state()));
         Set<ServerId> voters = view.voters();
         return new Term(
                 Wire.digest(facts.toString()),
                 view.serverStates().keySet().stream()
                         .filter(view::isUp)
-                        .sorted(
-                                Comparator.comparing((ServerId id) -> !voters.contains(id))
-                                        .thenComparing(ServerId::value))
+                        .sorted(Comparator.comparing((ServerId id) -> !voters.contains(id))
+                                .thenComparing(ServerId::value))
                         .collect(ImmutableList.toImmutableList()));
     }
 

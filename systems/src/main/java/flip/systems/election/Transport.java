@@ -11,8 +11,8 @@ import java.util.Queue;
 import java.util.TreeMap;
 
 /**
- * The channels of one server. They take turns, and share a limited rate, so that elections cannot
- * crowd out the packets of leases.
+ * The channels of one server. They take turns, and share a limited rate, so that elections cannot crowd out the packets
+ * of leases.
  */
 final class Transport {
     /** 1,000 datagrams a second. */
@@ -68,8 +68,7 @@ final class Transport {
             return channel(packet.from()).receive(packet);
         }
         // Half of the burst is kept for this server's own packets.
-        if (packet.relay().equals(Optional.of(self))
-                && busyUntil.isBefore(now.plus(MAX_BURST.dividedBy(2)))) {
+        if (packet.relay().equals(Optional.of(self)) && busyUntil.isBefore(now.plus(MAX_BURST.dividedBy(2)))) {
             send(now, packet.to(), packet);
         }
         return ImmutableList.of();
@@ -106,9 +105,7 @@ final class Transport {
     /** Peers that owe an acknowledgement, and for how long. */
     Map<ServerId, Duration> unacknowledged(Moment now) {
         Map<ServerId, Duration> waits = new TreeMap<>();
-        channels.forEach(
-                (peer, channel) ->
-                        channel.unacknowledgedFor(now).ifPresent(it -> waits.put(peer, it)));
+        channels.forEach((peer, channel) -> channel.unacknowledgedFor(now).ifPresent(it -> waits.put(peer, it)));
         return waits;
     }
 }

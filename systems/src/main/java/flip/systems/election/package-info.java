@@ -1,6 +1,5 @@
 /**
- * Elections among programs: who has the lock of a path. Start with {@link
- * flip.systems.election.Elector}.
+ * Elections among programs: who has the lock of a path. Start with {@link flip.systems.election.Elector}.
  *
  * <p>May use {@code flip.membership.protocol} and {@code flip.membership.wire}.
  */

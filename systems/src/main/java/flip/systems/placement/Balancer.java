@@ -27,9 +27,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Deals each group a home and its stand-ins, for a new document (docs/guides/changes.md, "What
- * moves when"). A later document keeps every home that it can. Only the author of a document runs
- * this.
+ * Deals each group a home and its stand-ins, for a new document (docs/guides/changes.md, "What moves when"). A later
+ * document keeps every home that it can. Only the author of a document runs this.
  */
 final class Balancer {
     /** A home and two stand-ins. So the groups of two lost servers are dealt by load. */
@@ -39,11 +38,9 @@ final class Balancer {
     private record Slot(SystemSpec spec, DataGroup group, List<ServerId> preferenceList) {
         List<ServerId> order() {
             return group.movedTo()
-                    .map(
-                            to ->
-                                    Streams.concat(Stream.of(to), preferenceList.stream())
-                                            .distinct()
-                                            .toList())
+                    .map(to -> Streams.concat(Stream.of(to), preferenceList.stream())
+                            .distinct()
+                            .toList())
                     .orElse(preferenceList);
         }
 
@@ -108,8 +105,7 @@ final class Balancer {
      * @param view tells where the groups are now
      * @param evened systems whose homes are evened out
      */
-    static Balancer after(
-            ClusterSpec before, ClusterSpec next, View view, Predicate<String> evened) {
+    static Balancer after(ClusterSpec before, ClusterSpec next, View view, Predicate<String> evened) {
         Balancer homes = new Balancer(next);
         PreviousPlacement former = new PreviousPlacement(before, view);
         homes.all().forEach(slot -> homes.keep(slot, former));
@@ -130,9 +126,7 @@ final class Balancer {
     /** Home and stand-ins of a group. */
     List<ServerId> of(SystemSpec spec, DataGroup group) {
         Map<String, Slot> system = slots.get(spec.name());
-        return system == null
-                ? List.of()
-                : Objects.requireNonNull(system.get(group.name())).preferenceList;
+        return system == null ? List.of() : Objects.requireNonNull(system.get(group.name())).preferenceList;
     }
 
     private Iterable<Slot> all() {
@@ -159,10 +153,7 @@ final class Balancer {
     private void orderByPriority(Slot slot, List<ServerId> before) {
         Streams.concat(before.stream(), slot.spec.servers().stream())
                 .distinct()
-                .filter(
-                        server ->
-                                slot.spec.servers().contains(server)
-                                        && !slot.preferenceList.contains(server))
+                .filter(server -> slot.spec.servers().contains(server) && !slot.preferenceList.contains(server))
                 .sorted(comparingInt(server -> priority(next, server)))
                 .forEachOrdered(slot.preferenceList::add);
     }
@@ -178,48 +169,41 @@ final class Balancer {
 
     /** Gives their fair share to new servers, and to those with another weight. */
     private void followShares(ClusterSpec before) {
-        BiPredicate<String, ServerId> grows =
-                (system, server) -> {
-                    SystemSpec was = before.systems().get(system);
-                    return was != null
-                            && (!was.servers().contains(server)
-                                    || next.weight(server) > before.weight(server));
-                };
-        BiPredicate<String, ServerId> shrinks =
-                (system, server) -> next.weight(server) < before.weight(server);
+        BiPredicate<String, ServerId> grows = (system, server) -> {
+            SystemSpec was = before.systems().get(system);
+            return was != null && (!was.servers().contains(server) || next.weight(server) > before.weight(server));
+        };
+        BiPredicate<String, ServerId> shrinks = (system, server) -> next.weight(server) < before.weight(server);
         // The fair share is what a server would have if everything were evened out.
         List<Shift> trial = evenOut((system, giver) -> true, (system, taker) -> true);
         LoadCounter fair = new LoadCounter(next);
         next.configuration().roster().ids().forEach(server -> fair.add(server, loads.of(server)));
         ImmutableList.copyOf(trial).reverse().forEach(it -> shift(it.slot, it.from));
-        evenOut(
-                (system, giver) -> true,
-                grows.and((system, taker) -> loads.of(taker) < fair.of(taker)));
-        evenOut(
-                shrinks.and((system, giver) -> loads.of(giver) > fair.of(giver)),
-                (system, taker) -> true);
+        evenOut((system, giver) -> true, grows.and((system, taker) -> loads.of(taker) < fair.of(taker)));
+        evenOut(shrinks.and((system, giver) -> loads.of(giver) > fair.of(giver)), (system, taker) -> true);
     }
 
     /** Shifts groups from the fullest servers to the emptiest, for as long as that helps. */
-    private List<Shift> evenOut(
-            BiPredicate<String, ServerId> gives, BiPredicate<String, ServerId> takes) {
+    private List<Shift> evenOut(BiPredicate<String, ServerId> gives, BiPredicate<String, ServerId> takes) {
         Map<String, Map<ServerId, List<Slot>>> movable = new TreeMap<>();
         slots.keySet().forEach(system -> movable.put(system, movable(system)));
         List<Shift> shifts = new ArrayList<>();
         while (true) {
             List<Shift> possible = new ArrayList<>();
-            movable.forEach(
-                    (system, byHome) ->
-                            best(byHome, it -> gives.test(system, it), it -> takes.test(system, it))
-                                    .ifPresent(possible::add));
+            movable.forEach((system, byHome) -> best(byHome, it -> gives.test(system, it), it -> takes.test(system, it))
+                    .ifPresent(possible::add));
             if (possible.isEmpty()) {
                 return shifts;
             }
-            ServerId giver = loads.most(possible.stream().map(Shift::from).toList()).orElseThrow();
+            ServerId giver =
+                    loads.most(possible.stream().map(Shift::from).toList()).orElseThrow();
             possible.removeIf(it -> !it.from.equals(giver));
-            ServerId taker = loads.least(possible.stream().map(Shift::to).toList()).orElseThrow();
-            Shift shift =
-                    possible.stream().filter(it -> it.to.equals(taker)).findFirst().orElseThrow();
+            ServerId taker =
+                    loads.least(possible.stream().map(Shift::to).toList()).orElseThrow();
+            Shift shift = possible.stream()
+                    .filter(it -> it.to.equals(taker))
+                    .findFirst()
+                    .orElseThrow();
             shift(Objects.requireNonNull(movable.get(shift.slot.spec.name())), giver, taker);
             shifts.add(shift);
         }
@@ -244,21 +228,14 @@ final class Balancer {
     }
 
     private Optional<Shift> best(
-            Map<ServerId, List<Slot>> byHome,
-            Predicate<ServerId> gives,
-            Predicate<ServerId> takes) {
-        Optional<ServerId> giver =
-                loads.most(
-                        byHome.keySet().stream()
-                                .filter(it -> !at(byHome, it).isEmpty() && gives.test(it))
-                                .toList());
-        Optional<ServerId> taker = loads.least(byHome.keySet().stream().filter(takes).toList());
+            Map<ServerId, List<Slot>> byHome, Predicate<ServerId> gives, Predicate<ServerId> takes) {
+        Optional<ServerId> giver = loads.most(byHome.keySet().stream()
+                .filter(it -> !at(byHome, it).isEmpty() && gives.test(it))
+                .toList());
+        Optional<ServerId> taker =
+                loads.least(byHome.keySet().stream().filter(takes).toList());
         return giver.isPresent() && taker.isPresent() && loads.gain(giver.get(), taker.get()) > 0
-                ? Optional.of(
-                        new Shift(
-                                Lists.reverse(at(byHome, giver.get())).get(0),
-                                giver.get(),
-                                taker.get()))
+                ? Optional.of(new Shift(Lists.reverse(at(byHome, giver.get())).get(0), giver.get(), taker.get()))
                 : Optional.empty();
     }
 
@@ -300,13 +277,10 @@ final class Balancer {
             Placement placement =
                     new Placement(Objects.requireNonNull(next.systems().get(system)), view);
             for (Slot slot : Objects.requireNonNull(slots.get(system)).values()) {
-                if (slot.preferenceList.stream()
-                        .noneMatch(placement.eligible(slot.group)::contains)) {
+                if (slot.preferenceList.stream().noneMatch(placement.eligible(slot.group)::contains)) {
                     former.owner(slot.spec, slot.group)
-                            .filter(
-                                    owner ->
-                                            slot.spec.servers().contains(owner)
-                                                    && !slot.preferenceList.contains(owner))
+                            .filter(owner ->
+                                    slot.spec.servers().contains(owner) && !slot.preferenceList.contains(owner))
                             .ifPresent(slot.preferenceList::add);
                 }
             }
@@ -357,8 +331,7 @@ final class Balancer {
 
     private void count(Slot slot, int place, Map<Set<ServerId>, LoadCounter> added) {
         List<ServerId> order = slot.order();
-        added.computeIfAbsent(
-                        ImmutableSet.copyOf(order.subList(0, place)), down -> new LoadCounter(next))
+        added.computeIfAbsent(ImmutableSet.copyOf(order.subList(0, place)), down -> new LoadCounter(next))
                 .add(order.get(place), 1);
     }
 }

@@ -26,9 +26,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The next revision of the agreed document, while it is being made. Every change takes this path: a
- * file, a command, and the end of an order. A refusal is an {@link IllegalArgumentException} with a
- * sentence for the operator.
+ * The next revision of the agreed document, while it is being made. Every change takes this path: a file, a command,
+ * and the end of an order. A refusal is an {@link IllegalArgumentException} with a sentence for the operator.
  */
 public final class DocumentDraft {
     private final ClusterSpec inForce;
@@ -52,16 +51,12 @@ public final class DocumentDraft {
 
     /** The document with which a cluster of this file begins. */
     public static ClusterSpec first(ClusterSpec file) {
-        return Document.of(
-                file,
-                file.configuration().file().version(),
-                Revision.FIRST,
-                Balancer.first(file)::of);
+        return Document.of(file, file.configuration().file().version(), Revision.FIRST, Balancer.first(file)::of);
     }
 
     /**
-     * Replaces the configuration with a server's own file, which has or overrules all changes by
-     * command. Orders stay, unless their server or their data are gone.
+     * Replaces the configuration with a server's own file, which has or overrules all changes by command. Orders stay,
+     * unless their server or their data are gone.
      */
     public DocumentDraft configure(ClusterSpec next) {
         manualChanges = ManualChanges.NONE;
@@ -89,19 +84,11 @@ public final class DocumentDraft {
         }
         return group(was, constraint).stream()
                 .flatMap(group -> group.data().stream())
-                .flatMap(
-                        datum ->
-                                spec.groups().stream()
-                                        .filter(it -> it.find(datum.id()).isPresent()))
+                .flatMap(datum ->
+                        spec.groups().stream().filter(it -> it.find(datum.id()).isPresent()))
                 .findFirst()
-                .map(
-                        it ->
-                                new Constraint(
-                                        constraint.kind(),
-                                        constraint.server(),
-                                        constraint.system(),
-                                        it.name(),
-                                        constraint.note()))
+                .map(it -> new Constraint(
+                        constraint.kind(), constraint.server(), constraint.system(), it.name(), constraint.note()))
                 .orElse(constraint);
     }
 
@@ -112,23 +99,19 @@ public final class DocumentDraft {
 
     /** Adds an order, in place of an earlier one about the same thing. */
     public DocumentDraft add(Constraint constraint) {
-        whyVoid(constraint)
-                .ifPresent(
-                        why -> {
-                            throw new IllegalArgumentException(why);
-                        });
+        whyVoid(constraint).ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
         constraints.removeIf(constraint::replaces);
         constraints.add(constraint);
         given.add(constraint);
-        if ((constraint.kind() == Constraint.Kind.DRAIN
-                        || constraint.kind() == Constraint.Kind.DRILL)
+        if ((constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.DRILL)
                 && inForce.revision().isPaused()) {
-            throw new IllegalArgumentException(
-                    "flip is paused, so nothing would move: first run `flip resume`");
+            throw new IllegalArgumentException("flip is paused, so nothing would move: first run `flip resume`");
         }
         if (constraint.kind() == Constraint.Kind.FAILBACK) {
-            failbacks =
-                    system -> constraint.system().isEmpty() || constraint.system().equals(system);
+            failbacks = system ->
+                    constraint.system().isEmpty() || constraint.system().equals(system);
             removeIf(it -> it.isMove() && failbacks.test(it.system()));
         }
         return this;
@@ -154,37 +137,29 @@ public final class DocumentDraft {
     /** Reason why an order has no object; empty if it has one. */
     private Optional<String> whyVoid(Constraint constraint) {
         ImmutableSortedSet<ServerId> servers = file.configuration().roster().ids();
-        if (!constraint.server().isEmpty()
-                && !servers.contains(new ServerId(constraint.server()))) {
-            return Optional.of(
-                    "there is no server " + constraint.server() + "; the servers are " + servers);
+        if (!constraint.server().isEmpty() && !servers.contains(new ServerId(constraint.server()))) {
+            return Optional.of("there is no server " + constraint.server() + "; the servers are " + servers);
         }
         SystemSpec spec = file.systems().get(constraint.system());
         if (spec == null) {
-            return Optional.of(
-                            "there is no system "
-                                    + constraint.system()
-                                    + "; the systems are "
-                                    + file.systems().keySet())
+            return Optional.of("there is no system "
+                            + constraint.system()
+                            + "; the systems are "
+                            + file.systems().keySet())
                     .filter(it -> !constraint.system().isEmpty());
         }
         if (!constraint.group().isEmpty() && group(spec, constraint).isEmpty()) {
             return Optional.of("system " + spec.name() + " has no datum " + constraint.group());
         }
-        if (!constraint.server().isEmpty()
-                && !spec.servers().contains(new ServerId(constraint.server()))) {
-            return Optional.of(
-                    constraint.server()
-                            + " does not carry system "
-                            + spec.name()
-                            + "; its servers are "
-                            + spec.servers());
+        if (!constraint.server().isEmpty() && !spec.servers().contains(new ServerId(constraint.server()))) {
+            return Optional.of(constraint.server()
+                    + " does not carry system "
+                    + spec.name()
+                    + "; its servers are "
+                    + spec.servers());
         }
         return constraint.isMove() && spec.kind() == SystemSpec.Kind.REPLICATE
-                ? Optional.of(
-                        "system "
-                                + spec.name()
-                                + " is on all of its servers, so nothing of it can be moved")
+                ? Optional.of("system " + spec.name() + " is on all of its servers, so nothing of it can be moved")
                 : Optional.empty();
     }
 
@@ -197,22 +172,18 @@ public final class DocumentDraft {
     /** Deals the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
         removeIf(constraint -> whyVoid(constraint).isPresent());
-        Revision revision =
-                new Revision(
-                        author, summary, ImmutableList.copyOf(constraints), keyIds, manualChanges);
-        long number =
-                Math.max(
-                        inForce.configuration().version() + 1,
-                        file.configuration().file().version());
+        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, manualChanges);
+        long number = Math.max(
+                inForce.configuration().version() + 1,
+                file.configuration().file().version());
         ClusterSpec undealt = Document.of(file, number, revision, (spec, group) -> List.of());
-        ClusterSpec next =
-                Document.of(
-                        file,
-                        number,
-                        revision,
-                        isOnlyDrill()
-                                ? (spec, group) -> group.preferenceList()
-                                : Balancer.after(inForce, undealt, view, failbacks)::of);
+        ClusterSpec next = Document.of(
+                file,
+                number,
+                revision,
+                isOnlyDrill()
+                        ? (spec, group) -> group.preferenceList()
+                        : Balancer.after(inForce, undealt, view, failbacks)::of);
         for (Constraint constraint : constraints) {
             if (given.contains(constraint)) {
                 requireEffect(constraint, next);
@@ -224,32 +195,21 @@ public final class DocumentDraft {
         return next;
     }
 
-    /**
-     * Returns a document under the next number, with the same settings, orders and preference
-     * lists.
-     */
+    /** Returns a document under the next number, with the same settings, orders and preference lists. */
     public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary) {
         Revision former = inForce.revision();
         return Document.of(
                 inForce,
                 inForce.configuration().version() + 1,
-                new Revision(
-                        author,
-                        summary,
-                        former.constraints(),
-                        former.keyIds(),
-                        former.manualChanges()),
+                new Revision(author, summary, former.constraints(), former.keyIds(), former.manualChanges()),
                 (spec, group) -> group.preferenceList());
     }
 
-    /**
-     * The start and the end of a drill keep all stand-ins, so that the group returns to its owner.
-     */
+    /** The start and the end of a drill keep all stand-ins, so that the group returns to its owner. */
     private boolean isOnlyDrill() {
-        Set<Constraint> changed =
-                Sets.symmetricDifference(
-                        ImmutableSet.copyOf(constraints),
-                        ImmutableSet.copyOf(inForce.revision().constraints()));
+        Set<Constraint> changed = Sets.symmetricDifference(
+                ImmutableSet.copyOf(constraints),
+                ImmutableSet.copyOf(inForce.revision().constraints()));
         return !changed.isEmpty()
                 && changed.stream().allMatch(it -> it.kind() == Constraint.Kind.DRILL)
                 && file.equals(inForce);
@@ -260,9 +220,7 @@ public final class DocumentDraft {
         for (Move move : moves(next)) {
             if (!next.configuration().roster().ids().containsAll(move.from())) {
                 throw new IllegalArgumentException(
-                        "flip is paused, so no server would take "
-                                + move.datum()
-                                + ": first run `flip resume`");
+                        "flip is paused, so no server would take " + move.datum() + ": first run `flip resume`");
             }
         }
     }
@@ -273,21 +231,19 @@ public final class DocumentDraft {
             if (spec.isFollower()) {
                 throw new IllegalArgumentException(
                         "system %s follows the leader of %s: to move it, stop that leader or drain its server"
-                                .formatted(spec.name(), spec.supervision().follow().orElseThrow()));
+                                .formatted(
+                                        spec.name(), spec.supervision().follow().orElseThrow()));
             }
             ServerId to = new ServerId(constraint.server());
             DataGroup group = group(spec, constraint).orElseThrow();
             if (!new Placement(spec, view).eligible(group).contains(to)) {
-                throw new IllegalArgumentException(
-                        to
-                                + " cannot take "
-                                + spec.label(group.name())
-                                + " now, because it is "
-                                + Placement.obstacle(spec, view, to, group)
-                                        .orElse("not known to be fit"));
+                throw new IllegalArgumentException(to
+                        + " cannot take "
+                        + spec.label(group.name())
+                        + " now, because it is "
+                        + Placement.obstacle(spec, view, to, group).orElse("not known to be fit"));
             }
-        } else if (constraint.kind() == Constraint.Kind.DRAIN
-                || constraint.kind() == Constraint.Kind.BAN) {
+        } else if (constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.BAN) {
             requireSuccessors(next);
         }
     }
@@ -296,21 +252,17 @@ public final class DocumentDraft {
     public void requireSuccessors(ClusterSpec next) {
         for (Move move : moves(next)) {
             String system = move.datum().system();
-            boolean isLost =
-                    move.to().isEmpty()
-                            || (isAnyFit(move.from(), system) && !isAnyFit(move.to(), system));
+            boolean isLost = move.to().isEmpty() || (isAnyFit(move.from(), system) && !isAnyFit(move.to(), system));
             if (isLost && !move.from().isEmpty() && !goesToNextLeader(move, next)) {
                 SystemSpec spec = next.systems().get(system);
-                boolean isOnlyPrimary =
-                        spec != null && Primaries.of(spec, view).equals(move.from());
-                throw new IllegalArgumentException(
-                        "no other server is ready to take "
-                                + move.datum()
-                                + " from "
-                                + move.from().get(0)
-                                + (isOnlyPrimary
-                                        ? ", the only primary; first promote a standby"
-                                        : "; `flip explain` says why"));
+                boolean isOnlyPrimary = spec != null && Primaries.of(spec, view).equals(move.from());
+                throw new IllegalArgumentException("no other server is ready to take "
+                        + move.datum()
+                        + " from "
+                        + move.from().get(0)
+                        + (isOnlyPrimary
+                                ? ", the only primary; first promote a standby"
+                                : "; `flip explain` says why"));
             }
         }
     }
@@ -322,64 +274,44 @@ public final class DocumentDraft {
             return false;
         }
         ServerId leader = move.from().get(0);
-        boolean isDeposed =
-                !next.configuration().roster().ids().contains(leader)
-                        || constraints.stream()
-                                .anyMatch(
-                                        it ->
-                                                it.kind() == Constraint.Kind.DRAIN
-                                                        && it.drains(leader.value()));
+        boolean isDeposed = !next.configuration().roster().ids().contains(leader)
+                || constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.DRAIN && it.drains(leader.value()));
         DataGroup group = spec.groupOf(move.datum().datum()).orElseThrow();
-        List<ServerId> standbys =
-                spec.servers().stream()
-                        .filter(
-                                it ->
-                                        view.isAvailable(it)
-                                                && Placement.isAble(spec, view, it, group))
-                        .toList();
+        List<ServerId> standbys = spec.servers().stream()
+                .filter(it -> view.isAvailable(it) && Placement.isAble(spec, view, it, group))
+                .toList();
         return isDeposed && isAnyFit(standbys, spec.name());
     }
 
     private boolean isAnyFit(List<ServerId> servers, String system) {
-        return servers.stream()
-                .anyMatch(it -> view.fitness(it, system).compareTo(Fitness.RISING) < 0);
+        return servers.stream().anyMatch(it -> view.fitness(it, system).compareTo(Fitness.RISING) < 0);
     }
 
     /** Moves that follow when that document comes into force, and the servers have acted on it. */
     public ImmutableList<Move> moves(ClusterSpec next) {
-        View later =
-                view.with(
-                        ImmutableSortedSet.copyOf(
-                                Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
-                        Maps.transformValues(view.conditions(), this::afterFailbacks));
+        View later = view.with(
+                ImmutableSortedSet.copyOf(Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
+                Maps.transformValues(view.conditions(), this::afterFailbacks));
         return Move.between(inForce, view, next, later).stream()
                 .filter(it -> !isGuess(it, next))
                 .collect(ImmutableList.toImmutableList());
     }
 
-    /**
-     * Returns whether the target is only a guess, because the leader or the primary is not known
-     * yet.
-     */
+    /** Returns whether the target is only a guess, because the leader or the primary is not known yet. */
     private boolean isGuess(Move move, ClusterSpec next) {
         SystemSpec spec = next.systems().get(move.datum().system());
         return spec != null
                 && move.to().stream()
-                        .anyMatch(
-                                it ->
-                                        Leadership.lacksLock(spec, view, it)
-                                                || Primaries.lacksRole(spec, view, it));
+                        .anyMatch(it -> Leadership.lacksLock(spec, view, it) || Primaries.lacksRole(spec, view, it));
     }
 
     private ServerConditions afterFailbacks(ServerConditions before) {
         return new ServerConditions(
-                ImmutableSortedMap.copyOf(
-                        Maps.filterEntries(
-                                before.health(),
-                                it ->
-                                        !failbacks.test(it.getKey())
-                                                || it.getValue().fitness() != Fitness.WAITING
-                                                || it.getValue().role() != ServiceRole.UNKNOWN)),
+                ImmutableSortedMap.copyOf(Maps.filterEntries(
+                        before.health(),
+                        it -> !failbacks.test(it.getKey())
+                                || it.getValue().fitness() != Fitness.WAITING
+                                || it.getValue().role() != ServiceRole.UNKNOWN)),
                 ImmutableSortedSet.copyOf(Sets.filter(before.failed(), it -> !failbacks.test(it))),
                 before.fenced());
     }

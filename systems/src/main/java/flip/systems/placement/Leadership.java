@@ -10,12 +10,12 @@ import java.util.Optional;
 /**
  * Reads from a view where the leader is that a system follows.
  *
- * <p>Each server of such a system reports a {@link HealthCondition}, even while it is fit. The
- * server with the lock is the one that does not stand by. That server also reports if it does not
- * carry the system, so that all can say why the data are on no server.
+ * <p>Each server of such a system reports a {@link HealthCondition}, even while it is fit. The server with the lock is
+ * the one that does not stand by. That server also reports if it does not carry the system, so that all can say why the
+ * data are on no server.
  *
- * <p>Just after {@code follow} is configured, the reports are missing. Until a leader is known, a
- * server without a report keeps its data, but acquires none.
+ * <p>Just after {@code follow} is configured, the reports are missing. Until a leader is known, a server without a
+ * report keeps its data, but acquires none.
  */
 public final class Leadership {
     private Leadership() {}
@@ -33,9 +33,7 @@ public final class Leadership {
 
     /** Says why a group is on no server; empty if its system follows no path. */
     public static Optional<String> whyUnowned(SystemSpec spec, View view, DataGroup group) {
-        return spec.supervision()
-                .follow()
-                .map(path -> "it follows " + path + ", " + describeLeader(spec, view, group));
+        return spec.supervision().follow().map(path -> "it follows " + path + ", " + describeLeader(spec, view, group));
     }
 
     private static String describeLeader(SystemSpec spec, View view, DataGroup group) {
@@ -44,10 +42,9 @@ public final class Leadership {
             return "which has no leader";
         }
         ServerId server = leader.get();
-        String obstacle =
-                spec.servers().contains(server)
-                        ? "is " + Placement.obstacle(spec, view, server, group).orElse("not ready")
-                        : "does not carry system " + spec.name();
+        String obstacle = spec.servers().contains(server)
+                ? "is " + Placement.obstacle(spec, view, server, group).orElse("not ready")
+                : "does not carry system " + spec.name();
         return "whose leader is on %s, but %s %s".formatted(server, server, obstacle);
     }
 

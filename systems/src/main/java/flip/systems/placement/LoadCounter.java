@@ -64,7 +64,6 @@ final class LoadCounter {
     }
 
     private int compare(long count, ServerId server, long otherCount, ServerId other) {
-        return Long.compare(
-                count * clusterSpec.weight(other), otherCount * clusterSpec.weight(server));
+        return Long.compare(count * clusterSpec.weight(other), otherCount * clusterSpec.weight(server));
     }
 }

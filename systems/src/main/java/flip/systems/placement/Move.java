@@ -37,23 +37,18 @@ public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<
     /** Group of the datum, which that document must have. */
     public DataGroupName group(ClusterSpec document) {
         SystemSpec spec = Objects.requireNonNull(document.systems().get(datum.system()));
-        return new DataGroupName(spec.name(), spec.groupOf(datum.datum()).orElseThrow().name());
+        return new DataGroupName(
+                spec.name(), spec.groupOf(datum.datum()).orElseThrow().name());
     }
 
     /** All moves from one document and view to another, by system and datum. */
-    public static ImmutableList<Move> between(
-            ClusterSpec before, View view, ClusterSpec after, View later) {
+    public static ImmutableList<Move> between(ClusterSpec before, View view, ClusterSpec after, View later) {
         Map<DatumName, ImmutableList<ServerId>> from = owners(before, view);
         Map<DatumName, ImmutableList<ServerId>> to = owners(after, later);
         ImmutableList<ServerId> nobody = ImmutableList.of();
         return new TreeSet<>(Sets.union(from.keySet(), to.keySet()))
                 .stream()
-                        .map(
-                                name ->
-                                        new Move(
-                                                name,
-                                                from.getOrDefault(name, nobody),
-                                                to.getOrDefault(name, nobody)))
+                        .map(name -> new Move(name, from.getOrDefault(name, nobody), to.getOrDefault(name, nobody)))
                         .filter(move -> !new TreeSet<>(move.from).equals(new TreeSet<>(move.to)))
                         .collect(ImmutableList.toImmutableList());
     }
@@ -65,17 +60,14 @@ public record Move(DatumName datum, ImmutableList<ServerId> from, ImmutableList<
                 .collect(ImmutableList.toImmutableList());
     }
 
-    private static Map<DatumName, ImmutableList<ServerId>> owners(
-            ClusterSpec clusterSpec, View view) {
+    private static Map<DatumName, ImmutableList<ServerId>> owners(ClusterSpec clusterSpec, View view) {
         Map<DatumName, ImmutableList<ServerId>> owners = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            List<ImmutableList<ServerId>> placed = Placement.of(spec, view).values().asList();
+            List<ImmutableList<ServerId>> placed =
+                    Placement.of(spec, view).values().asList();
             for (int at = 0; at < placed.size(); at++) {
                 ImmutableList<ServerId> servers = placed.get(at);
-                spec.groups()
-                        .get(at)
-                        .data()
-                        .forEach(it -> owners.put(new DatumName(spec.name(), it.id()), servers));
+                spec.groups().get(at).data().forEach(it -> owners.put(new DatumName(spec.name(), it.id()), servers));
             }
         }
         return owners;

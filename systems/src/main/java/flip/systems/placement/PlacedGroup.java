@@ -17,11 +17,7 @@ import java.util.Optional;
  * @param group data that move together
  * @param owners servers that should hold the group
  */
-public record PlacedGroup(
-        String configurationText,
-        SystemSpec spec,
-        DataGroup group,
-        ImmutableList<ServerId> owners) {
+public record PlacedGroup(String configurationText, SystemSpec spec, DataGroup group, ImmutableList<ServerId> owners) {
 
     public DataGroupName name() {
         return new DataGroupName(spec.name(), group.name());
@@ -40,10 +36,7 @@ public record PlacedGroup(
         return new ConfiguredDatum(configurationText, spec, datum);
     }
 
-    /**
-     * Name for people. The group of a singleton has the name of its system, which tells them
-     * nothing.
-     */
+    /** Name for people. The group of a singleton has the name of its system, which tells them nothing. */
     public String label() {
         if (spec.kind() != SystemSpec.Kind.SINGLETON) {
             return group.name();

@@ -24,12 +24,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Placement of the groups of one system (docs/reference/configuration.md). It depends only on the
- * system and the view. So every server computes the same result, and nobody has to send it.
+ * Placement of the groups of one system (docs/reference/configuration.md). It depends only on the system and the view.
+ * So every server computes the same result, and nobody has to send it.
  *
- * <p>The document gives each group an order of servers: the one that it was moved to, its home, its
- * stand-ins, and then all others. The first that may have the group gets it. So a server that goes
- * loses only what it had, and nothing else moves. {@link Balancer} deals those orders.
+ * <p>The document gives each group an order of servers: the one that it was moved to, its home, its stand-ins, and then
+ * all others. The first that may have the group gets it. So a server that goes loses only what it had, and nothing else
+ * moves. {@link Balancer} deals those orders.
  */
 public final class Placement {
     private final SystemSpec spec;
@@ -55,27 +55,20 @@ public final class Placement {
         return Objects.requireNonNull(health.get(server));
     }
 
-    /**
-     * Servers that should hold each group, by the name of the group; an empty list where no server
-     * is up.
-     */
-    public static ImmutableSortedMap<String, ImmutableList<ServerId>> of(
-            SystemSpec spec, View view) {
+    /** Servers that should hold each group, by the name of the group; an empty list where no server is up. */
+    public static ImmutableSortedMap<String, ImmutableList<ServerId>> of(SystemSpec spec, View view) {
         Placement placement = new Placement(spec, view);
         return spec.groups().stream()
                 .collect(
-                        ImmutableSortedMap.toImmutableSortedMap(
-                                String::compareTo, DataGroup::name, placement::owners));
+                        ImmutableSortedMap.toImmutableSortedMap(String::compareTo, DataGroup::name, placement::owners));
     }
 
     /** All servers of the system, in the order in which they get the group. */
     public static ImmutableList<ServerId> candidates(SystemSpec spec, DataGroup group) {
         // Beyond the stand-ins, a hash spreads the groups (Thaler and Ravishankar, 1998).
-        Comparator<ServerId> rest =
-                spec.kind() == SystemSpec.Kind.SHARD
-                        ? comparingLong(
-                                it -> Wire.digest(spec.name() + "/" + group.name() + " " + it))
-                        : comparingLong(spec.servers()::indexOf);
+        Comparator<ServerId> rest = spec.kind() == SystemSpec.Kind.SHARD
+                ? comparingLong(it -> Wire.digest(spec.name() + "/" + group.name() + " " + it))
+                : comparingLong(spec.servers()::indexOf);
         return Streams.concat(
                         group.movedTo().stream(),
                         group.preferenceList().stream(),
@@ -84,37 +77,28 @@ public final class Placement {
                 .collect(ImmutableList.toImmutableList());
     }
 
-    /**
-     * Handover of a group from its owner to the next server that is as fit; empty if there is none.
-     */
+    /** Handover of a group from its owner to the next server that is as fit; empty if there is none. */
     public static ImmutableList<Move> toStandIn(SystemSpec spec, View view, DataGroup group) {
         ImmutableList<ServerId> eligible = new Placement(spec, view).eligible(group);
         ImmutableList<ServerId> order = only(candidates(spec, group), eligible::contains);
         return spec.kind() == SystemSpec.Kind.REPLICATE || order.size() < 2
                 ? ImmutableList.of()
                 : group.data().stream()
-                        .map(
-                                it ->
-                                        new Move(
-                                                new DatumName(spec.name(), it.id()),
-                                                order.subList(0, 1),
-                                                order.subList(1, 2)))
+                        .map(it ->
+                                new Move(new DatumName(spec.name(), it.id()), order.subList(0, 1), order.subList(1, 2)))
                         .collect(ImmutableList.toImmutableList());
     }
 
     /** What keeps the group away from a server, to follow "X is"; empty if nothing does. */
-    public static Optional<String> obstacle(
-            SystemSpec spec, View view, ServerId server, DataGroup group) {
+    public static Optional<String> obstacle(SystemSpec spec, View view, ServerId server, DataGroup group) {
         if (!view.isUp(server)) {
-            return view.stateOf(server)
-                    .map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
+            return view.stateOf(server).map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
         }
         if (!view.isAvailable(server)) {
             return Optional.of("leaving");
         }
         if (group.blockingConstraint(server).isPresent()) {
-            return group.blockingConstraint(server)
-                    .map(it -> it.drains(server.value()) ? "drained" : "banned");
+            return group.blockingConstraint(server).map(it -> it.drains(server.value()) ? "drained" : "banned");
         }
         if (Leadership.rulesOut(spec, view, server)) {
             return spec.supervision().follow().map(path -> "not the leader of " + path);
@@ -133,49 +117,38 @@ public final class Placement {
             case AVOIDED -> Optional.of("avoided");
             case WAITING -> Optional.of("waiting for the failback");
             case FIT ->
-                    view.isExcluded(server, spec.name(), group.name())
-                            ? Optional.of("excluded after a failure")
-                            : Optional.of("a standby")
-                                    .filter(it -> view.isStandby(server, spec.name()));
+                view.isExcluded(server, spec.name(), group.name())
+                        ? Optional.of("excluded after a failure")
+                        : Optional.of("a standby").filter(it -> view.isStandby(server, spec.name()));
             case FALLING ->
-                    Optional.of("excluded after a failure")
-                            .filter(
-                                    it ->
-                                            view.isExcluded(server, spec.name(), group.name())
-                                                    || view.isStandby(server, spec.name()));
+                Optional.of("excluded after a failure")
+                        .filter(it -> view.isExcluded(server, spec.name(), group.name())
+                                || view.isStandby(server, spec.name()));
         };
     }
 
     /**
-     * Servers that may hold the group: the fittest of those that are up (I13), unless they are
-     * excluded. If that leaves none, exclusions do not count. Orders always do.
+     * Servers that may hold the group: the fittest of those that are up (I13), unless they are excluded. If that leaves
+     * none, exclusions do not count. Orders always do.
      */
     ImmutableList<ServerId> eligible(DataGroup group) {
-        ImmutableList<ServerId> allowed =
-                group.constraints().isEmpty()
-                        ? up
-                        : only(up, server -> group.blockingConstraint(server).isEmpty());
+        ImmutableList<ServerId> allowed = group.constraints().isEmpty()
+                ? up
+                : only(up, server -> group.blockingConstraint(server).isEmpty());
         if (view.exclusions().isEmpty() && view.conditions().isEmpty()) {
             return allowed;
         }
-        ImmutableList<ServerId> able =
-                only(allowed, server -> !view.isExcluded(server, spec.name(), group.name()));
+        ImmutableList<ServerId> able = only(allowed, server -> !view.isExcluded(server, spec.name(), group.name()));
         if (able.isEmpty()) {
             return allowed;
         }
-        ImmutableSortedSet<HealthCondition> found =
-                able.stream()
-                        .map(this::health)
-                        .collect(
-                                ImmutableSortedSet.toImmutableSortedSet(
-                                        HealthCondition.BEST_FIRST));
-        ImmutableList<ServerId> active =
-                only(
-                        able,
-                        server ->
-                                !view.isStandby(server, spec.name())
-                                        && found.stream()
-                                                .noneMatch(it -> it.isBetterThan(health(server))));
+        ImmutableSortedSet<HealthCondition> found = able.stream()
+                .map(this::health)
+                .collect(ImmutableSortedSet.toImmutableSortedSet(HealthCondition.BEST_FIRST));
+        ImmutableList<ServerId> active = only(
+                able,
+                server -> !view.isStandby(server, spec.name())
+                        && found.stream().noneMatch(it -> it.isBetterThan(health(server))));
         if (!active.isEmpty()) {
             return active;
         }
@@ -183,17 +156,10 @@ public final class Placement {
         // yet.
         return found.first().fitness() == Fitness.RISING
                 ? able
-                : only(
-                        able,
-                        server ->
-                                HealthCondition.BEST_FIRST.compare(health(server), found.first())
-                                        == 0);
+                : only(able, server -> HealthCondition.BEST_FIRST.compare(health(server), found.first()) == 0);
     }
 
-    /**
-     * Returns whether a server gets the group if it is the fittest: no order, role or failure keeps
-     * it away.
-     */
+    /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */
     public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
         return group.blockingConstraint(server).isEmpty()
                 && !Primaries.lacksRole(spec, view, server)
@@ -210,12 +176,11 @@ public final class Placement {
             return eligible;
         }
         // Without all candidates where possible: a failover may place thousands of groups.
-        return ImmutableList.of(
-                group.movedTo()
-                        .filter(eligible::contains)
-                        .or(() -> first(group.preferenceList(), eligible))
-                        .or(() -> first(candidates(spec, group), eligible))
-                        .orElseThrow());
+        return ImmutableList.of(group.movedTo()
+                .filter(eligible::contains)
+                .or(() -> first(group.preferenceList(), eligible))
+                .or(() -> first(candidates(spec, group), eligible))
+                .orElseThrow());
     }
 
     private static Optional<ServerId> first(List<ServerId> servers, List<ServerId> among) {

@@ -37,58 +37,38 @@ public final class Plan {
     private final boolean drained;
     private final ImmutableSet<String> followedPaths;
 
-    /**
-     * Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's
-     * configuration.
-     */
+    /** Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's configuration. */
     public Plan(ClusterSpec clusterSpec, View view, ServerId self) {
         this.view = view;
         timing = clusterSpec.configuration().timing();
         serverCount = clusterSpec.configuration().roster().servers().size();
         systems = clusterSpec.systems();
         revision = clusterSpec.revision();
-        drained =
-                revision.constraints().stream()
-                        .anyMatch(
-                                it ->
-                                        it.kind() == Constraint.Kind.DRAIN
-                                                && it.server().equals(self.value()));
-        followedPaths =
-                systems.values().stream()
-                        .flatMap(it -> it.supervision().follow().stream())
-                        .collect(ImmutableSet.toImmutableSet());
+        drained = revision.constraints().stream()
+                .anyMatch(
+                        it -> it.kind() == Constraint.Kind.DRAIN && it.server().equals(self.value()));
+        followedPaths = systems.values().stream()
+                .flatMap(it -> it.supervision().follow().stream())
+                .collect(ImmutableSet.toImmutableSet());
         String text = clusterSpec.configuration().text();
-        ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<DataGroupName, PlacedGroup> all = ImmutableSortedMap.naturalOrder();
         for (SystemSpec spec : systems.values()) {
             ImmutableSortedMap<String, ImmutableList<ServerId>> owners = Placement.of(spec, view);
             for (DataGroup group : spec.groups()) {
                 PlacedGroup placed =
-                        new PlacedGroup(
-                                text,
-                                spec,
-                                group,
-                                Objects.requireNonNull(owners.get(group.name())));
+                        new PlacedGroup(text, spec, group, Objects.requireNonNull(owners.get(group.name())));
                 all.put(placed.name(), placed);
             }
         }
         groups = all.buildOrThrow();
         ImmutableListMultimap.Builder<String, PlacedGroup> index = ImmutableListMultimap.builder();
-        groups.values()
-                .forEach(
-                        placed ->
-                                placed.group()
-                                        .data()
-                                        .forEach(datum -> index.put(datum.id(), placed)));
+        groups.values().forEach(placed -> placed.group().data().forEach(datum -> index.put(datum.id(), placed)));
         byDatum = index.build();
-        ours =
-                groups.values().stream()
-                        .filter(placed -> placed.owners().contains(self))
-                        .collect(ImmutableList.toImmutableList());
+        ours = groups.values().stream()
+                .filter(placed -> placed.owners().contains(self))
+                .collect(ImmutableList.toImmutableList());
         resourceAgents =
-                ours.stream()
-                        .flatMap(placed -> placed.spec().steps().stream())
-                        .collect(ImmutableSet.toImmutableSet());
+                ours.stream().flatMap(placed -> placed.spec().steps().stream()).collect(ImmutableSet.toImmutableSet());
     }
 
     public View view() {
@@ -131,21 +111,19 @@ public final class Plan {
     }
 
     /**
-     * Data of other servers that a person or another program may have put on this host: those that
-     * the former plan lacks.
+     * Data of other servers that a person or another program may have put on this host: those that the former plan
+     * lacks.
      *
-     * @param foreign whether the host may have any configured data that flip did not acquire. Then
-     *     those count, too, that had no owner in the former plan
+     * @param foreign whether the host may have any configured data that flip did not acquire. Then those count, too,
+     *     that had no owner in the former plan
      */
     public ImmutableList<ConfiguredDatum> newOfOthers(Plan former, ServerId self, boolean foreign) {
         return groups.values().stream()
                 .filter(placed -> placed.spec().servers().contains(self))
                 .filter(placed -> !placed.owners().isEmpty() && !placed.owners().contains(self))
                 .flatMap(placed -> placed.configuredData().stream())
-                .filter(
-                        datum ->
-                                former.groupsWith(datum.name().datum()).stream()
-                                        .allMatch(placed -> foreign && placed.owners().isEmpty()))
+                .filter(datum -> former.groupsWith(datum.name().datum()).stream()
+                        .allMatch(placed -> foreign && placed.owners().isEmpty()))
                 .collect(ImmutableList.toImmutableList());
     }
 

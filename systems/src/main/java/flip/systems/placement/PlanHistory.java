@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Former owners of each datum, within one cluster. Whole plans are not kept: with thousands of data
- * they would fill the heap of an agent.
+ * Former owners of each datum, within one cluster. Whole plans are not kept: with thousands of data they would fill the
+ * heap of an agent.
  */
 public final class PlanHistory {
     /**
-     * Most changes of the owners of one datum. A server that has not settled for longer is waited
-     * for until it does. That costs time and never safety.
+     * Most changes of the owners of one datum. A server that has not settled for longer is waited for until it does.
+     * That costs time and never safety.
      */
     static final int MAX_CHANGES = 32;
 
@@ -53,8 +53,9 @@ public final class PlanHistory {
             // I18: a job may still run for a datum that has left its group.
             first = latest;
         }
-        List<DatumName> removed =
-                owners.keySet().stream().filter(name -> plan.find(name).isEmpty()).toList();
+        List<DatumName> removed = owners.keySet().stream()
+                .filter(name -> plan.find(name).isEmpty())
+                .toList();
         for (DatumName name : removed) {
             owners.remove(name);
             if (!plan.groupsWith(name.datum()).isEmpty()) {
@@ -62,7 +63,8 @@ public final class PlanHistory {
                 first = latest;
             }
         }
-        ImmutableLongArray.Builder epochs = ImmutableLongArray.builder(plan.groups().size());
+        ImmutableLongArray.Builder epochs =
+                ImmutableLongArray.builder(plan.groups().size());
         for (PlacedGroup placed : plan.groups().values()) {
             long since = 0;
             for (ConfiguredDatum datum : placed.configuredData()) {
@@ -85,8 +87,7 @@ public final class PlanHistory {
 
     /** Returns the epoch since which the datum has these owners. */
     private long add(DatumName name, ImmutableList<ServerId> present) {
-        TreeMap<Long, ImmutableList<ServerId>> changes =
-                owners.computeIfAbsent(name, unknown -> new TreeMap<>());
+        TreeMap<Long, ImmutableList<ServerId>> changes = owners.computeIfAbsent(name, unknown -> new TreeMap<>());
         ImmutableList<ServerId> former =
                 changes.isEmpty() ? ImmutableList.of() : changes.lastEntry().getValue();
         if (!present.equals(former)) {
@@ -99,28 +100,19 @@ public final class PlanHistory {
     }
 
     /**
-     * Returns whether the server was given no datum of the group from that epoch on. All plans
-     * since must be known, and the first must give the data to a server: until then, nobody looks
-     * whether they are on a host already.
+     * Returns whether the server was given no datum of the group from that epoch on. All plans since must be known, and
+     * the first must give the data to a server: until then, nobody looks whether they are on a host already.
      */
     public boolean neverGave(ServerId server, PlacedGroup group, long from) {
         return from >= first
                 && group.configuredData().stream()
                         .map(datum -> owners.getOrDefault(datum.name(), new TreeMap<>()))
-                        .allMatch(
-                                changes ->
-                                        changes.floorKey(from) != null
-                                                && changes
-                                                        .tailMap(changes.floorKey(from), true)
-                                                        .values()
-                                                        .stream()
-                                                        .noneMatch(had -> had.contains(server)));
+                        .allMatch(changes -> changes.floorKey(from) != null
+                                && changes.tailMap(changes.floorKey(from), true).values().stream()
+                                        .noneMatch(had -> had.contains(server)));
     }
 
-    /**
-     * For each group of the latest plan, the epoch in which it got its owners, or that of the
-     * oldest known plan.
-     */
+    /** For each group of the latest plan, the epoch in which it got its owners, or that of the oldest known plan. */
     public ImmutableLongArray ownedSince() {
         return ownedSince;
     }

@@ -20,9 +20,7 @@ final class PreviousPlacement {
 
     /** Home and stand-ins; empty for a new group. */
     List<ServerId> preferenceList(SystemSpec spec, DataGroup group) {
-        return find(spec, group)
-                .map(was -> was.group().preferenceList())
-                .orElse(ImmutableList.of());
+        return find(spec, group).map(was -> was.group().preferenceList()).orElse(ImmutableList.of());
     }
 
     Optional<ServerId> owner(SystemSpec spec, DataGroup group) {

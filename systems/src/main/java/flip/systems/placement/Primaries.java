@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * Reads from a view which servers pass the role checks of a system.
  *
- * <p>Just after a role check is configured, the reports are missing. Until a primary is known, a
- * server without a report keeps its data, but acquires none.
+ * <p>Just after a role check is configured, the reports are missing. Until a primary is known, a server without a
+ * report keeps its data, but acquires none.
  */
 public final class Primaries {
     private Primaries() {}
@@ -27,8 +27,7 @@ public final class Primaries {
 
     /** Returns whether the system needs a primary, and the server is not known to be one. */
     public static boolean lacksRole(SystemSpec spec, View view, ServerId server) {
-        return spec.hasRoleCheck()
-                && view.health(server, spec.name()).role() != ServiceRole.PRIMARY;
+        return spec.hasRoleCheck() && view.health(server, spec.name()).role() != ServiceRole.PRIMARY;
     }
 
     /** Returns whether the plan must give the server nothing, because it is no primary. */
@@ -42,13 +41,10 @@ public final class Primaries {
     public static String whyUnowned(SystemSpec spec, View view, DataGroup group) {
         return of(spec, view).stream()
                 .findFirst()
-                .map(
-                        it ->
-                                "the primary "
-                                        + it
-                                        + " is "
-                                        + Placement.obstacle(spec, view, it, group)
-                                                .orElse("not ready"))
+                .map(it -> "the primary "
+                        + it
+                        + " is "
+                        + Placement.obstacle(spec, view, it, group).orElse("not ready"))
                 .orElse("no server that is up passes the role check");
     }
 }

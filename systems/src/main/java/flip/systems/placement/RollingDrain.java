@@ -8,9 +8,8 @@ import flip.systems.catalog.DataGroupName;
 import java.util.List;
 
 /**
- * Decides the next step of a drain. Groups leave one after the other, so that a successor which
- * does not work costs only one of them. The steps so far are in the document, so any server can go
- * on.
+ * Decides the next step of a drain. Groups leave one after the other, so that a successor which does not work costs
+ * only one of them. The steps so far are in the document, so any server can go on.
  */
 public final class RollingDrain {
     /** Most groups that move one after the other. Each step takes an agreement. */
@@ -19,23 +18,20 @@ public final class RollingDrain {
     private RollingDrain() {}
 
     /**
-     * Returns the groups that still leave one by one, in that order. If there are none, the drain
-     * itself is due.
+     * Returns the groups that still leave one by one, in that order. If there are none, the drain itself is due.
      *
      * @param moves what the drain itself would move now
      */
-    public static ImmutableList<DataGroupName> remaining(
-            ClusterSpec inForce, String server, List<Move> moves) {
-        ImmutableList<DataGroupName> groups =
-                moves.stream()
-                        .filter(it -> it.isHandover() && it.from().contains(new ServerId(server)))
-                        .map(it -> it.group(inForce))
-                        .distinct()
-                        .collect(ImmutableList.toImmutableList());
+    public static ImmutableList<DataGroupName> remaining(ClusterSpec inForce, String server, List<Move> moves) {
+        ImmutableList<DataGroupName> groups = moves.stream()
+                .filter(it -> it.isHandover() && it.from().contains(new ServerId(server)))
+                .map(it -> it.group(inForce))
+                .distinct()
+                .collect(ImmutableList.toImmutableList());
         List<Constraint> orders = inForce.revision().constraints();
-        long steps = groups.size() + orders.stream().filter(it -> it.drains(server)).count();
-        boolean fits =
-                steps <= MAX_STEPS && orders.size() + groups.size() <= Constraint.MAX_CONSTRAINTS;
+        long steps =
+                groups.size() + orders.stream().filter(it -> it.drains(server)).count();
+        boolean fits = steps <= MAX_STEPS && orders.size() + groups.size() <= Constraint.MAX_CONSTRAINTS;
         return fits ? groups : ImmutableList.of();
     }
 

@@ -20,14 +20,12 @@ class ClusterSpecCacheTest {
         if (!text.startsWith(prefix)) {
             throw new IllegalArgumentException("not a configuration: " + text);
         }
-        return clusterSpec(
-                Long.parseLong(text.substring(prefix.length())), List.of(server("flip")));
+        return clusterSpec(Long.parseLong(text.substring(prefix.length())), List.of(server("flip")));
     }
 
     @Test
     void aTextIsReadOnce() {
-        assertThat(catalogCache.read("configuration 4"))
-                .isSameAs(catalogCache.read("configuration 4"));
+        assertThat(catalogCache.read("configuration 4")).isSameAs(catalogCache.read("configuration 4"));
         assertThat(read).containsExactly("configuration 4");
         assertThat(catalogCache.read("configuration 0")).isEqualTo(documented());
         assertThat(read).hasSize(1);

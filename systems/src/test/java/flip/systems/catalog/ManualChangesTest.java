@@ -18,10 +18,9 @@ class ManualChangesTest {
 
     @Test
     void thousandsOfPathsAreShortenedAndStayProtected() {
-        List<String> paths =
-                IntStream.range(0, 5000)
-                        .mapToObj(it -> "ip.data[10.0.%d.%d]".formatted(it / 250, it % 250))
-                        .toList();
+        List<String> paths = IntStream.range(0, 5000)
+                .mapToObj(it -> "ip.data[10.0.%d.%d]".formatted(it / 250, it % 250))
+                .toList();
 
         ManualChanges changes = ManualChanges.NONE.with(List.of("guard")).with(paths);
 

@@ -27,51 +27,39 @@ import org.junit.jupiter.api.Test;
 
 /** Holds the packets of elections against those of each release. See compatibility/README.md. */
 class ElectionCompatibilityTest {
-    private static final Path RELEASES =
-            Path.of(System.getProperty("flip.repository", ".."), "compatibility");
+    private static final Path RELEASES = Path.of(System.getProperty("flip.repository", ".."), "compatibility");
     private static final String FILE = "election-packets.properties";
     private static final ServerId A = new ServerId("a");
     private static final ServerId B = new ServerId("b");
     private static final ServerId C = new ServerId("c");
 
     /** All versions must find the same term and coordinator in a view. So each packet has both. */
-    private static final Term TERM =
-            Term.of(
-                    new View(
-                            1,
-                            2,
-                            3,
-                            new ConfigVersion(4, 5),
-                            Duration.ofSeconds(2),
-                            2,
-                            Map.of(
-                                    A,
-                                    new ServerState(
-                                            new Incarnation(6, 7), ServerState.State.DOWN, true),
-                                    B,
-                                    new ServerState(
-                                            new Incarnation(8, 9), ServerState.State.UP, false),
-                                    C,
-                                    new ServerState(
-                                            new Incarnation(10, 11), ServerState.State.UP, true),
-                                    new ServerId("d"),
-                                    new ServerState(
-                                            new Incarnation(12, 13), ServerState.State.UP, true)),
-                            ImmutableSortedSet.of()));
+    private static final Term TERM = Term.of(new View(
+            1,
+            2,
+            3,
+            new ConfigVersion(4, 5),
+            Duration.ofSeconds(2),
+            2,
+            Map.of(
+                    A,
+                    new ServerState(new Incarnation(6, 7), ServerState.State.DOWN, true),
+                    B,
+                    new ServerState(new Incarnation(8, 9), ServerState.State.UP, false),
+                    C,
+                    new ServerState(new Incarnation(10, 11), ServerState.State.UP, true),
+                    new ServerId("d"),
+                    new ServerState(new Incarnation(12, 13), ServerState.State.UP, true)),
+            ImmutableSortedSet.of()));
 
-    private static final ImmutableMap<String, Packet> MEANINGS =
-            ImmutableMap.of(
-                    "claim", packet(new Update.Claim("/db", 3, 4, Duration.ofMillis(1500), -1)),
-                    "withdraw", packet(new Update.Withdraw("/db")),
-                    "reported", packet(new Update.Reported()),
-                    "grant", packet(new Update.Grant(3, 7_000_001)),
-                    "announce",
-                            packet(
-                                    new Update.Announce(
-                                            "/db",
-                                            Optional.of(new Leader("id", "é", B, 7_000_001)))),
-                    "vacancy-by-a-relay",
-                            packet(new Update.Announce("/db", Optional.empty())).via(A));
+    private static final ImmutableMap<String, Packet> MEANINGS = ImmutableMap.of(
+            "claim", packet(new Update.Claim("/db", 3, 4, Duration.ofMillis(1500), -1)),
+            "withdraw", packet(new Update.Withdraw("/db")),
+            "reported", packet(new Update.Reported()),
+            "grant", packet(new Update.Grant(3, 7_000_001)),
+            "announce", packet(new Update.Announce("/db", Optional.of(new Leader("id", "é", B, 7_000_001)))),
+            "vacancy-by-a-relay",
+                    packet(new Update.Announce("/db", Optional.empty())).via(A));
 
     @Test
     void eachSampleHasItsMeaningAndIsStillWritten() throws IOException, WireException {
@@ -84,8 +72,7 @@ class ElectionCompatibilityTest {
                     samples.load(text);
                 }
                 for (String name : samples.stringPropertyNames()) {
-                    Packet read =
-                            PacketCodec.decode(HexFormat.of().parseHex(samples.getProperty(name)));
+                    Packet read = PacketCodec.decode(HexFormat.of().parseHex(samples.getProperty(name)));
                     assertThat(read).as(name).isEqualTo(MEANINGS.get(name));
                     assertThat(hex(read)).as(name).startsWith(samples.getProperty(name));
                     frozen.add(name);
@@ -109,13 +96,7 @@ class ElectionCompatibilityTest {
 
     private static Packet packet(Update update) {
         return new Packet(
-                TERM.id(),
-                B,
-                TERM.coordinator().orElseThrow(),
-                Optional.empty(),
-                1,
-                2,
-                ImmutableList.of(update));
+                TERM.id(), B, TERM.coordinator().orElseThrow(), Optional.empty(), 1, 2, ImmutableList.of(update));
     }
 
     private static String hex(Packet packet) {

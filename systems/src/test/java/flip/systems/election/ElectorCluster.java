@@ -23,8 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The electors of the servers a, b and c, in virtual time. A packet takes one millisecond. The test
- * plays the nodes.
+ * The electors of the servers a, b and c, in virtual time. A packet takes one millisecond. The test plays the nodes.
  */
 final class ElectorCluster {
     private static final Incarnation FIRST = new Incarnation(7, 1);
@@ -55,16 +54,7 @@ final class ElectorCluster {
 
     /** Chooses a view with the next epoch. Only these servers learn of it. */
     void nextView(Host... learners) {
-        View view =
-                new View(
-                        1,
-                        1,
-                        ++epoch,
-                        new ConfigVersion(0, 0),
-                        Duration.ZERO,
-                        2,
-                        states,
-                        ImmutableSortedSet.of());
+        View view = new View(1, 1, ++epoch, new ConfigVersion(0, 0), Duration.ZERO, 2, states, ImmutableSortedSet.of());
         for (Host host : learners) {
             host.view = view;
             host.nodeChanged();
@@ -82,8 +72,7 @@ final class ElectorCluster {
             now = now.plus(Duration.ofMillis(1));
             for (int left = network.size(); left > 0; left--) {
                 Hop hop = network.remove();
-                Objects.requireNonNull(hosts.get(hop.to()))
-                        .step(new ElectionEvent.Received(hop.packet()));
+                Objects.requireNonNull(hosts.get(hop.to())).step(new ElectionEvent.Received(hop.packet()));
             }
             for (Host host : hosts.values()) {
                 if (!host.elector.wakeAt().isAfter(now)) {
@@ -235,7 +224,9 @@ final class ElectorCluster {
         }
 
         List<Long> tokens() {
-            return eventsOf(ClientEvent.Selected.class).map(ClientEvent.Selected::token).toList();
+            return eventsOf(ClientEvent.Selected.class)
+                    .map(ClientEvent.Selected::token)
+                    .toList();
         }
 
         /** The id of each leader that this client was told of; "nobody" for a vacancy. */

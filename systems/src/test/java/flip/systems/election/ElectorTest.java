@@ -20,12 +20,12 @@ class ElectorTest {
 
     @Test
     void candidatesWinInTheOrderOfTheirArrivalEvenWithEqualIds() {
-        List<Client> all =
-                List.of(c.candidate("x"), c.candidate("x"), a.candidate("x"), b.candidate("x"));
+        List<Client> all = List.of(c.candidate("x"), c.candidate("x"), a.candidate("x"), b.candidate("x"));
 
         for (int turn = 0; turn < all.size(); turn++) {
             assertThat(all.get(turn).tokens()).containsExactly(1_000_001L + turn);
-            assertThat(all.subList(turn + 1, all.size())).allMatch(it -> it.tokens().isEmpty());
+            assertThat(all.subList(turn + 1, all.size()))
+                    .allMatch(it -> it.tokens().isEmpty());
             all.get(turn).leave(1);
             cluster.advance(10);
         }
@@ -88,8 +88,7 @@ class ElectorTest {
 
         assertThat(b.questions).isEqualTo(2);
         assertThat(client.events)
-                .containsExactly(
-                        new ClientEvent.Permit(1), new ClientEvent.Wait(3, WaitReason.NOT_UP));
+                .containsExactly(new ClientEvent.Permit(1), new ClientEvent.Wait(3, WaitReason.NOT_UP));
     }
 
     @Test
@@ -269,8 +268,7 @@ class ElectorTest {
 
     @Test
     void tokensFitALongAfterTheHighestRecovery() {
-        long epochsLeft =
-                Long.MAX_VALUE / ElectionLimits.TOKENS_PER_EPOCH - RecoveryOrder.MAX_FLOOR;
+        long epochsLeft = Long.MAX_VALUE / ElectionLimits.TOKENS_PER_EPOCH - RecoveryOrder.MAX_FLOOR;
 
         assertThat(epochsLeft).isGreaterThan(100_000_000_000L);
     }
@@ -297,13 +295,8 @@ class ElectorTest {
         List<Client> clients = List.of(a.connect(), c.connect(), b.connect());
         for (Client client : clients) {
             for (int ref = 0; ref < 1000; ref++) {
-                client.send(
-                        new ClientRequest.Join(
-                                ref,
-                                "%0128d".formatted(ref),
-                                "i".repeat(64),
-                                "v".repeat(512),
-                                Duration.ofHours(1)));
+                client.send(new ClientRequest.Join(
+                        ref, "%0128d".formatted(ref), "i".repeat(64), "v".repeat(512), Duration.ofHours(1)));
             }
             cluster.advance(3000);
         }
@@ -349,8 +342,7 @@ class ElectorTest {
             client.leave(ref);
         }
 
-        assertThat(client.events)
-                .contains(new ClientEvent.Refused(2000, Refusal.TOO_MANY_REFS, 1000));
+        assertThat(client.events).contains(new ClientEvent.Refused(2000, Refusal.TOO_MANY_REFS, 1000));
         assertThat(b.status().awaited()).containsOnlyKeys(a.id);
     }
 }

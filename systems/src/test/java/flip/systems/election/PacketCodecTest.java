@@ -17,14 +17,13 @@ class PacketCodecTest {
     /** 1,200 bytes, less the seal. */
     private static final int DATAGRAM_PAYLOAD_BYTES = 1158;
 
-    private final Packet sample =
-            packet(
-                    new Update.Claim("/a", 3, 4, Duration.ofDays(800), -1),
-                    new Update.Withdraw("/b"),
-                    new Update.Reported(),
-                    new Update.Grant(5, Long.MAX_VALUE),
-                    new Update.Announce("/d", Optional.empty()),
-                    new Update.Announce("/e", Optional.of(new Leader("é", "", LONGEST, 6))));
+    private final Packet sample = packet(
+            new Update.Claim("/a", 3, 4, Duration.ofDays(800), -1),
+            new Update.Withdraw("/b"),
+            new Update.Reported(),
+            new Update.Grant(5, Long.MAX_VALUE),
+            new Update.Announce("/d", Optional.empty()),
+            new Update.Announce("/e", Optional.of(new Leader("é", "", LONGEST, 6))));
 
     @Test
     void eachKindOfUpdateIsReadAsItWasWritten() throws WireException {

@@ -91,8 +91,7 @@ class PlacementTest {
                         .filter(view::isUp)
                         .forEach(server -> counts.put(server, 0));
 
-                Map<String, ImmutableList<ServerId>> owners =
-                        owners(deployment.clusterSpec(), view);
+                Map<String, ImmutableList<ServerId>> owners = owners(deployment.clusterSpec(), view);
 
                 for (ImmutableList<ServerId> each : owners.values()) {
                     assertThat(each).hasSize(up == 0 ? 0 : 1);
@@ -115,20 +114,17 @@ class PlacementTest {
     void onlyOrphansMove() {
         for (Deployment deployment : everyDeployment()) {
             int all = (1 << deployment.servers().size()) - 1;
-            Map<String, ImmutableList<ServerId>> homes =
-                    owners(deployment.clusterSpec(), deployment.viewOf(all));
+            Map<String, ImmutableList<ServerId>> homes = owners(deployment.clusterSpec(), deployment.viewOf(all));
             for (int up = 1; up <= all; up++) {
                 View view = deployment.viewOf(up);
 
-                Map<String, ImmutableList<ServerId>> owners =
-                        owners(deployment.clusterSpec(), view);
+                Map<String, ImmutableList<ServerId>> owners = owners(deployment.clusterSpec(), view);
 
-                homes.forEach(
-                        (group, home) -> {
-                            if (view.isUp(home.get(0))) {
-                                assertThat(owners.get(group)).isEqualTo(home);
-                            }
-                        });
+                homes.forEach((group, home) -> {
+                    if (view.isUp(home.get(0))) {
+                        assertThat(owners.get(group)).isEqualTo(home);
+                    }
+                });
             }
         }
     }
@@ -136,8 +132,8 @@ class PlacementTest {
     @Test
     void theOrderInWhichServersAndDataAreConfiguredDoesNotMatter() {
         for (Deployment deployment : everyDeployment()) {
-            List<Server> servers =
-                    new ArrayList<>(deployment.clusterSpec().configuration().roster().servers());
+            List<Server> servers = new ArrayList<>(
+                    deployment.clusterSpec().configuration().roster().servers());
             SystemSpec spec = Given.ip(deployment.clusterSpec());
             Collections.reverse(servers);
             List<String> names = new ArrayList<>(deployment.names());
@@ -146,8 +142,7 @@ class PlacementTest {
                     clusterSpec(servers, spec(spec.kind(), names, spec.groups().reverse()));
             for (int up = 0; up < 1 << deployment.servers().size(); up++) {
                 View view = deployment.viewOf(up);
-                assertThat(owners(reversed, view))
-                        .isEqualTo(owners(deployment.clusterSpec(), view));
+                assertThat(owners(reversed, view)).isEqualTo(owners(deployment.clusterSpec(), view));
             }
         }
     }
@@ -169,9 +164,7 @@ class PlacementTest {
     void round2BeginsAfterTheServerThatGotTheLastGroup() {
         List<String> names = List.of("a", "b", "c");
         ClusterSpec clusterSpec =
-                clusterSpec(
-                        List.of(server("a"), server("b"), server("c")),
-                        spec(names, "1", "2", "3", "4", "5"));
+                clusterSpec(List.of(server("a"), server("b"), server("c")), spec(names, "1", "2", "3", "4", "5"));
 
         assertThat(owners(clusterSpec, view(1, clusterSpec, "b", "c")))
                 .isEqualTo(table("1", "c", "2", "b", "3", "c", "4", "b", "5", "b"));
@@ -182,8 +175,7 @@ class PlacementTest {
     @Test
     void aServerThatANewConfigurationLacksIsGivenNothing() {
         ClusterSpec before = documented();
-        ClusterSpec after =
-                clusterSpec(1, List.of(server("flip"), server("flip2")), Given.ip(before));
+        ClusterSpec after = clusterSpec(1, List.of(server("flip"), server("flip2")), Given.ip(before));
 
         assertThat(owners(after, view(1, before, "flip", "flip1", "flip2")))
                 .isEqualTo(table("192.168.0.1", "flip", "192.168.0.2", "flip"));
@@ -191,13 +183,12 @@ class PlacementTest {
 
     @Test
     void aPreferredServerHoldsItsGroupWheneverItIsUp() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        List.of(server("a"), server("b"), server("c")),
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a", "b"),
-                                List.of(group("1"), group("2"), preferring("0", "b"), group("3"))));
+        ClusterSpec clusterSpec = clusterSpec(
+                List.of(server("a"), server("b"), server("c")),
+                spec(
+                        SystemSpec.Kind.SHARD,
+                        List.of("a", "b"),
+                        List.of(group("1"), group("2"), preferring("0", "b"), group("3"))));
 
         assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "c")))
                 .isEqualTo(table("0", "b", "1", "a", "2", "b", "3", "a"));
@@ -207,24 +198,18 @@ class PlacementTest {
 
     @Test
     void aPreferredServerOutsideTheSystemIsIgnored() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        List.of(server("a"), server("b"), server("c")),
-                        spec(
-                                SystemSpec.Kind.SHARD,
-                                List.of("a", "b"),
-                                List.of(preferring("0", "c"), group("1"))));
+        ClusterSpec clusterSpec = clusterSpec(
+                List.of(server("a"), server("b"), server("c")),
+                spec(SystemSpec.Kind.SHARD, List.of("a", "b"), List.of(preferring("0", "c"), group("1"))));
 
-        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "c")))
-                .isEqualTo(table("0", "a", "1", "b"));
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "c"))).isEqualTo(table("0", "a", "1", "b"));
     }
 
     @Test
     void anExclusionMovesOnlyTheExcludedGroup() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        List.of(server("a"), server("b"), server("c")),
-                        spec(List.of("a", "b", "c"), "1", "2", "3", "4", "5", "6", "7"));
+        ClusterSpec clusterSpec = clusterSpec(
+                List.of(server("a"), server("b"), server("c")),
+                spec(List.of("a", "b", "c"), "1", "2", "3", "4", "5", "6", "7"));
         for (int up = 1; up < 8; up++) {
             View view = new Deployment(threeOf(clusterSpec), clusterSpec).viewOf(up);
             Map<String, ImmutableList<ServerId>> before = owners(clusterSpec, view);
@@ -255,24 +240,17 @@ class PlacementTest {
         ClusterSpec clusterSpec = documented();
         View view = view(1, clusterSpec, "flip", "flip1", "flip2");
 
-        View excluding =
-                excluding(
-                        view,
-                        new Exclusion(id("flip"), "ip", "192.168.0.1"),
-                        new Exclusion(id("flip1"), "ip", "192.168.0.1"));
+        View excluding = excluding(
+                view, new Exclusion(id("flip"), "ip", "192.168.0.1"), new Exclusion(id("flip1"), "ip", "192.168.0.1"));
 
         assertThat(owners(clusterSpec, excluding)).isEqualTo(owners(clusterSpec, view));
     }
 
     @Test
     void aReplicatedSystemIsOnEveryServerOfItThatIsUp() {
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        List.of(server("a"), server("b", 1), server("c"), server("d")),
-                        spec(
-                                SystemSpec.Kind.REPLICATE,
-                                List.of("a", "b", "c"),
-                                List.of(group("1"), group("2"))));
+        ClusterSpec clusterSpec = clusterSpec(
+                List.of(server("a"), server("b", 1), server("c"), server("d")),
+                spec(SystemSpec.Kind.REPLICATE, List.of("a", "b", "c"), List.of(group("1"), group("2"))));
 
         assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "b", "d")).values())
                 .hasSize(2)
@@ -285,18 +263,13 @@ class PlacementTest {
     @Test
     void aSingletonIsOnTheFirstEligibleServer() {
         DataGroup everything = Given.group("vip", "1", "2", "3");
-        ClusterSpec clusterSpec =
-                clusterSpec(
-                        List.of(server("a"), server("b", 1), server("c")),
-                        spec(
-                                SystemSpec.Kind.SINGLETON,
-                                List.of("a", "b", "c"),
-                                List.of(everything)));
+        ClusterSpec clusterSpec = clusterSpec(
+                List.of(server("a"), server("b", 1), server("c")),
+                spec(SystemSpec.Kind.SINGLETON, List.of("a", "b", "c"), List.of(everything)));
         View all = view(1, clusterSpec, "a", "b", "c");
 
         assertThat(owners(clusterSpec, all)).isEqualTo(table("vip", "b"));
-        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "c")))
-                .isEqualTo(table("vip", "a"));
+        assertThat(owners(clusterSpec, view(1, clusterSpec, "a", "c"))).isEqualTo(table("vip", "a"));
         assertThat(owners(clusterSpec, excluding(all, new Exclusion(id("b"), "ip", "vip"))))
                 .isEqualTo(table("vip", "a"));
         assertThat(owners(clusterSpec, view(1, clusterSpec)).get("vip")).isEmpty();
@@ -309,8 +282,7 @@ class PlacementTest {
 
     /** Pairs of group and owner. */
     private static ImmutableSortedMap<String, ImmutableList<ServerId>> table(String... pairs) {
-        ImmutableSortedMap.Builder<String, ImmutableList<ServerId>> table =
-                ImmutableSortedMap.naturalOrder();
+        ImmutableSortedMap.Builder<String, ImmutableList<ServerId>> table = ImmutableSortedMap.naturalOrder();
         for (int at = 0; at < pairs.length; at += 2) {
             table.put(pairs[at], ImmutableList.of(id(pairs[at + 1])));
         }

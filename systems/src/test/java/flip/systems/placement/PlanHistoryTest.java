@@ -60,18 +60,14 @@ class PlanHistoryTest {
     void onlyTheLastOwnersOfADatumAreKept() throws Exception {
         ClusterSpec clusterSpec = carrying(0, 0);
         for (long epoch = 1; epoch <= 5 * PlanHistory.MAX_CHANGES; epoch++) {
-            plan(
-                    clusterSpec,
-                    epoch,
-                    epoch % 2 == 0 ? new String[] {"a", "b"} : new String[] {"b", "c"});
+            plan(clusterSpec, epoch, epoch % 2 == 0 ? new String[] {"a", "b"} : new String[] {"b", "c"});
         }
 
         Set<Object> kept = reached(history);
 
         assertThat(kept).noneMatch(Plan.class::isInstance).noneMatch(PlacedGroup.class::isInstance);
         // For each datum there are its name and its former owners.
-        assertThat(kept.size())
-                .isLessThan(DATA * (PlanHistory.MAX_CHANGES + 4) + SERVERS.size() + 9);
+        assertThat(kept.size()).isLessThan(DATA * (PlanHistory.MAX_CHANGES + 4) + SERVERS.size() + 9);
     }
 
     @Test
@@ -130,10 +126,7 @@ class PlanHistoryTest {
         assertThat(neverGave("b", "1", 2)).isTrue();
     }
 
-    /**
-     * All objects that can be reached from this one through collections and flip's own classes,
-     * each once.
-     */
+    /** All objects that can be reached from this one through collections and flip's own classes, each once. */
     private static Set<Object> reached(Object from) throws IllegalAccessException {
         Set<Object> reached = Collections.newSetFromMap(new IdentityHashMap<>());
         Deque<Object> next = new ArrayDeque<>(List.of(from));

@@ -49,15 +49,13 @@ final class RandomCluster {
     /**
      * Draws a cluster.
      *
-     * @param mixed whether there are singletons, preferences, and systems on fewer servers. Loads
-     *     cannot be even then
+     * @param mixed whether there are singletons, preferences, and systems on fewer servers. Loads cannot be even then
      */
     RandomCluster(long seed, boolean mixed) {
         random = new SplittableRandom(seed);
         boolean weighted = random.nextBoolean();
         for (int at = random.nextInt(4, 7); at > 0; at--) {
-            servers.put(
-                    "s" + at, new Entry(weighted ? random.nextInt(1, 4) : 1, random.nextInt(3)));
+            servers.put("s" + at, new Entry(weighted ? random.nextInt(1, 4) : 1, random.nextInt(3)));
         }
         for (int at = random.nextInt(10); at >= 0; at--) {
             String system = "t" + at;
@@ -93,16 +91,13 @@ final class RandomCluster {
     ClusterSpec file() {
         List<Server> roster = new ArrayList<>();
         ImmutableSortedMap.Builder<ServerId, Integer> weights = ImmutableSortedMap.naturalOrder();
-        servers.forEach(
-                (id, entry) -> {
-                    roster.add(Given.server(id, entry.priority()));
-                    weights.put(Given.id(id), entry.weight());
-                });
+        servers.forEach((id, entry) -> {
+            roster.add(Given.server(id, entry.priority()));
+            weights.put(Given.id(id), entry.weight());
+        });
         ClusterSpec plain =
-                Given.clusterSpec(
-                        roster, data.keySet().stream().map(this::spec).toArray(SystemSpec[]::new));
-        return new ClusterSpec(
-                plain.configuration(), plain.systems(), weights.buildOrThrow(), Revision.FIRST);
+                Given.clusterSpec(roster, data.keySet().stream().map(this::spec).toArray(SystemSpec[]::new));
+        return new ClusterSpec(plain.configuration(), plain.systems(), weights.buildOrThrow(), Revision.FIRST);
     }
 
     private SystemSpec spec(String system) {
@@ -113,11 +108,9 @@ final class RandomCluster {
                                 .filter(it -> !it.equals(without.get(system)))
                                 .toList(),
                         Objects.requireNonNull(data.get(system)).stream()
-                                .map(
-                                        it ->
-                                                preferred.containsKey(it)
-                                                        ? Given.preferring(it, preferred.get(it))
-                                                        : Given.group(it))
+                                .map(it -> preferred.containsKey(it)
+                                        ? Given.preferring(it, preferred.get(it))
+                                        : Given.group(it))
                                 .toList()),
                 system);
     }
@@ -127,14 +120,13 @@ final class RandomCluster {
     }
 
     View view() {
-        View plain =
-                Given.view(
-                        1,
-                        document,
-                        document.configuration().roster().ids().stream()
-                                .map(ServerId::value)
-                                .filter(it -> !down.contains(it))
-                                .toArray(String[]::new));
+        View plain = Given.view(
+                1,
+                document,
+                document.configuration().roster().ids().stream()
+                        .map(ServerId::value)
+                        .filter(it -> !down.contains(it))
+                        .toArray(String[]::new));
         return plain.with(ImmutableSortedSet.copyOf(exclusions), conditions);
     }
 
@@ -152,7 +144,8 @@ final class RandomCluster {
         Map<String, String> owners = new TreeMap<>();
         View view = view();
         for (SystemSpec spec : document.systems().values()) {
-            Placement.of(spec, view).forEach((group, at) -> owners.put(group, at.get(0).value()));
+            Placement.of(spec, view)
+                    .forEach((group, at) -> owners.put(group, at.get(0).value()));
         }
         return owners;
     }

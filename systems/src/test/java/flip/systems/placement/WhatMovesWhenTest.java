@@ -23,9 +23,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The table "What moves when" of docs/guides/changes.md, each row for a thousand random clusters.
- */
+/** The table "What moves when" of docs/guides/changes.md, each row for a thousand random clusters. */
 @Tag("slow")
 class WhatMovesWhenTest {
     private static final int SEEDS = 1_000;
@@ -53,21 +51,18 @@ class WhatMovesWhenTest {
     }
 
     /** Checks that the server would not be better off with one datum of the taker. */
-    private static void assertLeast(
-            RandomCluster cluster, Map<String, String> owners, String taker) {
+    private static void assertLeast(RandomCluster cluster, Map<String, String> owners, String taker) {
         assertLeast(cluster, owners, taker, 0);
     }
 
-    private static void assertLeast(
-            RandomCluster cluster, Map<String, String> owners, String taker, int tooMany) {
+    private static void assertLeast(RandomCluster cluster, Map<String, String> owners, String taker, int tooMany) {
         int has = Collections.frequency(owners.values(), taker) - tooMany;
         for (String other : cluster.servers.keySet()) {
             if (!cluster.down.contains(other)) {
                 assertThat(has * cluster.weight(other))
                         .as("%s against %s in %s, %s", taker, other, owners, cluster.servers)
                         .isLessThanOrEqualTo(
-                                (Collections.frequency(owners.values(), other) + 1)
-                                        * cluster.weight(taker));
+                                (Collections.frequency(owners.values(), other) + 1) * cluster.weight(taker));
             }
         }
     }
@@ -87,49 +82,43 @@ class WhatMovesWhenTest {
 
     @Test
     void serversGoDownAndComeBack() {
-        forAll(
-                true,
-                cluster -> {
-                    Map<String, String> first = cluster.owners();
-                    while (cluster.down.size() < cluster.servers.size() - 2) {
-                        Map<String, String> before = cluster.owners();
-                        String server = cluster.anyServer();
-                        cluster.down.add(server);
-                        assertThat(moved(before, cluster)).isEqualTo(on(server, before));
-                    }
-                    for (String server : List.copyOf(cluster.down)) {
-                        Map<String, String> before = cluster.owners();
-                        cluster.down.remove(server);
-                        assertThat(moved(before, cluster))
-                                .isEqualTo(on(server, cluster.owners()))
-                                .containsAll(on(server, first));
-                    }
-                    assertThat(cluster.owners()).isEqualTo(first);
-                });
+        forAll(true, cluster -> {
+            Map<String, String> first = cluster.owners();
+            while (cluster.down.size() < cluster.servers.size() - 2) {
+                Map<String, String> before = cluster.owners();
+                String server = cluster.anyServer();
+                cluster.down.add(server);
+                assertThat(moved(before, cluster)).isEqualTo(on(server, before));
+            }
+            for (String server : List.copyOf(cluster.down)) {
+                Map<String, String> before = cluster.owners();
+                cluster.down.remove(server);
+                assertThat(moved(before, cluster))
+                        .isEqualTo(on(server, cluster.owners()))
+                        .containsAll(on(server, first));
+            }
+            assertThat(cluster.owners()).isEqualTo(first);
+        });
     }
 
     @Test
     void theDataOfALostServerGoToThoseWithTheLeast() {
-        forAll(
-                false,
-                cluster -> {
-                    Map<String, String> before = cluster.owners();
-                    cluster.down.add(cluster.anyServer());
-                    assertDealtToTheLeast(cluster, before);
-                });
+        forAll(false, cluster -> {
+            Map<String, String> before = cluster.owners();
+            cluster.down.add(cluster.anyServer());
+            assertDealtToTheLeast(cluster, before);
+        });
     }
 
     @Test
     void twoLostServersLeaveNoServerMoreThanTwoDataTooMany() {
-        forAll(
-                false,
-                cluster -> {
-                    evenOut(cluster);
-                    cluster.down.add(cluster.anyServer());
-                    cluster.down.add(cluster.anyServer());
-                    Map<String, String> owners = cluster.owners();
-                    Set.copyOf(owners.values()).forEach(it -> assertLeast(cluster, owners, it, 2));
-                });
+        forAll(false, cluster -> {
+            evenOut(cluster);
+            cluster.down.add(cluster.anyServer());
+            cluster.down.add(cluster.anyServer());
+            Map<String, String> owners = cluster.owners();
+            Set.copyOf(owners.values()).forEach(it -> assertLeast(cluster, owners, it, 2));
+        });
     }
 
     /** Lets a server come back that waits for its failback, as {@code LocalFitness} says it. */
@@ -146,102 +135,89 @@ class WhatMovesWhenTest {
 
     @Test
     void aServerThatWaitsGetsItsOwnOnlyWithTheFailback() {
-        forAll(
-                true,
-                cluster -> {
-                    Map<String, String> first = cluster.owners();
-                    String server = cluster.anyServer();
-                    cluster.down.add(server);
-                    Map<String, String> without = cluster.owners();
+        forAll(true, cluster -> {
+            Map<String, String> first = cluster.owners();
+            String server = cluster.anyServer();
+            cluster.down.add(server);
+            Map<String, String> without = cluster.owners();
 
-                    comeBackWaiting(cluster, server);
-                    assertThat(cluster.owners()).isEqualTo(without);
+            comeBackWaiting(cluster, server);
+            assertThat(cluster.owners()).isEqualTo(without);
 
-                    String holder = cluster.anyServer();
-                    cluster.down.add(holder);
-                    assertThat(moved(without, cluster)).isEqualTo(on(holder, without));
+            String holder = cluster.anyServer();
+            cluster.down.add(holder);
+            assertThat(moved(without, cluster)).isEqualTo(on(holder, without));
 
-                    cluster.down.clear();
-                    cluster.conditions.clear();
-                    assertThat(cluster.owners()).isEqualTo(first);
-                });
+            cluster.down.clear();
+            cluster.conditions.clear();
+            assertThat(cluster.owners()).isEqualTo(first);
+        });
     }
 
     @Test
     void aFailingAliveMovesItsDatumAloneAndOnce() {
-        forAll(
-                true,
-                cluster -> {
-                    Map<String, String> before = cluster.owners();
-                    String system = cluster.any(List.copyOf(cluster.data.keySet()));
-                    String datum = cluster.any(Objects.requireNonNull(cluster.data.get(system)));
-                    ServerId failed = new ServerId(Objects.requireNonNull(before.get(datum)));
+        forAll(true, cluster -> {
+            Map<String, String> before = cluster.owners();
+            String system = cluster.any(List.copyOf(cluster.data.keySet()));
+            String datum = cluster.any(Objects.requireNonNull(cluster.data.get(system)));
+            ServerId failed = new ServerId(Objects.requireNonNull(before.get(datum)));
 
-                    cluster.exclusions.add(new Exclusion(failed, system, datum));
-                    assertThat(moved(before, cluster)).containsExactly(datum);
+            cluster.exclusions.add(new Exclusion(failed, system, datum));
+            assertThat(moved(before, cluster)).containsExactly(datum);
 
-                    Map<String, String> after = cluster.owners();
-                    cluster.any(List.copyOf(cluster.data.values())).add("a new one");
-                    cluster.apply();
-                    assertThat(moved(after, cluster)).isEmpty();
-                });
+            Map<String, String> after = cluster.owners();
+            cluster.any(List.copyOf(cluster.data.values())).add("a new one");
+            cluster.apply();
+            assertThat(moved(after, cluster)).isEmpty();
+        });
     }
 
     @Test
     void aDatumIsAddedOrRemovedAlsoWhileAServerIsDown() {
-        forAll(
-                true,
-                cluster -> {
-                    cluster.down.addAll(
-                            cluster.any(List.of(Set.of(), Set.of(cluster.anyServer()))));
-                    Map<String, String> before = cluster.owners();
-                    List<String> names = cluster.any(List.copyOf(cluster.data.values()));
+        forAll(true, cluster -> {
+            cluster.down.addAll(cluster.any(List.of(Set.of(), Set.of(cluster.anyServer()))));
+            Map<String, String> before = cluster.owners();
+            List<String> names = cluster.any(List.copyOf(cluster.data.values()));
 
-                    names.add("a new one");
-                    cluster.apply();
-                    assertThat(moved(before, cluster)).isEmpty();
+            names.add("a new one");
+            cluster.apply();
+            assertThat(moved(before, cluster)).isEmpty();
 
-                    names.remove(0);
-                    cluster.apply();
-                    assertThat(moved(before, cluster)).isEmpty();
-                    assertThat(cluster.owners()).hasSameSizeAs(before);
-                });
+            names.remove(0);
+            cluster.apply();
+            assertThat(moved(before, cluster)).isEmpty();
+            assertThat(cluster.owners()).hasSameSizeAs(before);
+        });
     }
 
     @Test
     void aNewDatumGoesToAServerWithTheLeast() {
-        forAll(
-                false,
-                cluster -> {
-                    Map<String, String> before = cluster.owners();
-                    cluster.any(List.copyOf(cluster.data.values())).add("a new one");
-                    cluster.apply();
-                    assertDealtToTheLeast(cluster, before);
-                });
+        forAll(false, cluster -> {
+            Map<String, String> before = cluster.owners();
+            cluster.any(List.copyOf(cluster.data.values())).add("a new one");
+            cluster.apply();
+            assertDealtToTheLeast(cluster, before);
+        });
     }
 
     @Test
     void dataMoveOnlyToANewServer() {
-        forAll(
-                true,
-                cluster -> {
-                    Map<String, String> before = cluster.owners();
-                    cluster.servers.put("new", new Entry(cluster.random.nextInt(1, 4), 9));
-                    cluster.apply();
-                    assertThat(moved(before, cluster)).isEqualTo(on("new", cluster.owners()));
-                });
+        forAll(true, cluster -> {
+            Map<String, String> before = cluster.owners();
+            cluster.servers.put("new", new Entry(cluster.random.nextInt(1, 4), 9));
+            cluster.apply();
+            assertThat(moved(before, cluster)).isEqualTo(on("new", cluster.owners()));
+        });
     }
 
     @Test
     void aNewServerGetsItsFairShare() {
-        forAll(
-                false,
-                cluster -> {
-                    evenOut(cluster);
-                    cluster.servers.put("new", new Entry(cluster.random.nextInt(1, 4), 9));
-                    cluster.apply();
-                    assertEven(cluster);
-                });
+        forAll(false, cluster -> {
+            evenOut(cluster);
+            cluster.servers.put("new", new Entry(cluster.random.nextInt(1, 4), 9));
+            cluster.apply();
+            assertEven(cluster);
+        });
     }
 
     private static void assertEven(RandomCluster cluster) {
@@ -251,111 +227,94 @@ class WhatMovesWhenTest {
 
     @Test
     void aServerIsDrainedAndThenRemoved() {
-        forAll(
-                true,
-                cluster -> {
-                    Map<String, String> first = cluster.owners();
-                    String server = cluster.anyServer();
+        forAll(true, cluster -> {
+            Map<String, String> first = cluster.owners();
+            String server = cluster.anyServer();
 
-                    cluster.change(draft -> draft.add(constraint(Kind.DRAIN, server)));
-                    assertThat(moved(first, cluster)).isEqualTo(on(server, first));
+            cluster.change(draft -> draft.add(constraint(Kind.DRAIN, server)));
+            assertThat(moved(first, cluster)).isEqualTo(on(server, first));
 
-                    Map<String, String> drained = cluster.owners();
-                    cluster.servers.remove(server);
-                    cluster.apply();
-                    assertThat(cluster.owners()).isEqualTo(drained);
-                    assertThat(cluster.document().revision().constraints()).isEmpty();
-                });
+            Map<String, String> drained = cluster.owners();
+            cluster.servers.remove(server);
+            cluster.apply();
+            assertThat(cluster.owners()).isEqualTo(drained);
+            assertThat(cluster.document().revision().constraints()).isEmpty();
+        });
     }
 
     @Test
     void theDataOfARemovedServerGoToThoseWithTheLeast() {
-        forAll(
-                false,
-                cluster -> {
-                    Map<String, String> before = cluster.owners();
-                    String server = cluster.anyServer();
-                    cluster.servers.remove(server);
-                    cluster.apply();
-                    assertThat(moved(before, cluster)).isEqualTo(on(server, before));
-                    assertDealtToTheLeast(cluster, before);
-                });
+        forAll(false, cluster -> {
+            Map<String, String> before = cluster.owners();
+            String server = cluster.anyServer();
+            cluster.servers.remove(server);
+            cluster.apply();
+            assertThat(moved(before, cluster)).isEqualTo(on(server, before));
+            assertDealtToTheLeast(cluster, before);
+        });
     }
 
     @Test
     void aPreferenceMovesItsDatumAlone() {
-        forAll(
-                false,
-                cluster -> {
-                    Map<String, String> expected = cluster.owners();
-                    String datum = cluster.any(List.copyOf(expected.keySet()));
-                    cluster.preferred.put(datum, cluster.anyServer());
-                    expected.putAll(cluster.preferred);
-                    cluster.apply();
-                    assertThat(cluster.owners()).isEqualTo(expected);
-                });
+        forAll(false, cluster -> {
+            Map<String, String> expected = cluster.owners();
+            String datum = cluster.any(List.copyOf(expected.keySet()));
+            cluster.preferred.put(datum, cluster.anyServer());
+            expected.putAll(cluster.preferred);
+            cluster.apply();
+            assertThat(cluster.owners()).isEqualTo(expected);
+        });
     }
 
     @Test
     void aWeightMovesDataOnlyToItsServerOrOnlyFromIt() {
-        forAll(
-                false,
-                cluster -> {
-                    evenOut(cluster);
-                    String server = cluster.anyServer();
-                    Entry was = Objects.requireNonNull(cluster.servers.get(server));
-                    Map<String, String> light = cluster.owners();
+        forAll(false, cluster -> {
+            evenOut(cluster);
+            String server = cluster.anyServer();
+            Entry was = Objects.requireNonNull(cluster.servers.get(server));
+            Map<String, String> light = cluster.owners();
 
-                    cluster.servers.put(server, new Entry(was.weight() + 2, was.priority()));
-                    cluster.apply();
-                    Map<String, String> heavy = cluster.owners();
-                    assertThat(on(server, heavy)).containsAll(moved(light, cluster));
-                    assertEven(cluster);
+            cluster.servers.put(server, new Entry(was.weight() + 2, was.priority()));
+            cluster.apply();
+            Map<String, String> heavy = cluster.owners();
+            assertThat(on(server, heavy)).containsAll(moved(light, cluster));
+            assertEven(cluster);
 
-                    cluster.servers.put(server, was);
-                    cluster.apply();
-                    assertThat(on(server, heavy)).containsAll(moved(heavy, cluster));
-                    assertEven(cluster);
-                });
+            cluster.servers.put(server, was);
+            cluster.apply();
+            assertThat(on(server, heavy)).containsAll(moved(heavy, cluster));
+            assertEven(cluster);
+        });
     }
 
     @Test
     void aBetterPriorityMovesDataOnlyToItsServer() {
-        forAll(
-                true,
-                cluster -> {
-                    Map<String, String> before = cluster.owners();
-                    String server = cluster.anyServer();
-                    cluster.servers.put(server, new Entry(cluster.weight(server), 0));
-                    cluster.apply();
-                    assertThat(on(server, cluster.owners())).containsAll(moved(before, cluster));
-                });
+        forAll(true, cluster -> {
+            Map<String, String> before = cluster.owners();
+            String server = cluster.anyServer();
+            cluster.servers.put(server, new Entry(cluster.weight(server), 0));
+            cluster.apply();
+            assertThat(on(server, cluster.owners())).containsAll(moved(before, cluster));
+        });
     }
 
     @Test
     void aFailbackEvensOutAllSystemsOnce() {
-        forAll(
-                false,
-                cluster -> {
-                    evenOut(cluster);
-                    assertEven(cluster);
-                    Map<String, String> even = cluster.owners();
-                    evenOut(cluster);
-                    assertThat(cluster.owners()).isEqualTo(even);
-                });
+        forAll(false, cluster -> {
+            evenOut(cluster);
+            assertEven(cluster);
+            Map<String, String> even = cluster.owners();
+            evenOut(cluster);
+            assertThat(cluster.owners()).isEqualTo(even);
+        });
     }
 
     @Test
     void everyServerReadsTheSameDocument() {
-        forAll(
-                true,
-                cluster -> {
-                    cluster.change(draft -> draft.add(constraint(Kind.DRAIN, cluster.anyServer())));
-                    assertThat(
-                                    Document.read(
-                                            cluster.document().configuration().text(),
-                                            part -> cluster.file()))
-                            .isEqualTo(cluster.document());
-                });
+        forAll(true, cluster -> {
+            cluster.change(draft -> draft.add(constraint(Kind.DRAIN, cluster.anyServer())));
+            assertThat(Document.read(cluster.document().configuration().text(), part -> cluster.file()))
+                    .isEqualTo(cluster.document());
+        });
     }
 }

@@ -21,24 +21,21 @@ import picocli.CommandLine.Parameters;
             "It shows the differences and what would move, and asks. The file needs no key, and no higher version. Orders stay.",
             "To deploy or roll back, install the file as this server's own, and apply that. Any other file counts as a change by command."
         },
-        footer = {
-            "  flip config > new.json",
-            "  flip apply new.json",
-            "  flip apply --yes /etc/flip/flip.json"
-        })
+        footer = {"  flip config > new.json", "  flip apply new.json", "  flip apply --yes /etc/flip/flip.json"})
 final class ApplyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The new configuration.")
     private Path file = Path.of("");
 
     @Option(
             names = "--force",
-            description =
-                    "Also undo changes that were made by command. With --yes alone, such a file is refused.")
+            description = "Also undo changes that were made by command. With --yes alone, such a file is refused.")
     private boolean force;
 
-    @Mixin private final ConfirmationPrompt consent;
+    @Mixin
+    private final ConfirmationPrompt consent;
 
-    @Mixin private CommandClient client = new CommandClient();
+    @Mixin
+    private CommandClient client = new CommandClient();
 
     ApplyCommand(InputStream in) {
         consent = new ConfirmationPrompt(in);
@@ -49,8 +46,7 @@ final class ApplyCommand implements Callable<Integer> {
         // Who is asked sees a warning first, so a yes is on purpose.
         boolean mayUndo = force || (consent.asks() && !client.isDryRun());
         AdminCommand command =
-                new AdminCommand.Apply(
-                        ClusterPartReader.read(file, client.err(), ExitCode.FAILED), mayUndo);
+                new AdminCommand.Apply(ClusterPartReader.read(file, client.err(), ExitCode.FAILED), mayUndo);
         CommandResponse preview = client.preview(command);
         if (client.isDryRun()) {
             return client.print(preview);

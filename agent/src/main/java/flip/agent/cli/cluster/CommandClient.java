@@ -38,7 +38,8 @@ final class CommandClient {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     @Option(names = "--dry-run", description = "Only show what would change, and what would move.")
     private boolean dryRun;
@@ -73,17 +74,11 @@ final class CommandClient {
     }
 
     /** Sends a command, and returns its final answer. Progress goes to the standard error. */
-    CommandResponse send(AdminCommand command, Optional<Long> revision, boolean isPreview)
-            throws CliException {
+    CommandResponse send(AdminCommand command, Optional<Long> revision, boolean isPreview) throws CliException {
         out().flush(); // A preview comes before the progress.
-        String user =
-                Optional.ofNullable(System.getenv("SUDO_USER"))
-                        .orElse(System.getProperty("user.name"));
+        String user = Optional.ofNullable(System.getenv("SUDO_USER")).orElse(System.getProperty("user.name"));
         CommandResponse answer =
-                read(
-                        client.post(
-                                "/v1/orders",
-                                new CommandRequest(command, user, revision, isPreview).toJson()));
+                read(client.post("/v1/orders", new CommandRequest(command, user, revision, isPreview).toJson()));
         String shown = "";
         while (!answer.operation().isEmpty()) {
             if (!json && !answer.message().equals(shown)) {
@@ -99,13 +94,11 @@ final class CommandClient {
 
     private AdminClient.Response poll(String operation) throws CliException {
         try {
-            return client.get(
-                    "/v1/operations/" + URLEncoder.encode(operation, StandardCharsets.UTF_8));
+            return client.get("/v1/operations/" + URLEncoder.encode(operation, StandardCharsets.UTF_8));
         } catch (CliException e) {
             throw new CliException(
                     ExitCode.UNFINISHED,
-                    e.getMessage()
-                            + "\nthe command has begun: `flip status` on another server shows how far it got");
+                    e.getMessage() + "\nthe command has begun: `flip status` on another server shows how far it got");
         }
     }
 
@@ -132,9 +125,7 @@ final class CommandClient {
             }
             out().println(result(answer, Terminal.columns()));
             if (!answer.restartNeeded().isEmpty()) {
-                out().println(
-                                "warning: restart this agent for the new "
-                                        + String.join(", ", answer.restartNeeded()));
+                out().println("warning: restart this agent for the new " + String.join(", ", answer.restartNeeded()));
             }
         }
         return answer.complete() ? 0 : ExitCode.UNFINISHED;
@@ -158,27 +149,18 @@ final class CommandClient {
             return;
         }
         TextColors colors = TextColors.ofOutput();
-        answer.differences()
-                .forEach(it -> out().println(it.startsWith("-") ? colors.warning(it) : it));
-        boolean addresses =
-                answer.moves().stream().allMatch(it -> IpAddress.ofDatum(it.datum()).isPresent());
+        answer.differences().forEach(it -> out().println(it.startsWith("-") ? colors.warning(it) : it));
+        boolean addresses = answer.moves().stream()
+                .allMatch(it -> IpAddress.ofDatum(it.datum()).isPresent());
         Table table = new Table("SYSTEM", addresses ? "ADDRESS" : "DATUM", "FROM", "TO");
         answer.moves()
-                .forEach(
-                        it ->
-                                table.add(
-                                        it.system(),
-                                        colors.strong(it.datum()),
-                                        names(it.from()),
-                                        names(it.to())));
+                .forEach(it -> table.add(it.system(), colors.strong(it.datum()), names(it.from()), names(it.to())));
         if (!answer.differences().isEmpty()) {
             out().println();
         }
         // A warning may tell of moves that an election decides.
-        String none =
-                answer.warnings().isEmpty() ? "Nothing moves." : "No move is known in advance.";
-        (table.isEmpty() ? List.of(none) : table.lines(colors, Terminal.columns()))
-                .forEach(out()::println);
+        String none = answer.warnings().isEmpty() ? "Nothing moves." : "No move is known in advance.";
+        (table.isEmpty() ? List.of(none) : table.lines(colors, Terminal.columns())).forEach(out()::println);
         out().println();
         printWarnings(answer);
     }

@@ -76,11 +76,14 @@ final class ConfigCommand implements Callable<Integer> {
                     "Show what this server's own file, or FILE, would change: + for what only the file has, - for what it lacks.")
     private Optional<String> diff = Optional.empty();
 
-    @Mixin private final ConfirmationPrompt consent;
+    @Mixin
+    private final ConfirmationPrompt consent;
 
-    @Mixin private QueryCommand question = new QueryCommand();
+    @Mixin
+    private QueryCommand question = new QueryCommand();
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     ConfigCommand(InputStream in) {
         consent = new ConfirmationPrompt(in);
@@ -101,9 +104,8 @@ final class ConfigCommand implements Callable<Integer> {
         Path before;
         try {
             String old = ConfigurationFile.text(file);
-            String text =
-                    TextSanitizer.printableJson(
-                            new ConfigEdit(old).clusterPartOf(report.configuration()).text());
+            String text = TextSanitizer.printableJson(
+                    new ConfigEdit(old).clusterPartOf(report.configuration()).text());
             requireAllInEffect(ApiJson.write(report.configuration()));
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
@@ -116,16 +118,14 @@ final class ConfigCommand implements Callable<Integer> {
         } catch (ConfigurationFile.UnreadableFileException e) {
             throw new CliException(ExitCode.FAILED, cannot + e.getMessage() + ". " + e.remedy());
         } catch (JsonParseException | IllegalStateException e) {
-            throw new CliException(
-                    ExitCode.FAILED, cannot + "it is no JSON object; `flip validate` says where");
+            throw new CliException(ExitCode.FAILED, cannot + "it is no JSON object; `flip validate` says where");
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, cannot + e);
         }
         question.ask(PATH, ConfigReport.class); // The agent looks at its file after each question.
         String message = file + " has the configuration in force";
         String undo = ShellQuoting.line("mv", before.toString(), file.toString());
-        return question.print(
-                Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
+        return question.print(Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
     }
 
     /** Has the exit codes of diff(1). */
@@ -135,28 +135,23 @@ final class ConfigCommand implements Callable<Integer> {
         }
         ConfigReport report = question.ask(PATH, ConfigReport.class, ExitCode.NOT_COMPARED);
         Path file = Path.of(named.isEmpty() ? report.file() : named);
-        List<String> differences =
-                ConfigDifferences.lines(
-                        report.configuration().toString(),
-                        ClusterPartReader.read(
-                                file, spec.commandLine().getErr(), ExitCode.NOT_COMPARED));
+        List<String> differences = ConfigDifferences.lines(
+                report.configuration().toString(),
+                ClusterPartReader.read(file, spec.commandLine().getErr(), ExitCode.NOT_COMPARED));
         question.print(
                 ImmutableMap.of("file", file.toString(), "differences", differences),
                 differences.isEmpty()
                         ? List.of(file + " has the configuration in force")
-                        : Stream.concat(
-                                        Stream.of("--- in force", "+++ " + file),
-                                        differences.stream())
+                        : Stream.concat(Stream.of("--- in force", "+++ " + file), differences.stream())
                                 .toList());
         return differences.isEmpty() ? 0 : ExitCode.DIFFERENT;
     }
 
     /**
-     * The default data_dir depends on whether another server has this address. In another one, the
-     * agent would have forgotten its promises and its keys.
+     * The default data_dir depends on whether another server has this address. In another one, the agent would have
+     * forgotten its promises and its keys.
      */
-    private static void requireSameDataDir(String old, String text, ConfigReport report)
-            throws CliException {
+    private static void requireSameDataDir(String old, String text, ConfigReport report) throws CliException {
         Optional<Path> before = dataDir(old, report);
         Optional<Path> after = dataDir(text, report);
         if (before.isPresent() && after.isEmpty()) {
@@ -172,18 +167,13 @@ final class ConfigCommand implements Callable<Integer> {
         }
     }
 
-    /**
-     * Without an id in the file, an agent takes the server with the name or the address of its
-     * host.
-     */
-    private static void requireSameId(String old, String text, ConfigReport report)
-            throws CliException {
+    /** Without an id in the file, an agent takes the server with the name or the address of its host. */
+    private static void requireSameId(String old, String text, ConfigReport report) throws CliException {
         LocalIdSource atStart = LocalIdSource.of(Optional.empty());
         Optional<ServerId> self = Optional.of(new ServerId(report.server()));
         Optional<ServerId> after = settings(text, report, atStart).map(Settings::self);
         // An agent that is started with its id needs neither file to tell it.
-        if (!after.equals(self)
-                && !after.equals(settings(old, report, atStart).map(Settings::self))) {
+        if (!after.equals(self) && !after.equals(settings(old, report, atStart).map(Settings::self))) {
             throw new CliException(
                     ExitCode.FAILED,
                     "cannot save: the agent would no longer find out which server it is. First add \"id\": \"%s\" to %s"
@@ -192,14 +182,11 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     private static Optional<Path> dataDir(String text, ConfigReport report) {
-        return settings(text, report, new LocalIdSource.Named(report.server()))
-                .map(Settings::dataDir);
+        return settings(text, report, new LocalIdSource.Named(report.server())).map(Settings::dataDir);
     }
 
-    private static Optional<Settings> settings(
-            String text, ConfigReport report, LocalIdSource self) {
-        return ConfigurationFile.read(text, Path.of(report.file()), self, false)
-                        instanceof ReadResult.Accepted accepted
+    private static Optional<Settings> settings(String text, ConfigReport report, LocalIdSource self) {
+        return ConfigurationFile.read(text, Path.of(report.file()), self, false) instanceof ReadResult.Accepted accepted
                 ? Optional.of(accepted.settings())
                 : Optional.empty();
     }
@@ -207,8 +194,7 @@ final class ConfigCommand implements Callable<Integer> {
     /** A part without effect could hide a program, until a later edit gives it one. */
     private static void requireAllInEffect(String inForce) throws CliException {
         try {
-            new AgreedSpecReader(NOBODY)
-                    .check(new Problems("the configuration in force", inForce, true));
+            new AgreedSpecReader(NOBODY).check(new Problems("the configuration in force", inForce, true));
         } catch (IllegalArgumentException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -224,8 +210,7 @@ final class ConfigCommand implements Callable<Integer> {
         programsIn(old).ifPresent(added::removeAll);
         if (!added.isEmpty()) {
             PrintWriter err = spec.commandLine().getErr();
-            err.println(
-                    "These programs are new in the file. Once it is saved, they may run as root:");
+            err.println("These programs are new in the file. Once it is saved, they may run as root:");
             added.forEach(line -> err.println("  " + TextSanitizer.printable(line)));
             consent.require("Do you know and trust each of them?");
         }
@@ -250,14 +235,12 @@ final class ConfigCommand implements Callable<Integer> {
     }
 
     /** Writes a file in one step, with the owner of another. It has the key. */
-    private static void write(Path file, String text, Path like, Set<PosixFilePermission> mode)
-            throws IOException {
+    private static void write(Path file, String text, Path like, Set<PosixFilePermission> mode) throws IOException {
         PosixFileAttributes wanted = Files.readAttributes(like, PosixFileAttributes.class);
         Path temporary = Files.createTempFile(file.resolveSibling(""), ".flip", ".json");
         try {
             Files.writeString(temporary, text, StandardOpenOption.SYNC);
-            PosixFileAttributeView view =
-                    Files.getFileAttributeView(temporary, PosixFileAttributeView.class);
+            PosixFileAttributeView view = Files.getFileAttributeView(temporary, PosixFileAttributeView.class);
             view.setOwner(wanted.owner());
             view.setGroup(wanted.group());
             view.setPermissions(mode);

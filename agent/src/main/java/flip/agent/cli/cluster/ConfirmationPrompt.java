@@ -39,15 +39,12 @@ final class ConfirmationPrompt {
         }
         spec.commandLine().getOut().flush();
         if (!TextColors.isTerminal(0)) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "there is no terminal to ask on, so nothing changes: add --yes");
+            throw new CliException(ExitCode.USAGE, "there is no terminal to ask on, so nothing changes: add --yes");
         }
         PrintWriter err = spec.commandLine().getErr();
         err.print(question + " [y/N] ");
         err.flush();
-        String line =
-                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
         if (line == null || !line.strip().matches("(?i)y|yes")) {
             throw new CliException(ExitCode.FAILED, "nothing has changed");
         }

@@ -44,7 +44,8 @@ public final class ConstraintCommands {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
         private String server = "";
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -67,24 +68,24 @@ public final class ConstraintCommands {
                         "The address or job, and the server that gets it with its whole group. Name the system if several have that datum.")
         private List<String> words = List.of();
 
-        @Mixin private ConstraintOptions note = new ConstraintOptions();
+        @Mixin
+        private ConstraintOptions note = new ConstraintOptions();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
             if (words.size() < 2 || words.size() > 3) {
                 throw new CliException(
-                        ExitCode.USAGE,
-                        "name an address or job, and a server: flip move 10.0.0.50 web2");
+                        ExitCode.USAGE, "name an address or job, and a server: flip move 10.0.0.50 web2");
             }
-            return client.run(
-                    new AdminCommand.Move(
-                            words.size() == 3 ? words.get(0) : "",
-                            words.get(words.size() - 2),
-                            words.get(words.size() - 1),
-                            note.length,
-                            note.reason));
+            return client.run(new AdminCommand.Move(
+                    words.size() == 3 ? words.get(0) : "",
+                    words.get(words.size() - 2),
+                    words.get(words.size() - 1),
+                    note.length,
+                    note.reason));
         }
     }
 
@@ -100,8 +101,7 @@ public final class ConstraintCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "SYSTEM",
-                description =
-                        "The system, such as ip. A datum that only one system has needs none.")
+                description = "The system, such as ip. A datum that only one system has needs none.")
         private String system = "";
 
         @Parameters(
@@ -111,7 +111,8 @@ public final class ConstraintCommands {
                 description = "The address or job. Its whole group goes with it.")
         private String datum = "";
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -133,8 +134,7 @@ public final class ConstraintCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "SYSTEM",
-                description =
-                        "The system, such as ip. A datum that only one system has needs none.")
+                description = "The system, such as ip. A datum that only one system has needs none.")
         private String system = "";
 
         @Parameters(
@@ -144,23 +144,21 @@ public final class ConstraintCommands {
                 description = "The address or job. Its whole group goes with it.")
         private String datum = "";
 
-        @Mixin private ConstraintOptions note = new ConstraintOptions();
+        @Mixin
+        private ConstraintOptions note = new ConstraintOptions();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
-            return client.run(
-                    new AdminCommand.Ban(server, system, datum, note.length, note.reason));
+            return client.run(new AdminCommand.Ban(server, system, datum, note.length, note.reason));
         }
     }
 
     @Command(
             name = "unban",
-            description = {
-                "Ends a ban.",
-                "Without a datum, it ends all bans of the server from that system."
-            },
+            description = {"Ends a ban.", "Without a datum, it ends all bans of the server from that system."},
             footer = {"  flip unban web1 ip"})
     static final class Unban implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
@@ -169,8 +167,7 @@ public final class ConstraintCommands {
         @Parameters(
                 index = "1",
                 paramLabel = "SYSTEM",
-                description =
-                        "The system, such as ip. A datum that only one system has needs none.")
+                description = "The system, such as ip. A datum that only one system has needs none.")
         private String system = "";
 
         @Parameters(
@@ -180,7 +177,8 @@ public final class ConstraintCommands {
                 description = "The address or job. Its whole group goes with it.")
         private String datum = "";
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -196,9 +194,11 @@ public final class ConstraintCommands {
             },
             footer = {"  flip pause --for 15m --reason 'new nginx'"})
     static final class Pause implements Callable<Integer> {
-        @Mixin private ConstraintOptions note = new ConstraintOptions();
+        @Mixin
+        private ConstraintOptions note = new ConstraintOptions();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -212,7 +212,8 @@ public final class ConstraintCommands {
             footer = {"  flip resume"})
     static final class Resume implements Callable<Integer> {
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {

@@ -10,9 +10,6 @@ final class ConstraintOptions {
             description = "End it by itself after this time, such as 10m or 2h.")
     String length = "";
 
-    @Option(
-            names = "--reason",
-            paramLabel = "TEXT",
-            description = "Why. `flip status` shows it on every server.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Why. `flip status` shows it on every server.")
     String reason = "";
 }

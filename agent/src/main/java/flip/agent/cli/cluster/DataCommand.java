@@ -28,14 +28,11 @@ final class DataCommand {
         @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
         private String system = "";
 
-        @Parameters(
-                index = "1..*",
-                arity = "1..*",
-                paramLabel = "DATUM",
-                description = "The addresses or jobs.")
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "DATUM", description = "The addresses or jobs.")
         private List<String> data = List.of();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -51,14 +48,11 @@ final class DataCommand {
         @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
         private String system = "";
 
-        @Parameters(
-                index = "1..*",
-                arity = "1..*",
-                paramLabel = "DATUM",
-                description = "The addresses or jobs.")
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "DATUM", description = "The addresses or jobs.")
         private List<String> data = List.of();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {

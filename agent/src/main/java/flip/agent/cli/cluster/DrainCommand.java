@@ -21,14 +21,14 @@ final class DrainCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "ID", description = "The server.")
     private String server = "";
 
-    @Mixin private ConstraintOptions note = new ConstraintOptions();
+    @Mixin
+    private ConstraintOptions note = new ConstraintOptions();
 
-    @Option(
-            names = "--at-once",
-            description = "Move all addresses together, as always with more than 32.")
+    @Option(names = "--at-once", description = "Move all addresses together, as always with more than 32.")
     private boolean atOnce;
 
-    @Mixin private CommandClient client = new CommandClient();
+    @Mixin
+    private CommandClient client = new CommandClient();
 
     @Override
     public Integer call() throws CliException {

@@ -29,8 +29,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Tests the stand-ins. The agent moves a group there and back in one command, so the end of this
- * process leaves no order behind.
+ * Tests the stand-ins. The agent moves a group there and back in one command, so the end of this process leaves no
+ * order behind.
  */
 @Command(
         name = "drill",
@@ -73,11 +73,7 @@ final class DrillCommand implements Callable<Integer> {
             @Nullable Long returnGapMs,
             boolean estimated) {}
 
-    @Parameters(
-            index = "0",
-            arity = "0..1",
-            paramLabel = "SYSTEM",
-            description = "Only this system.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "SYSTEM", description = "Only this system.")
     private String system = "";
 
     @Parameters(
@@ -87,9 +83,11 @@ final class DrillCommand implements Callable<Integer> {
             description = "Only this address or job, with its group.")
     private String datum = "";
 
-    @Mixin private final ConfirmationPrompt consent;
+    @Mixin
+    private final ConfirmationPrompt consent;
 
-    @Mixin private CommandClient client = new CommandClient();
+    @Mixin
+    private CommandClient client = new CommandClient();
 
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean interrupted;
@@ -132,18 +130,14 @@ final class DrillCommand implements Callable<Integer> {
         print(
                 client.isJson()
                         ? ApiJson.write(new Report(passed, results, preview.warnings()))
-                        : "the drill has %s: %d of %d went there and back"
-                                .formatted(verdict, worked, total));
+                        : "the drill has %s: %d of %d went there and back".formatted(verdict, worked, total));
         return passed ? 0 : worked == groups.size() ? ExitCode.FAILED : ExitCode.UNFINISHED;
     }
 
     private Result drill(Moved planned) throws CliException {
         long lastId = failovers().mapToLong(Failover::id).max().orElse(0);
         CommandResponse answer =
-                client.send(
-                        new AdminCommand.Drill(planned.system(), planned.datum()),
-                        Optional.empty(),
-                        false);
+                client.send(new AdminCommand.Drill(planned.system(), planned.datum()), Optional.empty(), false);
         Moved move = answer.moves().isEmpty() ? planned : answer.moves().get(0);
         Optional<Failover> there = Optional.empty();
         Optional<Failover> back = Optional.empty();
@@ -168,22 +162,14 @@ final class DrillCommand implements Callable<Integer> {
                 Stream.concat(there.stream(), back.stream()).anyMatch(Failover::estimated));
     }
 
-    private Optional<Failover> awaitRecord(long afterId, Moved move, List<String> to)
-            throws CliException {
+    private Optional<Failover> awaitRecord(long afterId, Moved move, List<String> to) throws CliException {
         Stopwatch watch = Stopwatch.createStarted();
         while (true) {
-            Optional<Failover> found =
-                    failovers()
-                            .filter(
-                                    it ->
-                                            it.id() > afterId
-                                                    && it.endedAt() != null
-                                                    && it.to().equals(to))
-                            .filter(
-                                    it ->
-                                            it.system().equals(move.system())
-                                                    && it.data().contains(move.datum()))
-                            .findFirst();
+            Optional<Failover> found = failovers()
+                    .filter(it ->
+                            it.id() > afterId && it.endedAt() != null && it.to().equals(to))
+                    .filter(it -> it.system().equals(move.system()) && it.data().contains(move.datum()))
+                    .findFirst();
             if (found.isPresent() || watch.elapsed().compareTo(RECORD_TIMEOUT) > 0) {
                 return found;
             }
@@ -192,9 +178,7 @@ final class DrillCommand implements Callable<Integer> {
     }
 
     private Stream<Failover> failovers() throws CliException {
-        return client.agent()
-                .get("/v1/failovers")
-                .as(text -> Stream.of(ApiJson.read(text, Failover[].class)));
+        return client.agent().get("/v1/failovers").as(text -> Stream.of(ApiJson.read(text, Failover[].class)));
     }
 
     private static String gap(Optional<Failover> failover) {
@@ -212,9 +196,7 @@ final class DrillCommand implements Callable<Integer> {
     private void interrupt() {
         interrupted = true;
         if (!Uninterruptibles.awaitUninterruptibly(ended, INTERRUPT_TIMEOUT)) {
-            client.err()
-                    .println(
-                            "flip: interrupted; the agent finishes the present move, and takes it back");
+            client.err().println("flip: interrupted; the agent finishes the present move, and takes it back");
             client.err().flush();
         }
     }

@@ -22,11 +22,7 @@ import picocli.CommandLine.Parameters;
             "Tells why an address is where it is, and what would move it.",
             "It shows the last agreement that this server knows. `flip status` shows whether the address is really held."
         },
-        exitCodeList = {
-            "0:It is explained.",
-            "1:There is no such system or datum.",
-            "3:No agent answers."
-        },
+        exitCodeList = {"0:It is explained.", "1:There is no such system or datum.", "3:No agent answers."},
         footer = "  flip explain 10.0.0.50")
 final class ExplainCommand implements Callable<Integer> {
     @Parameters(
@@ -36,22 +32,21 @@ final class ExplainCommand implements Callable<Integer> {
                     "The address or job. Name the system if several have that datum. A cluster with one datum needs neither.")
     private List<String> words = List.of();
 
-    @Mixin private QueryCommand question = new QueryCommand();
+    @Mixin
+    private QueryCommand question = new QueryCommand();
 
     @Override
     public Integer call() throws CliException {
         List<String> named = words.isEmpty() ? onlyDatum() : words;
         if (named.isEmpty() || named.size() > 2) {
-            throw new CliException(
-                    ExitCode.USAGE, "name one address or job: flip explain 10.0.0.50");
+            throw new CliException(ExitCode.USAGE, "name one address or job: flip explain 10.0.0.50");
         }
         String system = named.size() == 2 ? named.get(0) : "";
         String datum = named.get(named.size() - 1);
-        String path =
-                "/v1/explain?system="
-                        + URLEncoder.encode(system, StandardCharsets.UTF_8)
-                        + "&datum="
-                        + URLEncoder.encode(datum, StandardCharsets.UTF_8);
+        String path = "/v1/explain?system="
+                + URLEncoder.encode(system, StandardCharsets.UTF_8)
+                + "&datum="
+                + URLEncoder.encode(datum, StandardCharsets.UTF_8);
         return question.show(path, Explanation.class, ExplainCommand::lines);
     }
 
@@ -61,11 +56,7 @@ final class ExplainCommand implements Callable<Integer> {
         question.client()
                 .status()
                 .systems()
-                .forEach(
-                        (name, system) ->
-                                system.data()
-                                        .keySet()
-                                        .forEach(datum -> all.add(List.of(name, datum))));
+                .forEach((name, system) -> system.data().keySet().forEach(datum -> all.add(List.of(name, datum))));
         return all.size() == 1 ? all.get(0) : List.of();
     }
 
@@ -73,27 +64,13 @@ final class ExplainCommand implements Callable<Integer> {
         int columns = Terminal.columns();
         String owners = it.owners().isEmpty() ? "nobody" : String.join(", ", it.owners());
         List<String> lines = new ArrayList<>();
-        lines.add(
-                Terminal.wrapped(
-                        it.system()
-                                + "/"
-                                + it.datum()
-                                + " belongs to "
-                                + owners
-                                + ": "
-                                + it.reason(),
-                        columns));
+        lines.add(Terminal.wrapped(
+                it.system() + "/" + it.datum() + " belongs to " + owners + ": " + it.reason(), columns));
         lines.add("");
         Table table = new Table("SERVER", "ROLE", "COULD HAVE IT");
         it.servers()
-                .forEach(
-                        each ->
-                                table.add(
-                                        each.server(),
-                                        each.role(),
-                                        each.obstacle().isEmpty()
-                                                ? "yes"
-                                                : "no: " + each.obstacle()));
+                .forEach(each -> table.add(
+                        each.server(), each.role(), each.obstacle().isEmpty() ? "yes" : "no: " + each.obstacle()));
         lines.addAll(table.lines(TextColors.ofOutput(), columns));
         if (!it.wouldMove().isEmpty()) {
             lines.addAll(List.of("", "It moves"));

@@ -45,21 +45,18 @@ final class KeyCommand {
     @Command(
             name = "add",
             description = {"Has all servers accept one more key: a new one, or yours."},
-            footer = {
-                "  flip key add",
-                "  vault kv get -field=key secret/flip | flip key add --key-file -"
-            })
+            footer = {"  flip key add", "  vault kv get -field=key secret/flip | flip key add --key-file -"})
     static final class Add implements Callable<Integer> {
         private final InputStream in;
 
         @Option(
                 names = "--key-file",
                 paramLabel = "FILE",
-                description =
-                        "Take the key from the first line of this file. - is the standard input.")
+                description = "Take the key from the first line of this file. - is the standard input.")
         private Optional<String> keyFile = Optional.empty();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         Add(InputStream in) {
             this.in = in;
@@ -97,10 +94,7 @@ final class KeyCommand {
             description = {"Has all servers encrypt with that key."},
             footer = {"  flip key use 5be0c1a7"})
     static final class Use implements Callable<Integer> {
-        @Parameters(
-                index = "0",
-                paramLabel = "KEY",
-                description = "The id of the key, as `flip key list` shows it.")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The id of the key, as `flip key list` shows it.")
         private String key = "";
 
         @Option(
@@ -109,7 +103,8 @@ final class KeyCommand {
                 description = "Go on although this server may be cut off. Repeat it for more.")
         private List<String> without = List.of();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -122,10 +117,7 @@ final class KeyCommand {
             description = {"Has all servers forget that key."},
             footer = {"  flip key remove 90d1e2f3"})
     static final class Remove implements Callable<Integer> {
-        @Parameters(
-                index = "0",
-                paramLabel = "KEY",
-                description = "The id of the key, as `flip key list` shows it.")
+        @Parameters(index = "0", paramLabel = "KEY", description = "The id of the key, as `flip key list` shows it.")
         private String key = "";
 
         @Option(
@@ -134,7 +126,8 @@ final class KeyCommand {
                 description = "Go on although this server may be cut off. Repeat it for more.")
         private List<String> without = List.of();
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
@@ -145,14 +138,11 @@ final class KeyCommand {
     @Command(
             name = "list",
             description = "Shows which servers have which key. It prints no secret.",
-            exitCodeList = {
-                "0:The keys are listed.",
-                "1:This server is in no cluster.",
-                "3:No agent answers."
-            },
+            exitCodeList = {"0:The keys are listed.", "1:This server is in no cluster.", "3:No agent answers."},
             footer = "  flip key list")
     static final class ListKeys implements Callable<Integer> {
-        @Mixin private QueryCommand question = new QueryCommand();
+        @Mixin
+        private QueryCommand question = new QueryCommand();
 
         @Override
         public Integer call() throws CliException {
@@ -162,14 +152,9 @@ final class KeyCommand {
         private static List<String> lines(KeyReport report) {
             Table table = new Table("KEY", "ACCEPTED BY", "USED BY");
             report.keys()
-                    .forEach(
-                            it ->
-                                    table.add(
-                                            it.id(),
-                                            CommandClient.names(it.heldBy()),
-                                            CommandClient.names(it.usedBy())));
-            List<String> lines =
-                    new ArrayList<>(table.lines(TextColors.ofOutput(), Terminal.columns()));
+                    .forEach(it ->
+                            table.add(it.id(), CommandClient.names(it.heldBy()), CommandClient.names(it.usedBy())));
+            List<String> lines = new ArrayList<>(table.lines(TextColors.ofOutput(), Terminal.columns()));
             report.silent().forEach(it -> lines.add(it + " does not answer"));
             return lines;
         }

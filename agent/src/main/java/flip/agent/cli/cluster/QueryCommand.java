@@ -16,7 +16,8 @@ final class QueryCommand {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
-    @Mixin private AdminClient client = new AdminClient();
+    @Mixin
+    private AdminClient client = new AdminClient();
 
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;

@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
         },
         footer = {"  flip reload"})
 final class ReloadCommand implements Callable<Integer> {
-    @Mixin private CommandClient client = new CommandClient();
+    @Mixin
+    private CommandClient client = new CommandClient();
 
     @Override
     public Integer call() throws CliException {

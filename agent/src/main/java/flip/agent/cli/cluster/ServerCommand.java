@@ -24,9 +24,7 @@ final class ServerCommand {
 
     /** Makes the command with its subcommands. They read the operator's answers from the stream. */
     static CommandLine create(InputStream in) {
-        return new CommandLine(new ServerCommand())
-                .addSubcommand(new Add())
-                .addSubcommand(new Remove(in));
+        return new CommandLine(new ServerCommand()).addSubcommand(new Add()).addSubcommand(new Remove(in));
     }
 
     @Command(
@@ -35,10 +33,7 @@ final class ServerCommand {
                 "Adds a server, which votes and carries all systems.",
                 "It counts for the quorum, and gets its share of the data, when its agent runs. To start that, run `flip config --save` here, and copy the file to the new server."
             },
-            footer = {
-                "  flip server add web3 10.0.0.4",
-                "  flip server add arbiter2 10.0.0.5:2201 --arbiter"
-            })
+            footer = {"  flip server add web3 10.0.0.4", "  flip server add arbiter2 10.0.0.5:2201 --arbiter"})
     static final class Add implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "ID", description = "Its name, best its host name.")
         private String server = "";
@@ -46,15 +41,10 @@ final class ServerCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "ADDRESS",
-                description =
-                        "Its address or name, with or without a port. For several networks: 10.0.0.4,10.1.0.4.")
+                description = "Its address or name, with or without a port. For several networks: 10.0.0.4,10.1.0.4.")
         private String address = "";
 
-        @Option(
-                names = "--systems",
-                paramLabel = "SYSTEM",
-                split = ",",
-                description = "Carry only these systems.")
+        @Option(names = "--systems", paramLabel = "SYSTEM", split = ",", description = "Carry only these systems.")
         private List<String> systems = List.of();
 
         @Option(names = "--arbiter", description = "Only vote, and carry no system.")
@@ -63,12 +53,12 @@ final class ServerCommand {
         @Option(names = "--no-vote", description = "Do not count for the quorum.")
         private boolean noVote;
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
-            return client.run(
-                    new AdminCommand.AddServer(server, address, systems, arbiter, noVote));
+            return client.run(new AdminCommand.AddServer(server, address, systems, arbiter, noVote));
         }
     }
 
@@ -83,9 +73,11 @@ final class ServerCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
         private String server = "";
 
-        @Mixin private CommandClient client = new CommandClient();
+        @Mixin
+        private CommandClient client = new CommandClient();
 
-        @Mixin private final ConfirmationPrompt consent;
+        @Mixin
+        private final ConfirmationPrompt consent;
 
         Remove(InputStream in) {
             consent = new ConfirmationPrompt(in);

@@ -38,11 +38,7 @@ import picocli.CommandLine.Option;
             "2:The time is over.",
             "3:No agent answers in time, or access is denied."
         },
-        footer = {
-            "  flip wait --healthy --timeout 2m",
-            "  flip wait --ready",
-            "  flip wait --owner 10.0.0.50 web2"
-        })
+        footer = {"  flip wait --healthy --timeout 2m", "  flip wait --ready", "  flip wait --owner 10.0.0.50 web2"})
 final class WaitCommand implements Callable<Integer> {
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
 
@@ -76,20 +72,17 @@ final class WaitCommand implements Callable<Integer> {
             description = "Give up after this time (60s). With 0s it looks once.")
     private String timeout = "60s";
 
-    @Mixin private QueryCommand question = new QueryCommand();
+    @Mixin
+    private QueryCommand question = new QueryCommand();
 
     @Override
     public Integer call() throws CliException {
         if (!healthy && !ready && owners.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "say what to wait for: --healthy, --ready, or --owner DATUM SERVER");
+            throw new CliException(ExitCode.USAGE, "say what to wait for: --healthy, --ready, or --owner DATUM SERVER");
         }
         Optional<Duration> limit = Durations.of(new Json.TextNode(SourcePosition.WHOLE, timeout));
         if (limit.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "--timeout " + timeout + " is no duration: write 30s, 10m or 2h");
+            throw new CliException(ExitCode.USAGE, "--timeout " + timeout + " is no duration: write 30s, 10m or 2h");
         }
         Stopwatch watch = Stopwatch.createStarted();
         while (true) {
@@ -119,21 +112,18 @@ final class WaitCommand implements Callable<Integer> {
     private State check(StatusReport report) throws CliException {
         List<State> states = new ArrayList<>();
         if (healthy) {
-            String why =
-                    report.problems().stream()
-                            .findFirst()
-                            .map(it -> ": " + it.message())
-                            .orElse("");
-            states.add(
-                    new State(
-                            report.health() == StatusReport.Health.HEALTHY,
-                            "the cluster is " + Ascii.toLowerCase(report.health().name()) + why));
+            String why = report.problems().stream()
+                    .findFirst()
+                    .map(it -> ": " + it.message())
+                    .orElse("");
+            states.add(new State(
+                    report.health() == StatusReport.Health.HEALTHY,
+                    "the cluster is " + Ascii.toLowerCase(report.health().name()) + why));
         }
         if (ready) {
-            states.add(
-                    Readiness.obstacle(report)
-                            .map(why -> new State(false, why))
-                            .orElse(new State(true, report.server() + " is ready")));
+            states.add(Readiness.obstacle(report)
+                    .map(why -> new State(false, why))
+                    .orElse(new State(true, report.server() + " is ready")));
         }
         for (List<String> pair : Lists.partition(owners, 2)) {
             states.add(owner(report, pair.get(0), pair.get(1)));
@@ -144,12 +134,10 @@ final class WaitCommand implements Callable<Integer> {
                 .orElse(new State(true, String.join("; ", Lists.transform(states, State::text))));
     }
 
-    private static State owner(StatusReport report, String name, String server)
-            throws CliException {
+    private static State owner(StatusReport report, String name, String server) throws CliException {
         // Without a lease, even the names may be those of an old configuration.
         if (!report.lease().held()) {
-            return new State(
-                    false, report.server() + " has no lease, so it cannot tell who holds " + name);
+            return new State(false, report.server() + " has no lease, so it cannot tell who holds " + name);
         }
         if (!report.servers().containsKey(server)) {
             throw new CliException(
@@ -173,18 +161,11 @@ final class WaitCommand implements Callable<Integer> {
 
     private static DatumReport find(StatusReport report, String name) throws CliException {
         Map<String, DatumReport> found = new TreeMap<>();
-        report.systems()
-                .forEach(
-                        (system, content) -> {
-                            String bare =
-                                    name.startsWith(system + "/")
-                                            ? name.substring(system.length() + 1)
-                                            : name;
-                            Maps.filterKeys(
-                                            content.data(),
-                                            id -> id.equals(name) || Selection.matches(bare, id))
-                                    .forEach((id, datum) -> found.put(system + "/" + id, datum));
-                        });
+        report.systems().forEach((system, content) -> {
+            String bare = name.startsWith(system + "/") ? name.substring(system.length() + 1) : name;
+            Maps.filterKeys(content.data(), id -> id.equals(name) || Selection.matches(bare, id))
+                    .forEach((id, datum) -> found.put(system + "/" + id, datum));
+        });
         if (found.size() != 1) {
             throw new CliException(
                     ExitCode.FAILED,

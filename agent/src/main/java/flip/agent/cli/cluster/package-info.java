@@ -1,8 +1,8 @@
 /**
  * Commands that change a running cluster, or explain it (docs/guides/changes.md).
  *
- * <p>May use the core, {@code os}, {@code cli.common}, {@code api}, {@code config}, {@code
- * config.json} and {@code script}.
+ * <p>May use the core, {@code os}, {@code cli.common}, {@code api}, {@code config}, {@code config.json} and
+ * {@code script}.
  */
 @NullMarked
 package flip.agent.cli.cluster;

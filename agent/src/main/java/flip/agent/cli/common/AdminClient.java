@@ -40,8 +40,7 @@ import jdk.net.ExtendedSocketOptions;
 import picocli.CommandLine.Option;
 
 /**
- * Sends requests to an agent, by its management socket or by its URL. It needs only the JDK for
- * that, to start fast.
+ * Sends requests to an agent, by its management socket or by its URL. It needs only the JDK for that, to start fast.
  */
 public final class AdminClient {
     private static final Path FOLDER = Path.of("/run/flip");
@@ -72,16 +71,10 @@ public final class AdminClient {
             description = "Ask this agent over TCP instead (FLIP_URL).")
     private Optional<String> url = Optional.empty();
 
-    @Option(
-            names = "--token-file",
-            paramLabel = "FILE",
-            description = "The token for --url (FLIP_TOKEN_FILE).")
+    @Option(names = "--token-file", paramLabel = "FILE", description = "The token for --url (FLIP_TOKEN_FILE).")
     private Optional<Path> tokenFile = Optional.empty();
 
-    @Option(
-            names = "--ca-file",
-            paramLabel = "FILE",
-            description = "Trust only this CA for --url (FLIP_CA_FILE).")
+    @Option(names = "--ca-file", paramLabel = "FILE", description = "Trust only this CA for --url (FLIP_CA_FILE).")
     private Optional<Path> caFile = Optional.empty();
 
     private Optional<RemoteAgent> remote = Optional.empty();
@@ -126,15 +119,14 @@ public final class AdminClient {
         }
 
         /**
-         * The answer, as a function reads it from its JSON. Any text may come from another server,
-         * so none has a control character. Only a configuration stays as it is: it may be saved.
+         * The answer, as a function reads it from its JSON. Any text may come from another server, so none has a
+         * control character. Only a configuration stays as it is: it may be saved.
          */
         public <T> T as(Function<String, T> fromJson) throws CliException {
             if (!isOk()) {
                 throw new CliException(
                         ExitCode.NO_AGENT,
-                        (status < 500 ? "refused: " : "the agent could not tell its state: ")
-                                + errorMessage(),
+                        (status < 500 ? "refused: " : "the agent could not tell its state: ") + errorMessage(),
                         status >= 500);
             }
             try {
@@ -145,9 +137,7 @@ public final class AdminClient {
                                 ? printable(JsonParser.parseString(json), true).toString()
                                 : json);
             } catch (JsonParseException e) {
-                throw new CliException(
-                        ExitCode.NO_AGENT,
-                        "the agent has another version of flip: " + e.getMessage());
+                throw new CliException(ExitCode.NO_AGENT, "the agent has another version of flip: " + e.getMessage());
             }
         }
 
@@ -155,10 +145,9 @@ public final class AdminClient {
             if (value instanceof JsonObject members) {
                 JsonObject clean = new JsonObject();
                 for (Map.Entry<String, JsonElement> member : members.entrySet()) {
-                    boolean stays =
-                            isWhole
-                                    && member.getKey().equals("configuration")
-                                    && member.getValue().isJsonObject();
+                    boolean stays = isWhole
+                            && member.getKey().equals("configuration")
+                            && member.getValue().isJsonObject();
                     clean.add(
                             TextSanitizer.printable(member.getKey()),
                             stays ? member.getValue() : printable(member.getValue(), false));
@@ -179,14 +168,14 @@ public final class AdminClient {
 
         /** The sentence in an error that was answered. It may quote names from other servers. */
         public String errorMessage() {
-            return TextSanitizer.printable(message())
-                    + (status == 401 ? "; pass it with --token-file" : "");
+            return TextSanitizer.printable(message()) + (status == 401 ? "; pass it with --token-file" : "");
         }
 
         private String message() {
             String body = body();
             try {
-                JsonElement message = JsonParser.parseString(body).getAsJsonObject().get("detail");
+                JsonElement message =
+                        JsonParser.parseString(body).getAsJsonObject().get("detail");
                 return message == null ? body.strip() : message.getAsString();
             } catch (JsonParseException | IllegalStateException e) {
                 return body.strip();
@@ -196,9 +185,9 @@ public final class AdminClient {
 
     /** The socket that was named, or the one in FLIP_SOCKET, or the only one on this host. */
     private Path socket() throws CliException {
-        Optional<Path> named =
-                socket.or(() -> Optional.ofNullable(System.getenv("FLIP_SOCKET")).map(Path::of))
-                        .filter(path -> !path.toString().isEmpty());
+        Optional<Path> named = socket.or(
+                        () -> Optional.ofNullable(System.getenv("FLIP_SOCKET")).map(Path::of))
+                .filter(path -> !path.toString().isEmpty());
         if (named.isPresent() || Files.exists(DEFAULT_SOCKET)) {
             return named.orElse(DEFAULT_SOCKET);
         }
@@ -233,21 +222,14 @@ public final class AdminClient {
         return send("GET", path, "");
     }
 
-    /**
-     * Fails unless the last answer came from root, or from this user. Anybody can play an agent.
-     */
+    /** Fails unless the last answer came from root, or from this user. Anybody can play an agent. */
     public void requireTrustedAgent() throws CliException {
         if (remote.isPresent()) {
             throw new CliException(ExitCode.FAILED, "this needs the management socket, not a URL");
         }
         if (!agentUser.equals("root") && !agentUser.equals(System.getProperty("user.name"))) {
             throw new CliException(
-                    ExitCode.FAILED,
-                    "the agent at "
-                            + socket()
-                            + " runs as "
-                            + agentUser
-                            + ": do this as that user");
+                    ExitCode.FAILED, "the agent at " + socket() + " runs as " + agentUser + ": do this as that user");
         }
         // The kernel names who opened a socket. That user may have handed it to another.
         Optional<FileAccess> open = FileAccess.openPart(socket(), Path.of("/"));
@@ -277,10 +259,7 @@ public final class AdminClient {
         }
         String head = method + " " + path + " HTTP/1.1\r\nHost: flip\r\nConnection: close\r\n";
         int length = body.getBytes(StandardCharsets.UTF_8).length;
-        return sendToSocket(
-                head + "Content-Length: " + length + "\r\n\r\n" + body,
-                limit,
-                method.equals("POST"));
+        return sendToSocket(head + "Content-Length: " + length + "\r\n\r\n" + body, limit, method.equals("POST"));
     }
 
     /** Options count before variables, and FLIP_SOCKET before FLIP_URL. */
@@ -291,11 +270,10 @@ public final class AdminClient {
         boolean hasSocket = socket.isPresent() || variable("FLIP_SOCKET").isPresent();
         Optional<String> chosen = url.or(() -> variable("FLIP_URL").filter(it -> !hasSocket));
         if (chosen.isPresent()) {
-            return Optional.of(
-                    new RemoteAgent(
-                            chosen.get(),
-                            tokenFile.or(() -> variable("FLIP_TOKEN_FILE").map(Path::of)),
-                            caFile.or(() -> variable("FLIP_CA_FILE").map(Path::of))));
+            return Optional.of(new RemoteAgent(
+                    chosen.get(),
+                    tokenFile.or(() -> variable("FLIP_TOKEN_FILE").map(Path::of)),
+                    caFile.or(() -> variable("FLIP_CA_FILE").map(Path::of))));
         }
         if (tokenFile.isPresent() || caFile.isPresent()) {
             throw new CliException(ExitCode.USAGE, "--token-file and --ca-file need -u URL");
@@ -307,14 +285,14 @@ public final class AdminClient {
         return Optional.ofNullable(System.getenv(name)).filter(it -> !it.isEmpty());
     }
 
-    private Response sendToSocket(String request, long limit, boolean isCommand)
-            throws CliException {
+    private Response sendToSocket(String request, long limit, boolean isCommand) throws CliException {
         Path path = socket();
         boolean sent = false;
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             CompletableFuture.delayedExecutor(limit, SECONDS).execute(() -> close(channel));
             channel.connect(UnixDomainSocketAddress.of(path));
-            agentUser = channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
+            agentUser =
+                    channel.getOption(ExtendedSocketOptions.SO_PEERCRED).user().getName();
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
             sent = true;
             return answer(Channels.newInputStream(channel).readNBytes(MAX_ANSWER_BYTES));
@@ -323,9 +301,7 @@ public final class AdminClient {
                     ? unanswered("waited " + limit + " s")
                     : silent(path, "no answer for " + limit + " s");
         } catch (IOException e) {
-            throw sent && isCommand
-                    ? unanswered("the connection ended")
-                    : silent(path, String.valueOf(e.getMessage()));
+            throw sent && isCommand ? unanswered("the connection ended") : silent(path, String.valueOf(e.getMessage()));
         }
     }
 
@@ -349,19 +325,15 @@ public final class AdminClient {
     private static CliException silent(Path socket, String reason) {
         // A folder that this user may not read hides whether the socket is there.
         boolean isForbidden = !Files.notExists(socket) && !Files.isWritable(socket);
-        String what =
-                isForbidden
-                        ? "user " + System.getProperty("user.name") + " may not use it"
-                        : Files.exists(socket) ? reason : "there is no such socket";
-        String remedy =
-                isForbidden
-                        ? "do this as root, or as the user that the agent runs as"
-                        : "start it with `systemctl restart flip`, which also ends one that hangs, or"
-                                + " with `flip agent`; or name its socket with -s";
+        String what = isForbidden
+                ? "user " + System.getProperty("user.name") + " may not use it"
+                : Files.exists(socket) ? reason : "there is no such socket";
+        String remedy = isForbidden
+                ? "do this as root, or as the user that the agent runs as"
+                : "start it with `systemctl restart flip`, which also ends one that hangs, or"
+                        + " with `flip agent`; or name its socket with -s";
         return new CliException(
-                ExitCode.NO_AGENT,
-                "no agent answers at " + socket + " (" + what + "): " + remedy,
-                !isForbidden);
+                ExitCode.NO_AGENT, "no agent answers at " + socket + " (" + what + "): " + remedy, !isForbidden);
     }
 
     private static Response answer(byte[] all) throws IOException {
@@ -371,7 +343,6 @@ public final class AdminClient {
             throw new IOException("the answer is not from an agent");
         }
         return new Response(
-                Integer.parseInt(status.group(1)),
-                Arrays.copyOfRange(all, headEnd + END_OF_HEAD.length, all.length));
+                Integer.parseInt(status.group(1)), Arrays.copyOfRange(all, headEnd + END_OF_HEAD.length, all.length));
     }
 }

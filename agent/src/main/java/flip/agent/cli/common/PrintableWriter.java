@@ -7,12 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Output of a command. Any name may come from another server, also by way of a file. So each
- * control character is escaped as in JSON. Line ends, tabs, and flip's own colors stay.
+ * Output of a command. Any name may come from another server, also by way of a file. So each control character is
+ * escaped as in JSON. Line ends, tabs, and flip's own colors stay.
  */
 public final class PrintableWriter extends Writer {
-    private static final Pattern OWN =
-            Pattern.compile("\u001b\\[(?:[012]|3[123])m|" + Pattern.quote(Terminal.CLEAR));
+    private static final Pattern OWN = Pattern.compile("\u001b\\[(?:[012]|3[123])m|" + Pattern.quote(Terminal.CLEAR));
 
     private final Writer target;
 

@@ -25,10 +25,7 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/**
- * An agent that is reached by its URL. Redirects and proxies are not followed: they would see the
- * token.
- */
+/** An agent that is reached by its URL. Redirects and proxies are not followed: they would see the token. */
 final class RemoteAgent {
     private static final int CONNECT_TIMEOUT_MILLIS = 5000;
     private static final int MAX_FILE_BYTES = 1024 * 1024;
@@ -42,14 +39,10 @@ final class RemoteAgent {
         URI uri = parse(url);
         if (tokenFile.isPresent() && "http".equals(uri.getScheme()) && !isLoopback(uri.getHost())) {
             throw new CliException(
-                    ExitCode.USAGE,
-                    "the token would travel unencrypted to "
-                            + url
-                            + ": use https, or an SSH tunnel");
+                    ExitCode.USAGE, "the token would travel unencrypted to " + url + ": use https, or an SSH tunnel");
         }
         this.url = url.replaceFirst("/+$", "");
-        this.token =
-                tokenFile.isPresent() ? Optional.of(readToken(tokenFile.get())) : Optional.empty();
+        this.token = tokenFile.isPresent() ? Optional.of(readToken(tokenFile.get())) : Optional.empty();
         this.trust = caFile.isPresent() ? Optional.of(trusting(caFile.get())) : Optional.empty();
         // Otherwise the JDK repeats a command whose answer was lost.
         System.setProperty("sun.net.http.retryPost", "false");
@@ -57,13 +50,11 @@ final class RemoteAgent {
     }
 
     /** Sends a request. The body is JSON, or empty. */
-    AdminClient.Response send(String method, String path, String body, Duration timeout)
-            throws CliException {
+    AdminClient.Response send(String method, String path, String body, Duration timeout) throws CliException {
         boolean sent = false;
         try {
             HttpURLConnection http =
-                    (HttpURLConnection)
-                            URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
+                    (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
             if (http instanceof HttpsURLConnection https) {
                 trust.ifPresent(it -> https.setSSLSocketFactory(it.getSocketFactory()));
             }
@@ -83,9 +74,7 @@ final class RemoteAgent {
             throw sent
                     ? AdminClient.unanswered(String.valueOf(e.getMessage()))
                     : new CliException(
-                            ExitCode.NO_AGENT,
-                            explain(e),
-                            !(e.getCause() instanceof GeneralSecurityException));
+                            ExitCode.NO_AGENT, explain(e), !(e.getCause() instanceof GeneralSecurityException));
         }
     }
 
@@ -100,10 +89,9 @@ final class RemoteAgent {
     }
 
     private String explain(IOException e) {
-        String reason =
-                e instanceof UnknownHostException
-                        ? "unknown host"
-                        : Throwables.getRootCause(e).getMessage();
+        String reason = e instanceof UnknownHostException
+                ? "unknown host"
+                : Throwables.getRootCause(e).getMessage();
         return e.getCause() instanceof GeneralSecurityException
                 ? "the certificate of "
                         + url
@@ -119,14 +107,10 @@ final class RemoteAgent {
 
     private static URI parse(String url) throws CliException {
         CliException wrong =
-                new CliException(
-                        ExitCode.USAGE,
-                        "the URL must look like https://web1:2280 or http://127.0.0.1:2280");
+                new CliException(ExitCode.USAGE, "the URL must look like https://web1:2280 or http://127.0.0.1:2280");
         try {
             URI uri = new URI(url);
-            if (!url.matches("https?://[^@?#]+")
-                    || uri.getHost() == null
-                    || uri.getPort() > 65_535) {
+            if (!url.matches("https?://[^@?#]+") || uri.getHost() == null || uri.getPort() > 65_535) {
                 throw wrong;
             }
             return uri;
@@ -146,8 +130,7 @@ final class RemoteAgent {
         String token = new String(readFile(file), StandardCharsets.ISO_8859_1).strip();
         if (!Tokens.isWellFormed(token)) {
             throw new CliException(
-                    ExitCode.USAGE,
-                    file + " must have one line with a token, as `flip token` prints it");
+                    ExitCode.USAGE, file + " must have one line with a token, as `flip token` prints it");
         }
         return token;
     }
@@ -158,8 +141,7 @@ final class RemoteAgent {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             InputStream pem = new ByteArrayInputStream(readFile(caFile));
-            for (Certificate ca :
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+            for (Certificate ca : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
                 store.setCertificateEntry("ca" + store.size(), ca);
             }
             if (store.size() == 0) {

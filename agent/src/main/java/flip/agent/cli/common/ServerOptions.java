@@ -17,9 +17,8 @@ public final class ServerOptions {
     @Option(
             names = {"-n", "--name"},
             paramLabel = "ID",
-            description =
-                    "The server of the configuration that this host is (FLIP_ID, or else the one with"
-                            + " this host's name or address).")
+            description = "The server of the configuration that this host is (FLIP_ID, or else the one with"
+                    + " this host's name or address).")
     private Optional<String> id = Optional.empty();
 
     public Path config() {

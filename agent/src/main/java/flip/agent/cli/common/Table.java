@@ -38,14 +38,10 @@ public final class Table {
             }
         }
         List<String> wide = all.stream().map(row -> line(row, widths)).toList();
-        return wide.stream().allMatch(line -> Terminal.width(line) <= columns)
-                ? wide
-                : narrow(textColors, columns);
+        return wide.stream().allMatch(line -> Terminal.width(line) <= columns) ? wide : narrow(textColors, columns);
     }
 
-    /**
-     * Writes each row as a paragraph: the first cell, and below it the others with their headings.
-     */
+    /** Writes each row as a paragraph: the first cell, and below it the others with their headings. */
     private List<String> narrow(TextColors textColors, int columns) {
         int widest = headings.stream().mapToInt(String::length).max().orElse(0);
         List<String> lines = new ArrayList<>();

@@ -86,9 +86,7 @@ public final class Terminal {
         return all.toString();
     }
 
-    /**
-     * Splits at spaces. A command in backticks stays whole if it fits, so that it can be copied.
-     */
+    /** Splits at spaces. A command in backticks stays whole if it fits, so that it can be copied. */
     private static List<String> words(String text, int room) {
         List<String> words = new ArrayList<>();
         boolean inCommand = false;

@@ -28,9 +28,7 @@ public final class TextColors {
         }
         try {
             String target = Files.readSymbolicLink(link).toString();
-            return target.startsWith("/dev/pts/")
-                    || target.startsWith("/dev/tty")
-                    || target.equals("/dev/console");
+            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
         } catch (IOException e) {
             return false;
         }

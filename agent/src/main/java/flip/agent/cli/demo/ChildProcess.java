@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.util.List;
 
 /**
- * Processes that end after the demo, even if that is killed. Their standard input ends then. Each
- * first says that it is ready, or what is wrong.
+ * Processes that end after the demo, even if that is killed. Their standard input ends then. Each first says that it is
+ * ready, or what is wrong.
  */
 final class ChildProcess {
     private ChildProcess() {}

@@ -25,10 +25,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Simulated network between servers on the loopback. Each server has a public address, which the
- * others know. Its agent listens on the same port of 127.0.0.1. The relay forwards datagrams from
- * the public address to the agent, unless a cable between the two servers is pulled. A program that
- * only prints stands in for the driver.
+ * Simulated network between servers on the loopback. Each server has a public address, which the others know. Its agent
+ * listens on the same port of 127.0.0.1. The relay forwards datagrams from the public address to the agent, unless a
+ * cable between the two servers is pulled. A program that only prints stands in for the driver.
  */
 final class DatagramRelay implements DemoNetwork {
     /** Address on which all agents listen. */
@@ -58,20 +57,15 @@ final class DatagramRelay implements DemoNetwork {
             for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
                 int port = FreePort.onLoopback();
                 DatagramChannel channel = DatagramChannel.open();
-                channel.bind(
-                        new InetSocketAddress(
-                                InetAddresses.forString(publicAddress(server)), port));
+                channel.bind(new InetSocketAddress(InetAddresses.forString(publicAddress(server)), port));
                 channel.configureBlocking(false);
                 channel.register(
-                        selector,
-                        SelectionKey.OP_READ,
-                        new InetSocketAddress(InetAddresses.forString(AGENTS), port));
+                        selector, SelectionKey.OP_READ, new InetSocketAddress(InetAddresses.forString(AGENTS), port));
                 ports.add(port);
             }
         } catch (IOException | UncheckedIOException e) {
             throw new CliException(
-                    ExitCode.FAILED,
-                    "cannot listen on the loopback addresses 127.0.1.*: " + e.getMessage());
+                    ExitCode.FAILED, "cannot listen on the loopback addresses 127.0.1.*: " + e.getMessage());
         }
         Threads.create("flip-demo-relay", this::pass).start();
     }
@@ -87,19 +81,14 @@ final class DatagramRelay implements DemoNetwork {
 
     @Override
     public String description() {
-        return "simulated addresses and cables. Real ones need root and network namespaces ("
-                + reason
-                + ")";
+        return "simulated addresses and cables. Real ones need root and network namespaces (" + reason + ")";
     }
 
     @Override
     public void adapt(JsonObject configuration) {
         configuration.addProperty("bind", AGENTS);
         for (int server = 0; server < ports.size(); server++) {
-            JsonObject own =
-                    configuration
-                            .getAsJsonObject("servers")
-                            .getAsJsonObject(DemoConfig.SERVERS.get(server));
+            JsonObject own = configuration.getAsJsonObject("servers").getAsJsonObject(DemoConfig.SERVERS.get(server));
             own.addProperty("ip", publicAddress(server));
             own.addProperty("port", port(server));
         }

@@ -25,11 +25,9 @@ import java.util.stream.IntStream;
 /** The demo's servers, which run real agents on this machine. Servers count from 0. */
 final class DemoCluster implements AutoCloseable {
     /**
-     * Runs the agent, and kills it when the standard input ends. Temporary files of a killed agent
-     * go with the folder.
+     * Runs the agent, and kills it when the standard input ends. Temporary files of a killed agent go with the folder.
      */
-    private static final String HOST =
-            """
+    private static final String HOST = """
             trap : HUP INT TERM
             folder=$1
             shift
@@ -73,29 +71,22 @@ final class DemoCluster implements AutoCloseable {
                 write(file(server, DemoConfig.TOKEN_FILE), token);
             }
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED, "cannot write in " + folder + ": " + e.getMessage());
+            throw new CliException(ExitCode.FAILED, "cannot write in " + folder + ": " + e.getMessage());
         }
         try {
             page = new PageRelay(this::dial);
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED, "cannot listen on the loopback: " + e.getMessage());
+            throw new CliException(ExitCode.FAILED, "cannot listen on the loopback: " + e.getMessage());
         }
     }
 
     String title(TextColors textColors) {
-        return textColors.strong("flip demo")
-                + ": three servers on this machine, with "
-                + network.description();
+        return textColors.strong("flip demo") + ": three servers on this machine, with " + network.description();
     }
 
     /** Two lines: the address of the page, and its token. */
     String invitation(TextColors textColors) {
-        return "Watch it in your browser: "
-                + textColors.strong(page.url())
-                + "\nToken, to sign in there:  "
-                + token;
+        return "Watch it in your browser: " + textColors.strong(page.url()) + "\nToken, to sign in there:  " + token;
     }
 
     boolean isOn(int server) {
@@ -149,11 +140,9 @@ final class DemoCluster implements AutoCloseable {
 
     /** Asks all servers, and keeps the page on one that works. */
     DemoSnapshot snapshot() {
-        DemoSnapshot snapshot =
-                new DemoSnapshot(
-                        IntStream.range(0, DemoConfig.SERVERS.size())
-                                .mapToObj(this::snapshotOf)
-                                .toList());
+        DemoSnapshot snapshot = new DemoSnapshot(IntStream.range(0, DemoConfig.SERVERS.size())
+                .mapToObj(this::snapshotOf)
+                .toList());
         page.update(snapshot);
         return snapshot;
     }

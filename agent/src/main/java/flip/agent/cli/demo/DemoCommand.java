@@ -33,11 +33,10 @@ import picocli.CommandLine.Spec;
         footer = {"  flip demo", "  flip demo --script"})
 public final class DemoCommand implements Callable<Integer> {
     /**
-     * Cleans up after the demo: removes the folder, and restores the terminal. Without a last line
-     * the demo was killed, and its servers are still ending.
+     * Cleans up after the demo: removes the folder, and restores the terminal. Without a last line the demo was killed,
+     * and its servers are still ending.
      */
-    private static final String CLEANER =
-            """
+    private static final String CLEANER = """
             trap '' HUP INT TERM TTOU
             echo ready
             exec >/dev/null 2>&1
@@ -46,30 +45,26 @@ public final class DemoCommand implements Callable<Integer> {
             rm -rf "$1"
             """;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(
             names = "--script",
-            description =
-                    "Break the servers one after the other, without keys, and time each failover.")
+            description = "Break the servers one after the other, without keys, and time each failover.")
     private boolean tour;
 
     @Override
     public Integer call() throws CliException, IOException, InterruptedException {
         Path launcher = Path.of(System.getProperty("flip.home", ""), "bin", "flip");
         if (!Files.isExecutable(launcher)) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "the demo starts agents with bin/flip: start it with that, too");
+            throw new CliException(ExitCode.FAILED, "the demo starts agents with bin/flip: start it with that, too");
         }
         Path folder = Files.createTempDirectory(TemporaryFolder.path(), "flip-demo-");
         String terminal = stty("-g").output().strip();
-        Process cleaner =
-                ChildProcess.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
+        Process cleaner = ChildProcess.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
         DemoCluster cluster = new DemoCluster(launcher, folder, network());
         // However the demo ends, also by a signal.
-        Runtime.getRuntime()
-                .addShutdownHook(Threads.create("flip-demo-end", () -> end(cluster, cleaner)));
+        Runtime.getRuntime().addShutdownHook(Threads.create("flip-demo-end", () -> end(cluster, cleaner)));
         PrintWriter out = spec.commandLine().getOut();
         TextColors textColors = TextColors.ofOutput();
         if (tour) {
@@ -80,8 +75,7 @@ public final class DemoCommand implements Callable<Integer> {
             if (TextColors.isTerminal(0)) {
                 stty("-icanon -echo min 1"); // Each key arrives at once.
             }
-            new DemoConsole(cluster, out, textColors, TextColors.isTerminal(1), launcher)
-                    .run(System.in);
+            new DemoConsole(cluster, out, textColors, TextColors.isTerminal(1), launcher).run(System.in);
         }
         return 0;
     }

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Configuration of the demo's servers, as {@code flip init} writes it: two servers hold an address
- * each, and the third only votes.
+ * Configuration of the demo's servers, as {@code flip init} writes it: two servers hold an address each, and the third
+ * only votes.
  */
 final class DemoConfig {
     /** The one that the tour does everything to. */
@@ -40,8 +40,7 @@ final class DemoConfig {
             servers.put(SERVERS.get(server), address(server));
         }
         ImmutableList<String> addresses = ImmutableList.of(FIRST_ADDRESS, SECOND_ADDRESS);
-        NewCluster cluster =
-                new NewCluster(servers.buildOrThrow(), true, PORT, addresses, INTERFACE);
+        NewCluster cluster = new NewCluster(servers.buildOrThrow(), true, PORT, addresses, INTERFACE);
         root = JsonParser.parseString(cluster.toJson(SharedSecrets.random())).getAsJsonObject();
         // The demo must run on a host without nftables.
         JsonObject systems = root.getAsJsonObject("cluster").getAsJsonObject("system");

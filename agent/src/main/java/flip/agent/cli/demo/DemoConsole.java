@@ -19,11 +19,10 @@ final class DemoConsole {
     /** So many fit on a terminal of 24 lines, beside the rest. */
     private static final int MAX_EVENT_LINES = 5;
 
-    private static final List<String> KEYS =
-            List.of(
-                    "1 2 3  cut or restore the power of " + String.join(", ", DemoConfig.SERVERS),
-                    "4 5 6  pull or plug in the cable of " + String.join(", ", DemoConfig.SERVERS),
-                    "a      pull or plug in all cables      q  quit");
+    private static final List<String> KEYS = List.of(
+            "1 2 3  cut or restore the power of " + String.join(", ", DemoConfig.SERVERS),
+            "4 5 6  pull or plug in the cable of " + String.join(", ", DemoConfig.SERVERS),
+            "a      pull or plug in all cables      q  quit");
 
     private final DemoCluster cluster;
     private final PrintWriter out;
@@ -40,12 +39,7 @@ final class DemoConsole {
      *
      * @param launcher program with which people ask the demo's agents
      */
-    DemoConsole(
-            DemoCluster cluster,
-            PrintWriter out,
-            TextColors textColors,
-            boolean isTerminal,
-            Path launcher) {
+    DemoConsole(DemoCluster cluster, PrintWriter out, TextColors textColors, boolean isTerminal, Path launcher) {
         this.cluster = cluster;
         this.out = out;
         this.textColors = textColors;

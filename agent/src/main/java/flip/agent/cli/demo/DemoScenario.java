@@ -16,26 +16,18 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * The faults that people ask about, one after the other: a server without power, a server that is
- * cut off, and all servers cut off. Each has to end as README.md says.
+ * The faults that people ask about, one after the other: a server without power, a server that is cut off, and all
+ * servers cut off. Each has to end as README.md says.
  */
 final class DemoScenario {
-    private static final SortedMap<String, List<String>> ALL_UP =
-            holdings(
-                    Map.of(
-                            DemoConfig.FIRST, List.of(DemoConfig.FIRST_ADDRESS),
-                            DemoConfig.SECOND, List.of(DemoConfig.SECOND_ADDRESS)));
+    private static final SortedMap<String, List<String>> ALL_UP = holdings(Map.of(
+            DemoConfig.FIRST, List.of(DemoConfig.FIRST_ADDRESS),
+            DemoConfig.SECOND, List.of(DemoConfig.SECOND_ADDRESS)));
 
     private static final SortedMap<String, List<String>> WITHOUT_FIRST =
-            holdings(
-                    Map.of(
-                            DemoConfig.SECOND,
-                            List.of(DemoConfig.FIRST_ADDRESS, DemoConfig.SECOND_ADDRESS)));
+            holdings(Map.of(DemoConfig.SECOND, List.of(DemoConfig.FIRST_ADDRESS, DemoConfig.SECOND_ADDRESS)));
 
-    /**
-     * For a process to start on a busy machine, and to run for the 5 s that {@code mature} asks
-     * for.
-     */
+    /** For a process to start on a busy machine, and to run for the 5 s that {@code mature} asks for. */
     private static final Duration START_BOUND = Duration.ofSeconds(60);
 
     /** More than {@code ping_timeout} and {@code guard}, on a busy machine. */
@@ -101,27 +93,21 @@ final class DemoScenario {
     /** First reason why not every server is healthy and holds its own address; empty if all are. */
     private Optional<String> isAllUp(DemoSnapshot snapshot) {
         return differing(snapshot, ALL_UP)
-                .or(
-                        () ->
-                                snapshot.servers().stream()
-                                        .filter(server -> !server.isHealthy() || !server.hasLease())
-                                        .findFirst()
-                                        .map(server -> server.id() + " says " + problems(server)));
+                .or(() -> snapshot.servers().stream()
+                        .filter(server -> !server.isHealthy() || !server.hasLease())
+                        .findFirst()
+                        .map(server -> server.id() + " says " + problems(server)));
     }
 
     private static String problems(DemoSnapshot.Server server) {
         return server.report()
-                .map(
-                        status ->
-                                String.join(
-                                        "; ",
-                                        status.problems().stream().map(Problem::message).toList()))
+                .map(status -> String.join(
+                        "; ", status.problems().stream().map(Problem::message).toList()))
                 .filter(problems -> !problems.isEmpty())
                 .orElse("nothing yet");
     }
 
-    private static Optional<String> differing(
-            DemoSnapshot snapshot, SortedMap<String, List<String>> expected) {
+    private static Optional<String> differing(DemoSnapshot snapshot, SortedMap<String, List<String>> expected) {
         SortedMap<String, List<String>> holdings = snapshot.holdings();
         return holdings.equals(expected)
                 ? Optional.empty()
@@ -133,8 +119,7 @@ final class DemoScenario {
         out.println();
         out.println(textColors.strong(chapter + ". " + title));
         if (out.checkError()) {
-            throw new CliException(
-                    ExitCode.FAILED, "the tour ends early, because nobody reads what it shows");
+            throw new CliException(ExitCode.FAILED, "the tour ends early, because nobody reads what it shows");
         }
         timer.restart();
     }

@@ -26,12 +26,7 @@ record DemoSnapshot(List<Server> servers) {
      * @param report status of its agent; empty when that does not answer
      * @param held the addresses on the host, sorted
      */
-    record Server(
-            String id,
-            boolean isOn,
-            boolean isPlugged,
-            Optional<StatusReport> report,
-            List<String> held) {
+    record Server(String id, boolean isOn, boolean isPlugged, Optional<StatusReport> report, List<String> held) {
         boolean hasLease() {
             return report.map(status -> status.lease().held()).orElse(false);
         }
@@ -53,19 +48,18 @@ record DemoSnapshot(List<Server> servers) {
     }
 
     /**
-     * Changes since an earlier snapshot, a sentence for each address that a server released or
-     * took. A server without power releases nothing: its addresses went with it.
+     * Changes since an earlier snapshot, a sentence for each address that a server released or took. A server without
+     * power releases nothing: its addresses went with it.
      */
     List<String> changesSince(DemoSnapshot earlier) {
         List<String> released = new ArrayList<>();
         List<String> taken = new ArrayList<>();
         for (Server server : servers) {
-            List<String> before =
-                    earlier.servers().stream()
-                            .filter(other -> other.id().equals(server.id()))
-                            .findFirst()
-                            .map(Server::held)
-                            .orElse(List.of());
+            List<String> before = earlier.servers().stream()
+                    .filter(other -> other.id().equals(server.id()))
+                    .findFirst()
+                    .map(Server::held)
+                    .orElse(List.of());
             if (server.isOn()) {
                 before.stream()
                         .filter(address -> !server.held().contains(address))
@@ -81,7 +75,10 @@ record DemoSnapshot(List<Server> servers) {
 
     /** Tells whether more than half of the servers can talk to each other. */
     boolean hasMajority() {
-        return servers.stream().filter(server -> server.isOn() && server.isPlugged()).count() * 2
+        return servers.stream()
+                                .filter(server -> server.isOn() && server.isPlugged())
+                                .count()
+                        * 2
                 > servers.size();
     }
 
@@ -109,23 +106,19 @@ record DemoSnapshot(List<Server> servers) {
         return server.report().isPresent() ? "on" : textColors.warning("starting");
     }
 
-    private static String state(
-            Server server, Optional<StatusReport> agreed, TextColors textColors) {
-        String state =
-                agreed.map(status -> status.servers().get(server.id()))
-                        .map(StatusReport.ServerReport::state)
-                        .orElse("");
+    private static String state(Server server, Optional<StatusReport> agreed, TextColors textColors) {
+        String state = agreed.map(status -> status.servers().get(server.id()))
+                .map(StatusReport.ServerReport::state)
+                .orElse("");
         return state.equals("up") ? textColors.good(state) : textColors.warning(state);
     }
 
-    /**
-     * Status of a server with a lease if there is one, and of these the one with the newest view.
-     */
+    /** Status of a server with a lease if there is one, and of these the one with the newest view. */
     private Optional<StatusReport> latestView() {
         return servers.stream()
                 .flatMap(server -> server.report().stream())
-                .max(
-                        Comparator.comparing((StatusReport status) -> status.lease().held())
-                                .thenComparing(StatusReport::epoch));
+                .max(Comparator.comparing(
+                                (StatusReport status) -> status.lease().held())
+                        .thenComparing(StatusReport::epoch));
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures how long after a fault each address is released and taken. A change counts from the
- * fault to the snapshot that shows it, so a time is late by one look at most.
+ * Measures how long after a fault each address is released and taken. A change counts from the fault to the snapshot
+ * that shows it, so a time is late by one look at most.
  */
 final class FailoverTimer {
     private long startedAt = System.nanoTime();

@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * One address for the demo's page, whichever servers are broken. It forwards TCP connections from
- * the loopback to one agent. It reads no request, so that agent checks tokens as always.
+ * One address for the demo's page, whichever servers are broken. It forwards TCP connections from the loopback to one
+ * agent. It reads no request, so that agent checks tokens as always.
  */
 final class PageRelay implements AutoCloseable {
     /** Each connection takes two threads, and perhaps a process. A browser opens six. */
@@ -38,8 +38,7 @@ final class PageRelay implements AutoCloseable {
     /** Listens on a free port. Browsers wait there until the first agent answers. */
     PageRelay(Dialer dialer) throws IOException {
         this.dialer = dialer;
-        listener =
-                new ServerSocket(0, MAX_CONNECTIONS, InetAddresses.forString(DatagramRelay.AGENTS));
+        listener = new ServerSocket(0, MAX_CONNECTIONS, InetAddresses.forString(DatagramRelay.AGENTS));
     }
 
     String url() {

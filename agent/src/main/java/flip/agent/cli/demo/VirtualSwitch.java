@@ -20,13 +20,12 @@ import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 
 /**
- * Switch with real cables to servers that have a network namespace each. Only root can have it. The
- * namespaces end with the processes in them.
+ * Switch with real cables to servers that have a network namespace each. Only root can have it. The namespaces end with
+ * the processes in them.
  */
 final class VirtualSwitch implements DemoNetwork {
     /** Makes the switch, and tries what the hosts need. */
-    private static final String SWITCH =
-            """
+    private static final String SWITCH = """
             set -e
             ip link add lan0 type bridge forward_delay 0
             ip link set lan0 up
@@ -37,8 +36,7 @@ final class VirtualSwitch implements DemoNetwork {
             """;
 
     /** Connects a new host, and becomes the rest of the command. The former cable may be left. */
-    private static final String HOST =
-            """
+    private static final String HOST = """
             switch=$1 port=$2 address=$3 state=$4
             shift 4
             nsenter -t "$switch" -n ip link delete "$port" 2>/dev/null
@@ -95,19 +93,21 @@ final class VirtualSwitch implements DemoNetwork {
 
     /** Reads the addresses that move from what {@code ip -o address} prints. */
     static List<String> addresses(String printed) {
-        return HELD.matcher(printed).results().map(found -> found.group(1)).sorted().toList();
+        return HELD.matcher(printed)
+                .results()
+                .map(found -> found.group(1))
+                .sorted()
+                .toList();
     }
 
     @Override
     public Socket dial(Process host, int port) throws IOException {
         Kernel kernel = NativeKernel.load();
         // A socket stays in the namespace of the thread that opened it.
-        FutureTask<Socket> dialed =
-                new FutureTask<>(
-                        () -> {
-                            kernel.setns(Path.of("/proc/" + host.pid() + "/ns/net"));
-                            return new Socket(InetAddresses.forString("127.0.0.1"), port);
-                        });
+        FutureTask<Socket> dialed = new FutureTask<>(() -> {
+            kernel.setns(Path.of("/proc/" + host.pid() + "/ns/net"));
+            return new Socket(InetAddresses.forString("127.0.0.1"), port);
+        });
         Threads.create("flip-demo-dial", dialed).start();
         return Objects.requireNonNull(Futures.getChecked(dialed, IOException.class));
     }

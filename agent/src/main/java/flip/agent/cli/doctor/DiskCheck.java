@@ -51,8 +51,7 @@ final class DiskCheck {
     }
 
     private Finding told(Duration longest) {
-        String found =
-                "a write is durable after " + Math.round(longest.toNanos() / 1e5) / 10.0 + " ms";
+        String found = "a write is durable after " + Math.round(longest.toNanos() / 1e5) / 10.0 + " ms";
         return longest.compareTo(guard) < 0
                 ? Finding.ok("data_dir", found)
                 : Finding.warn(
@@ -64,8 +63,7 @@ final class DiskCheck {
     /** The longest of some trial writes. An agent may write there at the same time. */
     private Duration longest() throws IOException {
         Path trial = Files.createTempFile(dataDir, "doctor-", ".trial");
-        try (FileChannel channel =
-                FileChannel.open(trial, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+        try (FileChannel channel = FileChannel.open(trial, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             long longest = 0;
             for (int each = 0; each < TRIALS; each++) {
                 long begin = System.nanoTime();

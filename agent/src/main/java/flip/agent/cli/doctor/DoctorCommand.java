@@ -54,9 +54,11 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private static final Splitter COLONS = Splitter.on(':').omitEmptyStrings();
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Mixin private ServerOptions server = new ServerOptions();
+    @Mixin
+    private ServerOptions server = new ServerOptions();
 
     @Option(
             names = {"-s", "--socket"},
@@ -66,24 +68,18 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Option(
             names = "--json",
-            description =
-                    "Print JSON: {\"findings\": [{\"level\", \"check\", \"found\", \"remedy\"}, ...]}.")
+            description = "Print JSON: {\"findings\": [{\"level\", \"check\", \"found\", \"remedy\"}, ...]}.")
     private boolean json;
 
     @Override
     public Integer call() throws SocketException {
-        ReadResult readResult =
-                ConfigurationFile.read(server.config(), LocalIdSource.of(server.id()), false);
+        ReadResult readResult = ConfigurationFile.read(server.config(), LocalIdSource.of(server.id()), false);
         List<Finding> findings = new ArrayList<>();
         if (readResult instanceof ReadResult.Accepted accepted) {
             findings.addAll(of(accepted.settings()));
         } else {
             for (String line : readResult.errors().lines().toList()) {
-                findings.add(
-                        Finding.fail(
-                                "configuration",
-                                line,
-                                "correct the file: `flip validate` shows the place"));
+                findings.add(Finding.fail("configuration", line, "correct the file: `flip validate` shows the place"));
             }
         }
         PrintWriter out = spec.commandLine().getOut();
@@ -100,10 +96,7 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private List<Finding> of(Settings settings) throws SocketException {
         List<Finding> findings = new ArrayList<>();
-        findings.add(
-                Finding.ok(
-                        "configuration",
-                        server.config() + " fits: this host is " + settings.self()));
+        findings.add(Finding.ok("configuration", server.config() + " fits: this host is " + settings.self()));
         for (Problem warning : settings.warnings()) {
             findings.add(
                     warning.isUnsafe()
@@ -115,19 +108,15 @@ public final class DoctorCommand implements Callable<Integer> {
         agent.ifPresent(report -> findings.addAll(monitoring(report)));
         findings.addAll(UsersCheck.ofFile(server.config(), settings));
         agent.ifPresent(report -> findings.addAll(UsersCheck.ofAgent(report)));
-        List<SystemSpec> systems =
-                settings.clusterSpec().systems().values().stream()
-                        .filter(spec -> spec.servers().contains(settings.self()))
-                        .toList();
-        List<SystemSpec> addresses = systems.stream().filter(DoctorCommand::usesOurTools).toList();
+        List<SystemSpec> systems = settings.clusterSpec().systems().values().stream()
+                .filter(spec -> spec.servers().contains(settings.self()))
+                .toList();
+        List<SystemSpec> addresses =
+                systems.stream().filter(DoctorCommand::usesOurTools).toList();
         HostCheck hostCheck = new HostCheck(addresses, path());
         findings.addAll(hostCheck.findings());
         boolean needsHelper =
-                systems.stream()
-                        .anyMatch(
-                                spec ->
-                                        spec.has(Step.JOB)
-                                                || (spec.has(Step.DRIVER) && usesOurTools(spec)));
+                systems.stream().anyMatch(spec -> spec.has(Step.JOB) || (spec.has(Step.DRIVER) && usesOurTools(spec)));
         if (needsHelper || !addresses.isEmpty()) {
             Finding helper = HelperCheck.finding(needsHelper, !addresses.isEmpty());
             findings.add(helper);
@@ -135,9 +124,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 findings.addAll(hostCheck.announcers());
             }
         }
-        findings.addAll(
-                OtherInterfacesCheck.findings(
-                        WatchedAddresses.all(settings.clusterSpec(), settings.self())));
+        findings.addAll(OtherInterfacesCheck.findings(WatchedAddresses.all(settings.clusterSpec(), settings.self())));
         findings.addAll(JobsCheck.findings(systems, agent));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
@@ -147,11 +134,10 @@ public final class DoctorCommand implements Callable<Integer> {
         if (!settings.isTrial()) {
             findings.addAll(MtuCheck.findings());
         }
-        findings.add(
-                new DiskCheck(
-                                settings.dataDir(),
-                                settings.clusterSpec().configuration().timing().guard())
-                        .finding());
+        findings.add(new DiskCheck(
+                        settings.dataDir(),
+                        settings.clusterSpec().configuration().timing().guard())
+                .finding());
         findings.addAll(new ServiceCheck(agent, SandboxCheck.of(systems, settings)).findings());
         return findings;
     }
@@ -164,12 +150,11 @@ public final class DoctorCommand implements Callable<Integer> {
     /** Only the running agent knows whether its HTTP port, certificate and syslog work. */
     private static List<Finding> monitoring(StatusReport report) {
         // The code of a later version is null, which Set.of refuses to look for.
-        Set<ProblemCode> codes =
-                EnumSet.of(
-                        ProblemCode.HTTP_UNAVAILABLE,
-                        ProblemCode.CERTIFICATE_EXPIRED,
-                        ProblemCode.CERTIFICATE_EXPIRING,
-                        ProblemCode.SYSLOG_UNREACHABLE);
+        Set<ProblemCode> codes = EnumSet.of(
+                ProblemCode.HTTP_UNAVAILABLE,
+                ProblemCode.CERTIFICATE_EXPIRED,
+                ProblemCode.CERTIFICATE_EXPIRING,
+                ProblemCode.SYSLOG_UNREACHABLE);
         return Stream.concat(report.problems().stream(), report.warnings().stream())
                 .filter(it -> codes.contains(it.code()))
                 .map(it -> Finding.warn("monitoring", it.message(), it.remedy()))
@@ -178,16 +163,16 @@ public final class DoctorCommand implements Callable<Integer> {
 
     /** The status of the agent that runs here, from any of the sockets that it may have. */
     private Optional<StatusReport> agent(Settings settings, List<Finding> findings) {
-        List<Path> sockets =
-                socket.isEmpty()
-                        ? List.of(settings.adminSocket(), settings.dataDir().resolve("flip.sock"))
-                        : List.of(Path.of(socket));
+        List<Path> sockets = socket.isEmpty()
+                ? List.of(settings.adminSocket(), settings.dataDir().resolve("flip.sock"))
+                : List.of(Path.of(socket));
         String trouble = "";
         for (Path each : sockets) {
             try {
                 StatusReport report = new AdminClient(each).status();
                 if (report.server().equals(settings.self().value())) {
-                    findings.add(Finding.ok("agent", "runs, as process " + report.agent().pid()));
+                    findings.add(Finding.ok(
+                            "agent", "runs, as process " + report.agent().pid()));
                     return Optional.of(report);
                 }
                 trouble = "the agent at " + each + " is that of " + report.server();
@@ -195,11 +180,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 trouble = trouble.isEmpty() ? String.valueOf(e.getMessage()) : trouble;
             }
         }
-        findings.add(
-                Finding.warn(
-                        "agent",
-                        "does not run: " + trouble,
-                        "run this again while the agent runs: it knows more"));
+        findings.add(Finding.warn(
+                "agent", "does not run: " + trouble, "run this again while the agent runs: it knows more"));
         return Optional.empty();
     }
 
@@ -221,22 +203,17 @@ public final class DoctorCommand implements Callable<Integer> {
         List<String> lines = new ArrayList<>();
         String margin = " ".repeat(Math.min(LABEL_COLUMNS, columns / 3));
         for (Finding each : findings) {
-            String level =
-                    switch (each.level()) {
-                        case OK -> colors.good("ok  ");
-                        case WARN -> colors.warning("warn");
-                        case FAIL -> colors.bad("fail");
-                    };
+            String level = switch (each.level()) {
+                case OK -> colors.good("ok  ");
+                case WARN -> colors.warning("warn");
+                case FAIL -> colors.bad("fail");
+            };
             String label = level + "  " + colors.strong(each.check());
             if (Terminal.width(label) + 2 > margin.length()) {
                 lines.add(label);
                 label = "";
             }
-            lines.add(
-                    Terminal.labeled(
-                            label + margin.substring(Terminal.width(label)),
-                            each.found(),
-                            columns));
+            lines.add(Terminal.labeled(label + margin.substring(Terminal.width(label)), each.found(), columns));
             if (!each.remedy().isEmpty()) {
                 lines.add(Terminal.labeled(margin + "-> ", each.remedy(), columns));
             }

@@ -36,26 +36,17 @@ final class HelperCheck {
             int remedy = sentence.lastIndexOf(": "); // Each of these messages ends with one.
             return remedy < 0
                     ? problem(needed, sentence, "install flip again")
-                    : problem(
-                            needed, sentence.substring(0, remedy), sentence.substring(remedy + 2));
+                    : problem(needed, sentence.substring(0, remedy), sentence.substring(remedy + 2));
         }
     }
 
     /** Reports what the running agent lacks. It may have fewer privileges than this command. */
     static List<Finding> ofAgent(List<Problem> problems) {
         return problems.stream()
-                .filter(
-                        it ->
-                                it.code() == ProblemCode.PRIVILEGE_MISSING
-                                        || it.code() == ProblemCode.KERNEL_LEASE_MISSING)
-                .map(
-                        it ->
-                                Finding.fail(
-                                        "agent",
-                                        it.message(),
-                                        it.code() == ProblemCode.PRIVILEGE_MISSING
-                                                ? it.remedy()
-                                                : LEASE_REMEDY))
+                .filter(it ->
+                        it.code() == ProblemCode.PRIVILEGE_MISSING || it.code() == ProblemCode.KERNEL_LEASE_MISSING)
+                .map(it -> Finding.fail(
+                        "agent", it.message(), it.code() == ProblemCode.PRIVILEGE_MISSING ? it.remedy() : LEASE_REMEDY))
                 .toList();
     }
 
@@ -74,12 +65,9 @@ final class HelperCheck {
 
         if (needed
                 && version.lookingAt()
-                && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2))
-                        < 5_016) {
+                && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2)) < 5_016) {
             return Finding.warn(
-                    NAME,
-                    "Linux " + release + " may be too old for kernel leases",
-                    "use Linux 5.16 or later");
+                    NAME, "Linux " + release + " may be too old for kernel leases", "use Linux 5.16 or later");
         }
         return Finding.ok(NAME, "can run here");
     }

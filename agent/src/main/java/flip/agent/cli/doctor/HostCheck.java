@@ -27,15 +27,13 @@ final class HostCheck {
      */
     HostCheck(List<SystemSpec> systems, List<Path> path) {
         this.systems = systems;
-        this.hasDriver =
-                systems.stream().anyMatch(spec -> spec.firstStep() instanceof ResourceAgent.Driver);
+        this.hasDriver = systems.stream().anyMatch(spec -> spec.firstStep() instanceof ResourceAgent.Driver);
         this.path = path;
     }
 
     List<Finding> findings() throws SocketException {
         if (systems.isEmpty()) {
-            return List.of(
-                    Finding.ok("privileges", "no address is held here, so any user will do"));
+            return List.of(Finding.ok("privileges", "no address is held here, so any user will do"));
         }
         List<Finding> findings = new ArrayList<>();
         findings.add(privileges());
@@ -56,21 +54,18 @@ final class HostCheck {
                 .flatMap(group -> group.data().stream())
                 .map(datum -> datum.id().contains(":"))
                 .distinct()
-                .map(
-                        isIpv6 ->
-                                isIpv6
-                                        ? program("ndptool", false, without, "libndp-tools")
-                                        : program("arping", false, without, "iputils-arping"))
+                .map(isIpv6 -> isIpv6
+                        ? program("ndptool", false, without, "libndp-tools")
+                        : program("arping", false, without, "iputils-arping"))
                 .toList();
     }
 
     private Finding privileges() {
         String user = System.getProperty("user.name", "?");
-        boolean allowed =
-                lines(Path.of("/proc/self/status")).stream()
-                        .filter(line -> line.startsWith("CapEff:"))
-                        .map(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))
-                        .anyMatch(all -> (all >> NET_ADMIN & 1) == 1);
+        boolean allowed = lines(Path.of("/proc/self/status")).stream()
+                .filter(line -> line.startsWith("CapEff:"))
+                .map(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))
+                .anyMatch(all -> (all >> NET_ADMIN & 1) == 1);
         if (allowed) {
             return Finding.ok("privileges", "user " + user + " may change addresses");
         }
@@ -81,19 +76,13 @@ final class HostCheck {
     }
 
     private List<Finding> programs() {
-        Finding tool =
-                hasDriver
-                        ? program(
-                                "nft",
-                                systems.stream().anyMatch(ResourceAgentReader::hasKernelLease),
-                                "there is no kernel lease, and packets still arrive while an"
-                                        + " address is released",
-                                "nftables")
-                        : program(
-                                "ss",
-                                false,
-                                "old connections are not reset when an address moves",
-                                "iproute2");
+        Finding tool = hasDriver
+                ? program(
+                        "nft",
+                        systems.stream().anyMatch(ResourceAgentReader::hasKernelLease),
+                        "there is no kernel lease, and packets still arrive while an" + " address is released",
+                        "nftables")
+                : program("ss", false, "old connections are not reset when an address moves", "iproute2");
         return List.of(
                 program(
                         "ip",

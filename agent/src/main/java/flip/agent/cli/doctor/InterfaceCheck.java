@@ -26,11 +26,10 @@ final class InterfaceCheck {
 
     InterfaceCheck(List<SystemSpec> systems) {
         this.systems = systems;
-        this.moving =
-                systems.stream()
-                        .flatMap(spec -> WatchedAddresses.of(spec).stream())
-                        .filter(Inet4Address.class::isInstance)
-                        .collect(Collectors.toSet());
+        this.moving = systems.stream()
+                .flatMap(spec -> WatchedAddresses.of(spec).stream())
+                .filter(Inet4Address.class::isInstance)
+                .collect(Collectors.toSet());
     }
 
     List<Finding> findings() throws SocketException {
@@ -49,32 +48,25 @@ final class InterfaceCheck {
         String check = "interface " + name;
         Optional<String> main = Interfaces.main(name);
         if (main.isEmpty()) {
-            return List.of(
-                    Finding.fail(
-                            check,
-                            "system %s needs it, but this host has only %s"
-                                    .formatted(system.name(), devices()),
-                            "correct `interface`, or set it for this server in its `config`"));
+            return List.of(Finding.fail(
+                    check,
+                    "system %s needs it, but this host has only %s".formatted(system.name(), devices()),
+                    "correct `interface`, or set it for this server in its `config`"));
         }
         List<Finding> findings = new ArrayList<>();
         if (!Interfaces.hasCarrier(main.get())) {
-            findings.add(
-                    Finding.warn(
-                            check,
-                            "has no carrier, so other servers hold system " + system.name(),
-                            "look at its cable, or run `ip link set dev "
-                                    + ShellQuoting.quoted(name)
-                                    + " up`"));
+            findings.add(Finding.warn(
+                    check,
+                    "has no carrier, so other servers hold system " + system.name(),
+                    "look at its cable, or run `ip link set dev " + ShellQuoting.quoted(name) + " up`"));
         }
         // The kernel drops all routes of an interface together with its last IPv4 address.
         if (!moving.isEmpty() && !name.equals("lo") && !hasOwnAddress(main.get())) {
-            findings.add(
-                    Finding.warn(
-                            check,
-                            "has no IPv4 address of its own, so the kernel deletes its routes when"
-                                    + " flip releases the last one",
-                            "give it an address that does not move, or write its routes as `routes`"
-                                    + " in the config"));
+            findings.add(Finding.warn(
+                    check,
+                    "has no IPv4 address of its own, so the kernel deletes its routes when"
+                            + " flip releases the last one",
+                    "give it an address that does not move, or write its routes as `routes`" + " in the config"));
         } else {
             findings.add(Finding.ok(check, "exists, for system " + system.name()));
         }

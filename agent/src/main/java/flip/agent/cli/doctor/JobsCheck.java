@@ -7,10 +7,7 @@ import flip.systems.catalog.SystemSpec;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Tells whether jobs get cgroups. Without a running agent, it answers for one that is started like
- * this command.
- */
+/** Tells whether jobs get cgroups. Without a running agent, it answers for one that is started like this command. */
 final class JobsCheck {
     private JobsCheck() {}
 
@@ -18,7 +15,9 @@ final class JobsCheck {
         if (systems.stream().noneMatch(it -> it.has(Step.JOB))) {
             return List.of();
         }
-        long pid = agent.isPresent() ? agent.get().agent().pid() : ProcessHandle.current().pid();
+        long pid = agent.isPresent()
+                ? agent.get().agent().pid()
+                : ProcessHandle.current().pid();
         return List.of(
                 Cgroup.isDelegatedTo(pid)
                         ? Finding.ok("jobs", "each job gets a cgroup")

@@ -21,9 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Checks whether the other servers are reached. Without a running agent it checks only the routes.
- */
+/** Checks whether the other servers are reached. Without a running agent it checks only the routes. */
 final class MembersCheck {
     /** Lowest port that needs no privilege, with the kernel's default settings. */
     private static final int FIRST_USER_PORT = 1024;
@@ -41,35 +39,31 @@ final class MembersCheck {
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        Server self =
-                settings.clusterSpec().configuration().roster().find(settings.self()).orElseThrow();
+        Server self = settings.clusterSpec()
+                .configuration()
+                .roster()
+                .find(settings.self())
+                .orElseThrow();
         int port = self.port();
         if (agent.isEmpty()) {
             settings.bindHosts().stream()
-                    .filter(
-                            host ->
-                                    host.equals(settings.bindHost())
-                                            || HostAddress.isOfThisHost(host))
+                    .filter(host -> host.equals(settings.bindHost()) || HostAddress.isOfThisHost(host))
                     .forEach(host -> findings.add(port(host, port)));
         }
         // The kernel reserves such a port on one interface only.
         if (port >= FIRST_USER_PORT && LINK_LOCAL.matcher(settings.bindHost()).lookingAt()) {
-            findings.add(
-                    Finding.warn(
-                            "port",
-                            "any user of this host can take the agent's packets, because it listens on a link-local address",
-                            "choose a `port` below " + FIRST_USER_PORT));
+            findings.add(Finding.warn(
+                    "port",
+                    "any user of this host can take the agent's packets, because it listens on a link-local address",
+                    "choose a `port` below " + FIRST_USER_PORT));
         }
         for (Server server : settings.clusterSpec().configuration().roster().servers()) {
             if (!server.id().equals(settings.self())) {
-                Optional<ServerReport> seen =
-                        agent.flatMap(
-                                it -> Optional.ofNullable(it.servers().get(server.id().value())));
-                findings.addAll(
-                        seen.map(it -> List.of(seen(server, it))).orElseGet(() -> routes(server)));
+                Optional<ServerReport> seen = agent.flatMap(
+                        it -> Optional.ofNullable(it.servers().get(server.id().value())));
+                findings.addAll(seen.map(it -> List.of(seen(server, it))).orElseGet(() -> routes(server)));
                 if (!self.isMultihomed()) {
-                    server.hosts()
-                            .forEach(host -> source(self, server, host).ifPresent(findings::add));
+                    server.hosts().forEach(host -> source(self, server, host).ifPresent(findings::add));
                 }
             }
         }
@@ -79,12 +73,7 @@ final class MembersCheck {
         agent.stream()
                 .flatMap(report -> report.problems().stream())
                 .filter(problem -> problem.code() == ProblemCode.PATH_LOST)
-                .map(
-                        problem ->
-                                Finding.warn(
-                                        "path",
-                                        problem.message(),
-                                        "check its cables, switch and firewall"))
+                .map(problem -> Finding.warn("path", problem.message(), "check its cables, switch and firewall"))
                 .forEach(findings::add);
         agent.flatMap(this::missingVoters).ifPresent(findings::add);
         return findings;
@@ -92,24 +81,21 @@ final class MembersCheck {
 
     /** An empty data_dir leaves only the voters of the file. */
     private Optional<Finding> missingVoters(StatusReport report) {
-        List<String> listed =
-                settings.clusterSpec().configuration().roster().voters().stream()
-                        .map(ServerId::value)
-                        .toList();
-        List<String> missing =
-                report.servers().entrySet().stream()
-                        .filter(it -> it.getValue().voter() && !listed.contains(it.getKey()))
-                        .map(Map.Entry::getKey)
-                        .toList();
+        List<String> listed = settings.clusterSpec().configuration().roster().voters().stream()
+                .map(ServerId::value)
+                .toList();
+        List<String> missing = report.servers().entrySet().stream()
+                .filter(it -> it.getValue().voter() && !listed.contains(it.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
         if (missing.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                Finding.warn(
-                        "voters",
-                        "the file lacks these voters: %s. With an empty data_dir, this server may form a second cluster"
-                                .formatted(String.join(", ", missing)),
-                        "run `flip config --save`"));
+        return Optional.of(Finding.warn(
+                "voters",
+                "the file lacks these voters: %s. With an empty data_dir, this server may form a second cluster"
+                        .formatted(String.join(", ", missing)),
+                "run `flip config --save`"));
     }
 
     /** In a flood, the other server keeps room only for packets from {@code ip}. */
@@ -117,20 +103,18 @@ final class MembersCheck {
         try (DatagramSocket socket = new DatagramSocket(null)) {
             List<InetAddress> own = HostNameResolver.SYSTEM.lookUp(self.hosts().get(0));
             InetAddress listening = ListenAddress.of(settings.bindHost());
-            InetAddress first =
-                    own.stream()
-                            .filter(it -> it.getClass() == listening.getClass())
-                            .findFirst()
-                            .orElse(own.get(0));
+            InetAddress first = own.stream()
+                    .filter(it -> it.getClass() == listening.getClass())
+                    .findFirst()
+                    .orElse(own.get(0));
             socket.bind(new InetSocketAddress(ListenAddress.source(listening, first), 0));
             List<InetAddress> others = HostNameResolver.SYSTEM.lookUp(host);
             if (others.stream().distinct().count() > 1) {
-                return Optional.of(
-                        Finding.warn(
-                                "source",
-                                "%s has several addresses. Its packets may come from an unexpected one, and a flood may crowd them out"
-                                        .formatted(host),
-                                "write an address as the `ip` of server " + other.id()));
+                return Optional.of(Finding.warn(
+                        "source",
+                        "%s has several addresses. Its packets may come from an unexpected one, and a flood may crowd them out"
+                                .formatted(host),
+                        "write an address as the `ip` of server " + other.id()));
             }
             socket.connect(others.get(0), other.port());
             InetAddress source = socket.getLocalAddress();
@@ -143,10 +127,7 @@ final class MembersCheck {
                     Finding.warn(
                             "source",
                             "packets to %s leave from %s, not from %s, so a flood may crowd them out"
-                                    .formatted(
-                                            other.id(),
-                                            source.getHostAddress(),
-                                            first.getHostAddress()),
+                                    .formatted(other.id(), source.getHostAddress(), first.getHostAddress()),
                             "set `bind` to the address that the other servers know. Behind NAT, let a firewall drop the packets of strangers"));
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return Optional.empty(); // The checks of the port and of the server report that.
@@ -156,9 +137,7 @@ final class MembersCheck {
     private static Finding seen(Server server, ServerReport report) {
         String check = "server " + server.id();
         if (report.reached()) {
-            return Finding.ok(
-                    check,
-                    "is reached: a round trip takes " + report.roundTripUs() / 1000.0 + " ms");
+            return Finding.ok(check, "is reached: a round trip takes " + report.roundTripUs() / 1000.0 + " ms");
         }
         return Finding.fail(
                 check,
@@ -179,16 +158,13 @@ final class MembersCheck {
 
     /** A missing route is only a warning while another address of the server has one. */
     private static List<Finding> routes(Server server) {
-        List<Finding> all = server.hosts().stream().map(host -> route(server, host)).toList();
+        List<Finding> all =
+                server.hosts().stream().map(host -> route(server, host)).toList();
         if (all.stream().allMatch(it -> it.level() == Finding.Level.FAIL)) {
             return all;
         }
         return all.stream()
-                .map(
-                        it ->
-                                it.level() == Finding.Level.FAIL
-                                        ? Finding.warn(it.check(), it.found(), it.remedy())
-                                        : it)
+                .map(it -> it.level() == Finding.Level.FAIL ? Finding.warn(it.check(), it.found(), it.remedy()) : it)
                 .toList();
     }
 
@@ -197,10 +173,8 @@ final class MembersCheck {
         String where = host + " port " + server.port();
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(
-                    new InetSocketAddress(
-                            HostNameResolver.SYSTEM.lookUp(host).get(0), server.port()));
-            return Finding.ok(
-                    check, "there is a route to " + where + "; only a running agent knows more");
+                    new InetSocketAddress(HostNameResolver.SYSTEM.lookUp(host).get(0), server.port()));
+            return Finding.ok(check, "there is a route to " + where + "; only a running agent knows more");
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return Finding.fail(
                     check,

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Checks whether forged ICMP can make the kernel split flip's datagrams. False fragments can then
- * block long messages, and so a failover, while pings still arrive.
+ * Checks whether forged ICMP can make the kernel split flip's datagrams. False fragments can then block long messages,
+ * and so a failover, while pings still arrive.
  */
 final class MtuCheck {
     private static final Path SETTING = Path.of("/proc/sys/net/ipv4/route/min_pmtu");
@@ -17,7 +17,10 @@ final class MtuCheck {
 
     /** Returns nothing where the kernel does not show the setting. */
     static List<Finding> findings() {
-        return HostCheck.lines(SETTING).stream().map(Integer::valueOf).map(MtuCheck::of).toList();
+        return HostCheck.lines(SETTING).stream()
+                .map(Integer::valueOf)
+                .map(MtuCheck::of)
+                .toList();
     }
 
     private static Finding of(int bytes) {

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Checks whether another machine of the network has an address that this host may get.
  *
- * <p>A packet to each address has the kernel ask who has it. Then the kernel's table of neighbours
- * has the answer. An old answer stays there for a while.
+ * <p>A packet to each address has the kernel ask who has it. Then the kernel's table of neighbours has the answer. An
+ * old answer stays there for a while.
  */
 final class NeighboursCheck {
     /** Port of the discard service (RFC 863). */
@@ -32,11 +32,10 @@ final class NeighboursCheck {
 
     static List<Finding> findings(List<SystemSpec> systems) {
         List<Finding> findings = new ArrayList<>();
-        List<InetAddress> addresses =
-                systems.stream()
-                        .flatMap(spec -> WatchedAddresses.of(spec).stream())
-                        .filter(address -> !address.isLinkLocalAddress())
-                        .toList();
+        List<InetAddress> addresses = systems.stream()
+                .flatMap(spec -> WatchedAddresses.of(spec).stream())
+                .filter(address -> !address.isLinkLocalAddress())
+                .toList();
         addresses.forEach(NeighboursCheck::ask);
         long begun = System.nanoTime();
         for (InetAddress address : addresses) {
@@ -47,13 +46,10 @@ final class NeighboursCheck {
             }
             int hardware = words.indexOf("lladdr") + 1;
             if (hardware > 0) {
-                findings.add(
-                        Finding.warn(
-                                "address " + address.getHostAddress(),
-                                "the machine "
-                                        + words.get(hardware)
-                                        + " has it, or had it a short time ago",
-                                "if that is no server of this cluster, give it another address"));
+                findings.add(Finding.warn(
+                        "address " + address.getHostAddress(),
+                        "the machine " + words.get(hardware) + " has it, or had it a short time ago",
+                        "if that is no server of this cluster, give it another address"));
             }
         }
         return findings;
@@ -61,8 +57,7 @@ final class NeighboursCheck {
 
     private static void ask(InetAddress address) {
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.send(
-                    new DatagramPacket(new byte[0], 0, new InetSocketAddress(address, DISCARD)));
+            socket.send(new DatagramPacket(new byte[0], 0, new InetSocketAddress(address, DISCARD)));
         } catch (IOException e) {
             return; // There is no route to the address. So no neighbour of this host has it.
         }

@@ -14,9 +14,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds moving addresses on other interfaces than the configured ones. flip never removes them
- * there, so this host answers each client that reaches it. A server behind a load balancer does
- * that on purpose, with the address on lo.
+ * Finds moving addresses on other interfaces than the configured ones. flip never removes them there, so this host
+ * answers each client that reaches it. A server behind a load balancer does that on purpose, with the address on lo.
  */
 final class OtherInterfacesCheck {
     private OtherInterfacesCheck() {}
@@ -28,10 +27,7 @@ final class OtherInterfacesCheck {
         for (NetworkInterface card : NetworkInterface.networkInterfaces().toList()) {
             card.inetAddresses()
                     .filter(address -> places.containsKey(address) && !address.isLinkLocalAddress())
-                    .filter(
-                            address ->
-                                    places.get(address).stream()
-                                            .noneMatch(place -> isName(place, card)))
+                    .filter(address -> places.get(address).stream().noneMatch(place -> isName(place, card)))
                     .findFirst()
                     .ifPresent(address -> findings.add(warning(address, card)));
         }
@@ -41,9 +37,7 @@ final class OtherInterfacesCheck {
     /** The interfaces from which flip removes each address. */
     static ImmutableSetMultimap<InetAddress, String> places(Set<Watched> configured) {
         return configured.stream()
-                .collect(
-                        flatteningToImmutableSetMultimap(
-                                Watched::address, OtherInterfacesCheck::placesOf));
+                .collect(flatteningToImmutableSetMultimap(Watched::address, OtherInterfacesCheck::placesOf));
     }
 
     private static Stream<String> placesOf(Watched address) {

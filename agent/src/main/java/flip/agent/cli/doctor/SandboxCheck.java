@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 /** Checks whether the sandbox of the unit fits the scripts and folders of this server. */
 final class SandboxCheck {
     /** Properties of the unit that this check reads. */
-    static final String PROPERTIES =
-            "ProtectSystem,ReadWritePaths,StateDirectory,RuntimeDirectory,DropInPaths";
+    static final String PROPERTIES = "ProtectSystem,ReadWritePaths,StateDirectory,RuntimeDirectory,DropInPaths";
 
     private static final String DROP_IN = "/own-scripts.conf";
     private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
@@ -22,15 +21,15 @@ final class SandboxCheck {
     private final List<Path> written;
 
     SandboxCheck(List<String> scripts, List<Path> written) {
-        this.ownScripts =
-                scripts.stream().filter(SHIPPED.asMatchPredicate().negate()).distinct().toList();
+        this.ownScripts = scripts.stream()
+                .filter(SHIPPED.asMatchPredicate().negate())
+                .distinct()
+                .toList();
         this.written = written.stream().distinct().toList();
     }
 
     static SandboxCheck of(List<SystemSpec> systems, Settings settings) {
-        List<Path> written =
-                new ArrayList<>(
-                        List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
+        List<Path> written = new ArrayList<>(List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
         if (settings.elections().isConfigured()) {
             written.add(FileAccess.folderOf(settings.elections().socket()));
         }
@@ -45,23 +44,19 @@ final class SandboxCheck {
         }
         List<Finding> findings = new ArrayList<>();
         // A copy of the drop-in that keeps some limits is the choice of the administrator.
-        if (!ownScripts.isEmpty()
-                && words(shown, "DropInPaths").noneMatch(file -> file.endsWith(DROP_IN))) {
-            findings.add(
-                    Finding.warn(
-                            "sandbox",
-                            "%s allows only what the shipped scripts need, but also runs %s"
-                                    .formatted(unit, String.join(", ", ownScripts)),
-                            "if your scripts need more, follow /usr/share/flip" + DROP_IN));
+        if (!ownScripts.isEmpty() && words(shown, "DropInPaths").noneMatch(file -> file.endsWith(DROP_IN))) {
+            findings.add(Finding.warn(
+                    "sandbox",
+                    "%s allows only what the shipped scripts need, but also runs %s"
+                            .formatted(unit, String.join(", ", ownScripts)),
+                    "if your scripts need more, follow /usr/share/flip" + DROP_IN));
         }
         for (Path folder : written) {
             if (writable(shown).noneMatch(folder::startsWith)) {
-                findings.add(
-                        Finding.warn(
-                                "sandbox",
-                                unit + " does not let the agent write to " + folder,
-                                "add ReadWritePaths=%s with `systemctl edit %s`"
-                                        .formatted(folder, unit)));
+                findings.add(Finding.warn(
+                        "sandbox",
+                        unit + " does not let the agent write to " + folder,
+                        "add ReadWritePaths=%s with `systemctl edit %s`".formatted(folder, unit)));
             }
         }
         return findings;

@@ -16,8 +16,7 @@ final class ServiceCheck {
     private static final String DEFAULT_UNIT = "flip.service";
 
     /** A user who poses as the agent may choose this name. Root then uses it in commands. */
-    private static final Pattern UNIT =
-            Pattern.compile("/(\\w[\\w:.@\\\\-]*\\.service)(?:/[^\n]*)?$");
+    private static final Pattern UNIT = Pattern.compile("/(\\w[\\w:.@\\\\-]*\\.service)(?:/[^\n]*)?$");
 
     private static final String REMEDY =
             "use the unit of flip's package, or run `flip release` whenever the agent has ended";
@@ -33,12 +32,10 @@ final class ServiceCheck {
     List<Finding> findings() {
         String unit = agent.map(it -> unit(it.agent().pid())).orElse(DEFAULT_UNIT);
         if (unit.isEmpty()) {
-            return List.of(
-                    Finding.warn("service", "the agent runs under no service manager", REMEDY));
+            return List.of(Finding.warn("service", "the agent runs under no service manager", REMEDY));
         }
         String properties = "LoadState,ExecStopPost," + SandboxCheck.PROPERTIES;
-        ProcessLauncher.Result shown =
-                ProcessLauncher.run(List.of("systemctl", "show", "-p", properties, unit));
+        ProcessLauncher.Result shown = ProcessLauncher.run(List.of("systemctl", "show", "-p", properties, unit));
         List<Finding> findings = new ArrayList<>(List.of(release(unit, shown)));
         findings.addAll(sandbox.findings(unit, shown.output()));
         return findings;
@@ -46,19 +43,13 @@ final class ServiceCheck {
 
     private static Finding release(String unit, ProcessLauncher.Result shown) {
         if (!shown.isOk()) {
-            return Finding.warn(
-                    "service", "systemd does not answer: " + shown.errorMessage(), REMEDY);
+            return Finding.warn("service", "systemd does not answer: " + shown.errorMessage(), REMEDY);
         }
         if (shown.output().lines().noneMatch("LoadState=loaded"::equals)) {
             return Finding.warn("service", "systemd knows no unit " + unit, REMEDY);
         }
         boolean releases =
-                shown.output()
-                        .lines()
-                        .anyMatch(
-                                line ->
-                                        line.startsWith("ExecStopPost=")
-                                                && line.contains(" release "));
+                shown.output().lines().anyMatch(line -> line.startsWith("ExecStopPost=") && line.contains(" release "));
         return releases
                 ? Finding.ok("service", unit + " runs `flip release` when the agent has ended")
                 : Finding.warn("service", unit + " has no ExecStopPost= with `release`", REMEDY);

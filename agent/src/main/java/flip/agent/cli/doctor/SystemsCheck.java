@@ -23,17 +23,16 @@ import java.util.TreeSet;
 /** Checks the scripts or driver of each system, and what remains when the agent is killed. */
 final class SystemsCheck {
     /** Tries the rules of a kernel lease in a namespace of their own, which leaves nothing. */
-    private static final List<String> TRIAL =
-            List.of(
-                    "unshare",
-                    "--net",
-                    "nft",
-                    "add table inet flip_doctor {"
-                            + " set leased { type ipv4_addr; flags timeout; };"
-                            + " chain leave { type filter hook postrouting priority 0;"
-                            + " ip saddr @leased fib saddr type local accept; }; };"
-                            + " add table arp flip_doctor {"
-                            + " chain leave { type filter hook output priority 0; }; }");
+    private static final List<String> TRIAL = List.of(
+            "unshare",
+            "--net",
+            "nft",
+            "add table inet flip_doctor {"
+                    + " set leased { type ipv4_addr; flags timeout; };"
+                    + " chain leave { type filter hook postrouting priority 0;"
+                    + " ip saddr @leased fib saddr type local accept; }; };"
+                    + " add table arp flip_doctor {"
+                    + " chain leave { type filter hook output priority 0; }; }");
 
     private final List<SystemSpec> systems;
     private final ScriptResolver folders;
@@ -43,12 +42,11 @@ final class SystemsCheck {
 
     SystemsCheck(List<SystemSpec> systems, Settings settings, Optional<StatusReport> agent) {
         this.systems = systems;
-        ProgramAllowlist programs =
-                ProgramAllowlist.of(
-                        settings.scriptsDirs(),
-                        Optional.of(settings.clusterSpec()),
-                        settings.dataDir(),
-                        new AgreedSpecReader(settings.self()));
+        ProgramAllowlist programs = ProgramAllowlist.of(
+                settings.scriptsDirs(),
+                Optional.of(settings.clusterSpec()),
+                settings.dataDir(),
+                new AgreedSpecReader(settings.self()));
         this.folders = programs.folders();
         this.unlisted = programs.leftOver(settings.clusterSpec());
         this.agent = agent;
@@ -87,23 +85,15 @@ final class SystemsCheck {
     private Finding killed(SystemSpec spec) {
         String check = "system " + spec.name();
         if (!(spec.firstStep() instanceof ResourceAgent.Driver driver)) {
-            String found =
-                    "is held by scripts: it stays when the agent is killed, until `flip release`"
-                            + " runs";
+            String found = "is held by scripts: it stays when the agent is killed, until `flip release`" + " runs";
             return WatchedAddresses.isBuiltIn(spec)
-                    ? Finding.warn(
-                            check,
-                            found,
-                            "use \"driver\": \"ip_driver\" instead of \"alive\" and \"down\"")
+                    ? Finding.warn(check, found, "use \"driver\": \"ip_driver\" instead of \"alive\" and \"down\"")
                     : Finding.ok(check, found);
         }
-        String found =
-                "is held by driver "
-                        + driver.named()
-                        + ", which releases it when the agent dies"
-                        + (spec.has(Step.SCRIPTS)
-                                ? "; its down script waits for `flip release`"
-                                : "");
+        String found = "is held by driver "
+                + driver.named()
+                + ", which releases it when the agent dies"
+                + (spec.has(Step.SCRIPTS) ? "; its down script waits for `flip release`" : "");
         Optional<DriverReport> report =
                 agent.flatMap(it -> Optional.ofNullable(it.drivers().get(driver.named())));
         if (report.isEmpty()) {
@@ -111,8 +101,7 @@ final class SystemsCheck {
         }
         DriverReport state = report.get();
         if (state.state().equals(DriverReport.READY)) {
-            return Finding.ok(
-                    check, state.words().isEmpty() ? found : found + " (" + state.words() + ")");
+            return Finding.ok(check, state.words().isEmpty() ? found : found + " (" + state.words() + ")");
         }
         return Finding.fail(
                 check,

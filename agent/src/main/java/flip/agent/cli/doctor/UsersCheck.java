@@ -26,25 +26,20 @@ final class UsersCheck {
                     .map(UsersCheck::finding)
                     .toList();
         } catch (IOException e) {
-            return List.of(
-                    Finding.fail("user", "cannot read " + file + " again: " + e.getMessage(), ""));
+            return List.of(Finding.fail("user", "cannot read " + file + " again: " + e.getMessage(), ""));
         }
     }
 
     /** Only the agent knows its privileges and its sandbox. Its messages include the remedy. */
     static List<Finding> ofAgent(StatusReport report) {
         return Stream.concat(report.problems().stream(), report.warnings().stream())
-                .filter(
-                        it ->
-                                it.message().contains(Account.ERROR_PREFIX)
-                                        || it.message().contains(Sandbox.ERROR_PREFIX))
+                .filter(it -> it.message().contains(Account.ERROR_PREFIX)
+                        || it.message().contains(Sandbox.ERROR_PREFIX))
                 .map(it -> Finding.fail("privileges", it.message(), ""))
                 .toList();
     }
 
     private static Finding finding(Problem problem) {
-        return problem.isError()
-                ? Finding.fail("user", problem.line(), "")
-                : Finding.warn("user", problem.line(), "");
+        return problem.isError() ? Finding.fail("user", problem.line(), "") : Finding.warn("user", problem.line(), "");
     }
 }

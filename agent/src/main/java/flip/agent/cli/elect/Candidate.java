@@ -55,28 +55,22 @@ final class Candidate implements ElectionListener {
     int run(ElectionOptions options, List<String> command) throws CliException {
         try {
             JobDriver driver = JobDriver.start(line -> ElectCommand.report(err, line));
-            SIGNALS.forEach(
-                    (name, number) -> Signals.on(name, () -> onSignal(name, number, driver)));
+            SIGNALS.forEach((name, number) -> Signals.on(name, () -> onSignal(name, number, driver)));
             Election joined = Election.join(path, options, this);
             election.complete(joined);
             OptionalLong won = token.join();
-            OptionalInt exitCode =
-                    won.isEmpty()
-                            ? OptionalInt.of(stopCode)
-                            : driver.run(
-                                    command,
-                                    Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())),
-                                    joined::remaining);
+            OptionalInt exitCode = won.isEmpty()
+                    ? OptionalInt.of(stopCode)
+                    : driver.run(command, Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())), joined::remaining);
             commandEnded = true;
             // E1: not after a failure. Leaving frees the lock at once, so the command must be gone.
             joined.close();
             return exitCode.orElseThrow(
-                    () ->
-                            new CliException(
-                                    ExitCode.DESELECTED,
-                                    "lost the lead of "
-                                            + path
-                                            + ", and stopped the command: the agent, its quorum or this process was away, or the server is drained"));
+                    () -> new CliException(
+                            ExitCode.DESELECTED,
+                            "lost the lead of "
+                                    + path
+                                    + ", and stopped the command: the agent, its quorum or this process was away, or the server is drained"));
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }
@@ -90,18 +84,15 @@ final class Candidate implements ElectionListener {
     @Override
     public void deselected() {
         election.join().close(); // Or the client would join again.
-        Future<?> unused =
-                Threads.schedule(
-                        KILL_TIMEOUT,
-                        () -> {
-                            if (!commandEnded) {
-                                ElectCommand.report(
-                                        err,
-                                        "lost the lead of "
-                                                + path
-                                                + ", but THE COMMAND STILL RUNS: kill it. It may have changed its user");
-                            }
-                        });
+        Future<?> unused = Threads.schedule(KILL_TIMEOUT, () -> {
+            if (!commandEnded) {
+                ElectCommand.report(
+                        err,
+                        "lost the lead of "
+                                + path
+                                + ", but THE COMMAND STILL RUNS: kill it. It may have changed its user");
+            }
+        });
     }
 
     @Override

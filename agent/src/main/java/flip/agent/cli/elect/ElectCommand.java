@@ -47,37 +47,25 @@ public final class ElectCommand implements Callable<Integer> {
     /** Programs that run a command as another user. Only root or a cgroup could kill that. */
     private static final Pattern CHANGES_USER = Pattern.compile("(.*/)?(sudo|su|doas|pkexec)");
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(
-            index = "0",
-            paramLabel = "PATH",
-            description = "The election: 1 to 128 visible ASCII characters.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "The election: 1 to 128 visible ASCII characters.")
     private String path = "";
 
-    @Parameters(
-            index = "1..*",
-            paramLabel = "COMMAND",
-            description = "The program and its arguments.")
+    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The program and its arguments.")
     private List<String> command = new ArrayList<>();
 
-    @Option(
-            names = "--id",
-            paramLabel = "ID",
-            description = "A label for this candidate, of at most 64 bytes.")
+    @Option(names = "--id", paramLabel = "ID", description = "A label for this candidate, of at most 64 bytes.")
     private String id = "";
 
-    @Option(
-            names = "--value",
-            paramLabel = "VALUE",
-            description = "A text for watchers, of at most 512 bytes.")
+    @Option(names = "--value", paramLabel = "VALUE", description = "A text for watchers, of at most 512 bytes.")
     private String value = "";
 
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description =
-                    "How long the others wait if flip elect is paused: 2s to 1h. Default: 10s.")
+            description = "How long the others wait if flip elect is paused: 2s to 1h. Default: 10s.")
     private String ttl = "10s";
 
     @Option(names = "--watch", description = "Print each leader, and run nothing.")
@@ -110,8 +98,7 @@ public final class ElectCommand implements Callable<Integer> {
         var parsed = spec.commandLine().getParseResult();
         List<String> words = parsed.originalArgs();
         if (watch) {
-            if (!command.isEmpty()
-                    || Stream.of("--id", "--value", "--ttl").anyMatch(parsed::hasMatchedOption)) {
+            if (!command.isEmpty() || Stream.of("--id", "--value", "--ttl").anyMatch(parsed::hasMatchedOption)) {
                 throw usage("--watch takes no command, --id, --value or --ttl");
             }
         } else if (json) {
@@ -121,10 +108,9 @@ public final class ElectCommand implements Callable<Integer> {
             throw usage("write `flip elect PATH -- COMMAND`, or `flip elect PATH --watch`");
         } else if (!isKillable(command.get(0), System.getProperty("user.name"))
                 && Cgroup.delegated().filter(Cgroup::killsAnyUser).isEmpty()) {
-            throw usage(
-                    "a command under "
-                            + command.get(0)
-                            + " could not be stopped after a lost lead: write `sudo flip elect PATH -- COMMAND`");
+            throw usage("a command under "
+                    + command.get(0)
+                    + " could not be stopped after a lost lead: write `sudo flip elect PATH -- COMMAND`");
         }
     }
 
@@ -135,8 +121,7 @@ public final class ElectCommand implements Callable<Integer> {
     /** A bare number counts seconds, as on the socket. */
     private Duration parseTtl() throws CliException {
         return Durations.parse(ttl.matches("[\\d.]+") ? ttl + "s" : ttl)
-                .orElseThrow(
-                        () -> usage("--ttl must be a time from 2s to 1h, but is \"" + ttl + "\""));
+                .orElseThrow(() -> usage("--ttl must be a time from 2s to 1h, but is \"" + ttl + "\""));
     }
 
     private static CliException usage(String message) {

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Lends the terminal to the command, as a shell does. The command has its own process group, and
- * only the foreground group may read a terminal.
+ * Lends the terminal to the command, as a shell does. The command has its own process group, and only the foreground
+ * group may read a terminal.
  *
- * <p>In a script or a pipeline, other programs need the terminal, too. There the command gets it
- * only when it tries to read: the kernel then stops it.
+ * <p>In a script or a pipeline, other programs need the terminal, too. There the command gets it only when it tries to
+ * read: the kernel then stops it.
  */
 final class Foreground {
     // asm-generic/signal.h
@@ -53,8 +53,7 @@ final class Foreground {
 
     /** Takes the terminal back, if the command has it. */
     void takeBack() {
-        self().filter(it -> it.foregroundGroup() == command)
-                .ifPresent(it -> kernel.setForegroundGroup(it.group()));
+        self().filter(it -> it.foregroundGroup() == command).ifPresent(it -> kernel.setForegroundGroup(it.group()));
     }
 
     /** Within one session, CONT may go to any user. */
@@ -64,9 +63,7 @@ final class Foreground {
 
     private boolean isCommandStopped() {
         return ProcessHandle.of(command).stream()
-                .flatMap(
-                        first ->
-                                Stream.concat(Stream.of(first), ProcFs.descendants(first).stream()))
+                .flatMap(first -> Stream.concat(Stream.of(first), ProcFs.descendants(first).stream()))
                 .flatMap(process -> ProcFs.status(process).stream())
                 .anyMatch(it -> it.stopped() && it.group() == command);
     }

@@ -26,13 +26,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A driver of jobs (docs/reference/driver.md) that runs one command for the caller of this process.
- * The driver kills the command when its lease ends, or this process does. It has its own process
- * group, so Ctrl-Z does not stop it.
+ * A driver of jobs (docs/reference/driver.md) that runs one command for the caller of this process. The driver kills
+ * the command when its lease ends, or this process does. It has its own process group, so Ctrl-Z does not stop it.
  */
 final class JobDriver {
-    private static final Pattern ENDED =
-            Pattern.compile("the job ended (by signal|with exit code) (\\d+)");
+    private static final Pattern ENDED = Pattern.compile("the job ended (by signal|with exit code) (\\d+)");
 
     /** Without a lease, the driver sends KILL a quarter of this after TERM. */
     private static final Duration GUARD = Duration.ofMillis(400);
@@ -63,8 +61,7 @@ final class JobDriver {
         Kernel.Pipe requests = kernel.pipe();
         Kernel.Pipe replies = kernel.pipe();
         List<Integer> descriptors =
-                new ArrayList<>(
-                        List.of(requests.readEnd(), replies.writeEnd(), replies.writeEnd()));
+                new ArrayList<>(List.of(requests.readEnd(), replies.writeEnd(), replies.writeEnd()));
         descriptors.addAll(Caller.of(System.getenv()).descriptorTable(0));
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.putAll(HelperLauncher.environment());
@@ -79,9 +76,7 @@ final class JobDriver {
         JobDriver driver = new JobDriver(log);
         boolean ready = false;
         while (!ready) {
-            ready =
-                    driver.receive(Moment.FOREVER).stream()
-                            .anyMatch(DriverMessage.Hello.class::isInstance);
+            ready = driver.receive(Moment.FOREVER).stream().anyMatch(DriverMessage.Hello.class::isInstance);
         }
         return driver;
     }
@@ -118,9 +113,7 @@ final class JobDriver {
         }
     }
 
-    /**
-     * Sends a signal to the command, or to its process group. Waits until the command has started.
-     */
+    /** Sends a signal to the command, or to its process group. Waits until the command has started. */
     void signal(int number, boolean toGroup) {
         int target = toGroup ? -pid.join() : pid.join();
         try {
@@ -182,8 +175,7 @@ final class JobDriver {
     private static boolean isGone(DriverMessage message) {
         return message instanceof DriverMessage.Released
                 || (message instanceof DriverMessage.Answer answer
-                        && (answer.number() == DOWN
-                                || answer.verdict() == DriverMessage.Verdict.UNLEASED));
+                        && (answer.number() == DOWN || answer.verdict() == DriverMessage.Verdict.UNLEASED));
     }
 
     private static int parseExitCode(String how) throws IOException {

@@ -48,10 +48,7 @@ import picocli.CommandLine.Spec;
             "A cluster needs at least three servers. The last one only votes, so it may be small: two"
                     + " servers alone cannot tell a dead neighbour from a cut cable."
         },
-        exitCodeList = {
-            "0:The file is written.",
-            "1:It could not be written, or is there already."
-        },
+        exitCodeList = {"0:The file is written.", "1:It could not be written, or is there already."},
         footer = {
             "  flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 \\",
             "      --address 10.0.0.50 --interface eth0",
@@ -72,7 +69,8 @@ public final class InitCommand implements Callable<Integer> {
     private final InputStream in;
     private final BooleanSupplier isTerminal;
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
             paramLabel = "NAME=IP",
@@ -85,9 +83,8 @@ public final class InitCommand implements Callable<Integer> {
             names = "--address",
             paramLabel = "IP",
             split = ",",
-            description =
-                    "An address that moves between the servers, as in 10.0.0.50 or 10.0.0.50/24."
-                            + " Repeat it for more.")
+            description = "An address that moves between the servers, as in 10.0.0.50 or 10.0.0.50/24."
+                    + " Repeat it for more.")
     private List<String> addresses = List.of();
 
     @Option(
@@ -96,18 +93,13 @@ public final class InitCommand implements Callable<Integer> {
             description = "The network interface that has the addresses, as in eth0.")
     private String networkInterface = "";
 
-    @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            description = "The port of the servers, for UDP and TCP (2200).")
+    @Option(names = "--port", paramLabel = "PORT", description = "The port of the servers, for UDP and TCP (2200).")
     private int port = 2200;
 
     @Option(names = "--no-arbiter", description = "All servers hold addresses, the last one, too.")
     private boolean allHold;
 
-    @Option(
-            names = "--elections-only",
-            description = "No address moves. Programs on all servers elect their leaders.")
+    @Option(names = "--elections-only", description = "No address moves. Programs on all servers elect their leaders.")
     private boolean electionsOnly;
 
     @Option(
@@ -148,10 +140,7 @@ public final class InitCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    target
-                            + " cannot be written: "
-                            + e
-                            + ": do this as root, or name another file with -o");
+                    target + " cannot be written: " + e + ": do this as root, or name another file with -o");
         }
         PrintWriter out = spec.commandLine().getOut();
         out.println(target + " is written.");
@@ -179,16 +168,12 @@ public final class InitCommand implements Callable<Integer> {
         Path folder = FileAccess.folderOf(target);
         if (!Files.exists(folder)) {
             Files.createDirectory(
-                    folder,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwxr-xr-x")));
+                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
         }
         return Files.createTempFile(folder, "flip-", ".new");
     }
 
-    /**
-     * Moves the draft to its place. Somebody may have written a file there since the first look.
-     */
+    /** Moves the draft to its place. Somebody may have written a file there since the first look. */
     private void put(Path draft, Path target) throws IOException {
         CopyOption[] how = force ? new CopyOption[] {REPLACE_EXISTING} : new CopyOption[0];
         try {
@@ -203,8 +188,7 @@ public final class InitCommand implements Callable<Integer> {
             throw refused(
                     "--elections-only takes no --address or --interface: leave it out, because a cluster with addresses has elections, too");
         }
-        boolean lacksAddress =
-                !electionsOnly && (addresses.isEmpty() || networkInterface.isEmpty());
+        boolean lacksAddress = !electionsOnly && (addresses.isEmpty() || networkInterface.isEmpty());
         if (!isTerminal.getAsBoolean() && (servers.isEmpty() || lacksAddress)) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -214,31 +198,27 @@ public final class InitCommand implements Callable<Integer> {
                             + "`; or the servers and --elections-only");
         }
         List<String> device = networkInterface.isEmpty() ? List.of() : List.of(networkInterface);
-        BufferedReader typed =
-                new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-        List<String> all =
-                answer(
-                        servers,
-                        typed,
-                        "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2"
-                                + " arbiter=10.0.0.3?"
-                                + (electionsOnly || allHold ? "" : " The last one only votes."),
-                        words -> checked(words, List.of(), ""));
+        BufferedReader typed = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+        List<String> all = answer(
+                servers,
+                typed,
+                "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2"
+                        + " arbiter=10.0.0.3?"
+                        + (electionsOnly || allHold ? "" : " The last one only votes."),
+                words -> checked(words, List.of(), ""));
         if (electionsOnly) {
             return checked(all, List.of(), "");
         }
-        List<String> moving =
-                answer(
-                        addresses,
-                        typed,
-                        "Which addresses move between them, as in 10.0.0.50?",
-                        words -> checked(all, words, "eth0")); // Any name: the real one comes next.
-        List<String> name =
-                answer(
-                        device,
-                        typed,
-                        "Which network interface has these addresses, as in eth0?",
-                        words -> checked(all, moving, String.join(" ", words)));
+        List<String> moving = answer(
+                addresses,
+                typed,
+                "Which addresses move between them, as in 10.0.0.50?",
+                words -> checked(all, words, "eth0")); // Any name: the real one comes next.
+        List<String> name = answer(
+                device,
+                typed,
+                "Which network interface has these addresses, as in eth0?",
+                words -> checked(all, moving, String.join(" ", words)));
         return checked(all, moving, name.get(0));
     }
 
@@ -248,8 +228,7 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /** The words that are given, or else asked for until they can be used. */
-    private List<String> answer(
-            List<String> given, BufferedReader typed, String question, Check check)
+    private List<String> answer(List<String> given, BufferedReader typed, String question, Check check)
             throws CliException, IOException {
         if (!given.isEmpty()) {
             check.of(given);
@@ -277,36 +256,28 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /** The cluster, if its configuration has no error. */
-    private NewCluster checked(List<String> servers, List<String> addresses, String device)
-            throws CliException {
+    private NewCluster checked(List<String> servers, List<String> addresses, String device) throws CliException {
         Map<String, String> all = new LinkedHashMap<>();
         for (String server : servers) {
             List<String> parts = Splitter.on('=').limit(2).splitToList(server);
             if (parts.size() < 2) {
-                throw refused(
-                        "\"" + server + "\" is no server: write NAME=IP, as in web1=10.0.0.1");
+                throw refused("\"" + server + "\" is no server: write NAME=IP, as in web1=10.0.0.1");
             }
             if (all.put(parts.get(0), parts.get(1)) != null) {
                 throw refused("two servers have the name " + parts.get(0) + ": give each its own");
             }
         }
         if (all.size() < MIN_SERVERS) {
-            throw refused(
-                    "a cluster needs at least three servers, not "
-                            + all.size()
-                            + ": two alone cannot tell a dead neighbour from a cut cable. The third may"
-                            + " be small, because it only votes: add it last, as in arbiter=10.0.0.3");
+            throw refused("a cluster needs at least three servers, not "
+                    + all.size()
+                    + ": two alone cannot tell a dead neighbour from a cut cable. The third may"
+                    + " be small, because it only votes: add it last, as in arbiter=10.0.0.3");
         }
         NewCluster cluster =
-                new NewCluster(
-                        ImmutableMap.copyOf(all),
-                        !allHold,
-                        port,
-                        ImmutableList.copyOf(addresses),
-                        device);
+                new NewCluster(ImmutableMap.copyOf(all), !allHold, port, ImmutableList.copyOf(addresses), device);
         String json = cluster.toJson(SharedSecrets.random());
-        for (Problem problem :
-                ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true).problems()) {
+        for (Problem problem : ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true)
+                .problems()) {
             if (problem.isError()) {
                 throw refused(problem.what());
             }

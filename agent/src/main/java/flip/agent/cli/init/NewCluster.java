@@ -14,12 +14,10 @@ import java.util.List;
 /**
  * A cluster that is to be configured.
  *
- * @param servers host name or comma-separated addresses of each server, by its id; if there is an
- *     arbiter, the last one
+ * @param servers host name or comma-separated addresses of each server, by its id; if there is an arbiter, the last one
  * @param isArbiterLast whether the last server only votes
  * @param port of every server, for UDP and TCP
- * @param addresses that move between the servers that hold some; none in a cluster for elections
- *     only
+ * @param addresses that move between the servers that hold some; none in a cluster for elections only
  * @param networkInterface that the addresses are put on
  */
 public record NewCluster(
@@ -28,14 +26,10 @@ public record NewCluster(
         int port,
         ImmutableList<String> addresses,
         String networkInterface) {
-    private static final String ADMIN =
-            "\n  \"admin\": {\"http\": {\"ip\": \"%s\", \"port\": %s}},"
-                    .formatted(HttpSettings.DEFAULT_IP, HttpSettings.DEFAULT_PORT);
+    private static final String ADMIN = "\n  \"admin\": {\"http\": {\"ip\": \"%s\", \"port\": %s}},"
+            .formatted(HttpSettings.DEFAULT_IP, HttpSettings.DEFAULT_PORT);
 
-    /**
-     * Tells whether the port for HTTP is free. Servers on loopback share a host, and would compete
-     * for it.
-     */
+    /** Tells whether the port for HTTP is free. Servers on loopback share a host, and would compete for it. */
     boolean servesHttp() {
         return port != HttpSettings.DEFAULT_PORT
                 && servers.values().stream()
@@ -55,8 +49,7 @@ public record NewCluster(
     /** Sentences for the operator: who holds what, and how many servers may fail. */
     String summary() {
         int spare = (servers.size() - 1) / 2;
-        return "%s Any %s may fail."
-                .formatted(roles(), spare == 1 ? "one server" : spare + " servers");
+        return "%s Any %s may fail.".formatted(roles(), spare == 1 ? "one server" : spare + " servers");
     }
 
     private String roles() {
@@ -81,8 +74,7 @@ public record NewCluster(
                %s
                  }%s
                }
-               """
-                .formatted(
+               """.formatted(
                         quoted(key),
                         servesHttp() ? ADMIN : "",
                         servers.keySet().stream().map(this::server).collect(joining(",\n")),
@@ -103,10 +95,8 @@ public record NewCluster(
                      }
                    }
                  }\
-               """
-                .formatted(
-                        addresses.stream().map(NewCluster::quoted).collect(joining(", ")),
-                        quoted(networkInterface));
+               """.formatted(
+                        addresses.stream().map(NewCluster::quoted).collect(joining(", ")), quoted(networkInterface));
     }
 
     /** Addresses or host name of a server. */

@@ -31,24 +31,22 @@ final class NextSteps {
     }
 
     List<String> lines(NewCluster cluster) {
-        List<String> ips =
-                cluster.servers().keySet().stream().map(id -> cluster.hosts(id).get(0)).toList();
+        List<String> ips = cluster.servers().keySet().stream()
+                .map(id -> cluster.hosts(id).get(0))
+                .toList();
         ImmutableList.Builder<String> lines = ImmutableList.builder();
         if (sources.isPresent()) {
             lines.add(
                     "Make a package, and install it on each server (docs/start/install.md):",
-                    "  "
-                            + shown(sources.get().resolve("bin/package"))
-                            + " deb    # or rpm, or tar");
+                    "  " + shown(sources.get().resolve("bin/package")) + " deb    # or rpm, or tar");
         }
         List<String> copies = ips.stream().flatMap(ip -> copy(ip).stream()).toList();
         if (!copies.isEmpty()) {
             lines.add("Copy the file to each server:").addAll(copies);
         }
         if (!cluster.addresses().isEmpty()) {
-            lines.add(
-                    "If a server has such an address already, name it in `prefer` first"
-                            + " (docs/guides/address-in-use.md).");
+            lines.add("If a server has such an address already, name it in `prefer` first"
+                    + " (docs/guides/address-in-use.md).");
         }
         lines.add(
                 "On each server, open port "

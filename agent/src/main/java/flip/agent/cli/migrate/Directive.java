@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Line of keepalived.conf, with the lines in its braces. It remembers which of its words were read,
- * so that none is dropped unnoticed.
+ * Line of keepalived.conf, with the lines in its braces. It remembers which of its words were read, so that none is
+ * dropped unnoticed.
  */
 final class Directive {
     private final String place;
@@ -50,14 +50,12 @@ final class Directive {
         return open.getLast();
     }
 
-    private static void parse(
-            Preprocessor.Line line, int position, Deque<Directive> open, Translation to) {
+    private static void parse(Preprocessor.Line line, int position, Deque<Directive> open, Translation to) {
         boolean begun = false;
         // A password may have a lone quote, and must not appear in a note.
-        String text =
-                line.text()
-                        .replaceFirst("\\bauth_pass\\s+\\S+", "auth_pass")
-                        .replaceFirst("^auth_pass[^}]*", "auth_pass");
+        String text = line.text()
+                .replaceFirst("\\bauth_pass\\s+\\S+", "auth_pass")
+                .replaceFirst("^auth_pass[^}]*", "auth_pass");
         for (String word : Tokenizer.split(text, "{}", line.place())) {
             List<Directive> siblings = open.getFirst().inside;
             boolean brace = word.equals("{") || word.equals("}");
@@ -66,10 +64,7 @@ final class Directive {
             } else if (word.equals("}") && open.size() > 1) {
                 open.pop();
             } else if (word.equals("}")) {
-                to.note(
-                        Rank.CHANGED,
-                        line.place(),
-                        "a } too many is ignored; check that no block ends too early");
+                to.note(Rank.CHANGED, line.place(), "a } too many is ignored; check that no block ends too early");
             } else if (brace) {
                 throw new IllegalArgumentException(line.place() + " has a " + word + " too many");
             } else {
@@ -150,7 +145,8 @@ final class Directive {
 
     /** Reads a user and an optional group from this index on, as {@code user:group}. */
     Optional<String> user(int index) {
-        return word(index).map(user -> user + word(index + 1).map(group -> ":" + group).orElse(""));
+        return word(index)
+                .map(user -> user + word(index + 1).map(group -> ":" + group).orElse(""));
     }
 
     /** Reads an option without a value. */
@@ -170,12 +166,10 @@ final class Directive {
 
     /** Reads the last line with that name. It overrides the others. */
     Optional<Directive> last(String name) {
-        return all(name).stream()
-                .reduce(
-                        (earlier, later) -> {
-                            earlier.dismiss();
-                            return later;
-                        });
+        return all(name).stream().reduce((earlier, later) -> {
+            earlier.dismiss();
+            return later;
+        });
     }
 
     /** Reads the value of the last line with that name. */
@@ -185,14 +179,10 @@ final class Directive {
 
     /** Reads a line of this file's global_defs. */
     Optional<Directive> global(String name) {
-        return all("global_defs").stream()
-                .flatMap(it -> it.last(name).stream())
-                .reduce((earlier, later) -> later);
+        return all("global_defs").stream().flatMap(it -> it.last(name).stream()).reduce((earlier, later) -> later);
     }
 
-    /**
-     * Finds the block that defines a name, such as a vrrp_script. Only its value counts as read.
-     */
+    /** Finds the block that defines a name, such as a vrrp_script. Only its value counts as read. */
     Optional<Directive> definition(String kind, String name) {
         return inside.stream()
                 .filter(it -> it.name().equals(kind) && it.value().equals(name))
@@ -235,11 +225,7 @@ final class Directive {
     Stream<Directive> unread() {
         return inside.stream()
                 .filter(it -> !it.dismissed)
-                .flatMap(
-                        it ->
-                                it.isRead()
-                                        ? Stream.concat(Stream.of(it), it.unread())
-                                        : Stream.of(it))
+                .flatMap(it -> it.isRead() ? Stream.concat(Stream.of(it), it.unread()) : Stream.of(it))
                 .filter(it -> !it.unreadWords().isEmpty());
     }
 

@@ -56,15 +56,15 @@ public final class ImportCommand implements Callable<Integer> {
     private static final int MIN_VOTERS = 3;
     private static final int BEHAVIOUR_CHANGES = 2;
     private static final Pattern SERVER = Pattern.compile("([^=/]+)=(.*)");
-    private static final String NO_QUORUM =
-            "with fewer than three servers, nothing fails over when one is lost";
+    private static final String NO_QUORUM = "with fewer than three servers, nothing fails over when one is lost";
 
     private enum Source {
         KEEPALIVED,
         VIPPY
     }
 
-    @Spec private CommandSpec spec = CommandSpec.create();
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Parameters(index = "0", paramLabel = "PROGRAM", description = "keepalived or vippy.")
     private Source source = Source.KEEPALIVED;
@@ -79,18 +79,15 @@ public final class ImportCommand implements Callable<Integer> {
                     "For keepalived, the files of the other routers, and then all routers in the order of their files. For vippy, the addresses of nodes whose names are no host names.")
     private List<String> arguments = new ArrayList<>();
 
-    @Mixin private final PriorityOptions priorities;
+    @Mixin
+    private final PriorityOptions priorities;
 
-    @Option(
-            names = "--arbiter",
-            paramLabel = "NAME=IP",
-            description = "A server that only votes, and may be small.")
+    @Option(names = "--arbiter", paramLabel = "NAME=IP", description = "A server that only votes, and may be small.")
     private Map<String, String> arbiters = new LinkedHashMap<>();
 
     @Option(
             names = "--unsafe",
-            description =
-                    "Write a file for two servers. When one of them is lost, nothing fails over.")
+            description = "Write a file for two servers. When one of them is lost, nothing fails over.")
     private boolean unsafe;
 
     @Option(
@@ -111,25 +108,16 @@ public final class ImportCommand implements Callable<Integer> {
         }
         if (translation.servers().size() + arbiters.size() < MIN_VOTERS) {
             if (!unsafe) {
-                throw failed(
-                        NO_QUORUM
-                                + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --unsafe to go without");
+                throw failed(NO_QUORUM
+                        + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --unsafe to go without");
             }
-            translation.note(
-                    Rank.CHANGED,
-                    "--unsafe",
-                    NO_QUORUM + "; `flip recover` then has to be run by hand");
+            translation.note(Rank.CHANGED, "--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
         }
         String json = translation.toJson(arbiters);
-        for (Problem problem :
-                ConfigurationFile.read(json, target, new LocalIdSource.Anyone(), true).problems()) {
+        for (Problem problem : ConfigurationFile.read(json, target, new LocalIdSource.Anyone(), true)
+                .problems()) {
             if (problem.isError()) {
-                throw failed(
-                        file
-                                + " cannot be translated: "
-                                + problem.what()
-                                + ". "
-                                + problem.remedy());
+                throw failed(file + " cannot be translated: " + problem.what() + ". " + problem.remedy());
             }
         }
         Optional<String> script = translation.notifyScript().text();
@@ -137,19 +125,13 @@ public final class ImportCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         int columns = Terminal.columns();
         out.printf("%s is written. What is different in flip:%n", target);
-        translation
-                .notes()
-                .forEach(
-                        (rank, notes) -> {
-                            out.printf("%n%s:%n", rank.heading());
-                            notes.forEach(
-                                    note -> out.println(Terminal.wrapped("  " + note, columns)));
-                        });
+        translation.notes().forEach((rank, notes) -> {
+            out.printf("%n%s:%n", rank.heading());
+            notes.forEach(note -> out.println(Terminal.wrapped("  " + note, columns)));
+        });
         out.printf("%nCopy the file to each server, and run `flip validate` there.%n");
         if (script.isPresent()) {
-            out.printf(
-                    "Copy %s too, into /etc/flip/scripts. It calls the notify scripts.%n",
-                    translation.scriptFile());
+            out.printf("Copy %s too, into /etc/flip/scripts. It calls the notify scripts.%n", translation.scriptFile());
         }
         return translation.notes().containsKey(Rank.CHANGED) ? BEHAVIOUR_CHANGES : 0;
     }
@@ -194,14 +176,9 @@ public final class ImportCommand implements Callable<Integer> {
                 createScript(scriptFile, script.get());
             }
         } catch (FileAlreadyExistsException e) {
-            throw failed(
-                    e.getFile() + " is there already: remove it, or name another file with -o");
+            throw failed(e.getFile() + " is there already: remove it, or name another file with -o");
         } catch (IOException e) {
-            throw failed(
-                    target
-                            + " cannot be written: "
-                            + e
-                            + ": do this as root, or name another file with -o");
+            throw failed(target + " cannot be written: " + e + ": do this as root, or name another file with -o");
         }
     }
 
@@ -209,8 +186,7 @@ public final class ImportCommand implements Callable<Integer> {
         try {
             Files.createDirectories(
                     path.resolveSibling(""),
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rwxr-xr-x")));
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x")));
             create(path, text);
             // Arguments may be passwords.
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
@@ -227,7 +203,6 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private static CliException failed(String why) {
-        return new CliException(
-                ExitCode.FAILED, TextSanitizer.printableJson(why) + "\nno file is written");
+        return new CliException(ExitCode.FAILED, TextSanitizer.printableJson(why) + "\nno file is written");
     }
 }

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * Translates the VRRP part of keepalived.conf.
  *
- * <p>Each router's file is expanded, parsed, and read into {@link VrrpGroup}s. A router without a
- * file gets the first one. Groups with the same addresses become one {@link VrrpSystem}. At the
- * end, {@link UnreadDirectives} names every word that nobody has read.
+ * <p>Each router's file is expanded, parsed, and read into {@link VrrpGroup}s. A router without a file gets the first
+ * one. Groups with the same addresses become one {@link VrrpSystem}. At the end, {@link UnreadDirectives} names every
+ * word that nobody has read.
  */
 final class KeepalivedFile {
     private final List<Path> paths;
@@ -55,21 +55,17 @@ final class KeepalivedFile {
             parsed.add(file);
         }
         timings(parsed);
-        Priorities priorities =
-                new Priorities(Set.copyOf(routers.subList(0, paths.size())), source, to);
+        Priorities priorities = new Priorities(Set.copyOf(routers.subList(0, paths.size())), source, to);
         systems.forEach(it -> new VrrpSystem(priorities.order(it), to).translate());
         UnreadDirectives.report(parsed, to);
     }
 
     private static void join(VrrpGroup group, List<List<VrrpGroup>> systems) {
         systems.stream()
-                .filter(
-                        it ->
-                                it.get(0).matches(group)
-                                        && !it.get(it.size() - 1).router().equals(group.router()))
+                .filter(it -> it.get(0).matches(group)
+                        && !it.get(it.size() - 1).router().equals(group.router()))
                 .findFirst()
-                .ifPresentOrElse(
-                        it -> it.add(group), () -> systems.add(new ArrayList<>(List.of(group))));
+                .ifPresentOrElse(it -> it.add(group), () -> systems.add(new ArrayList<>(List.of(group))));
     }
 
     private Directive parse(Path path, String router) {
@@ -79,9 +75,7 @@ final class KeepalivedFile {
         boolean isEmpty = file.all("vrrp_instance").isEmpty();
         for (Preprocessor.Line line : expanded.emptyIncludes()) {
             String problem =
-                    "\""
-                            + line.text()
-                            + "\" matches no file here; copy those files too, or import on the router";
+                    "\"" + line.text() + "\" matches no file here; copy those files too, or import on the router";
             if (isEmpty) {
                 throw new IllegalArgumentException(line.place() + ": " + problem);
             }
@@ -94,14 +88,12 @@ final class KeepalivedFile {
         }
         if (!path.equals(paths.get(0))) {
             expanded.absoluteIncludes()
-                    .forEach(
-                            it ->
-                                    to.note(
-                                            Rank.CHANGED,
-                                            it.place(),
-                                            "this includes files of this host; for those of "
-                                                    + router
-                                                    + ", copy them and write a relative path"));
+                    .forEach(it -> to.note(
+                            Rank.CHANGED,
+                            it.place(),
+                            "this includes files of this host; for those of "
+                                    + router
+                                    + ", copy them and write a relative path"));
         }
         return file;
     }
@@ -117,22 +109,22 @@ final class KeepalivedFile {
         if (!unknown.isEmpty() && unknown.equals(named)) {
             throw new IllegalArgumentException(
                     "%s has lines for the hosts %s: give the routers these names, as in %s=10.0.0.1"
-                            .formatted(path, String.join(", ", named), named.iterator().next()));
+                            .formatted(
+                                    path,
+                                    String.join(", ", named),
+                                    named.iterator().next()));
         }
-        unknown.forEach(
-                it ->
-                        to.note(
-                                Rank.CHANGED,
-                                "@" + it,
-                                "no router has this name, so its lines are left out; add "
-                                        + it
-                                        + "=IP if it is one"));
+        unknown.forEach(it -> to.note(
+                Rank.CHANGED,
+                "@" + it,
+                "no router has this name, so its lines are left out; add " + it + "=IP if it is one"));
     }
 
     /** Takes the routers from the unicast addresses, if each file has exactly one of its own. */
     private void findServers() {
-        List<Directive> parsed =
-                paths.stream().map(it -> parse(it, "router" + (paths.indexOf(it) + 1))).toList();
+        List<Directive> parsed = paths.stream()
+                .map(it -> parse(it, "router" + (paths.indexOf(it) + 1)))
+                .toList();
         if (parsed.stream().allMatch(it -> sources(it).size() == 1)) {
             Stream.concat(
                             parsed.stream().map(KeepalivedFile::sources),
@@ -180,12 +172,11 @@ final class KeepalivedFile {
     }
 
     private void timings(List<Directive> parsed) {
-        long advert =
-                parsed.stream()
-                        .flatMap(it -> it.all("vrrp_instance").stream())
-                        .mapToLong(it -> it.last("advert_int").map(Directive::millis).orElse(1000L))
-                        .min()
-                        .orElseThrow();
+        long advert = parsed.stream()
+                .flatMap(it -> it.all("vrrp_instance").stream())
+                .mapToLong(it -> it.last("advert_int").map(Directive::millis).orElse(1000L))
+                .min()
+                .orElseThrow();
         long timeout = advert + Math.max(150, advert / 2);
         to.put("gossip_interval", advert);
         to.put("ping_timeout", timeout);

@@ -16,13 +16,11 @@ import java.util.stream.Collectors;
 /**
  * Builds the script that calls keepalived's notify scripts from {@code alive} and {@code down}.
  *
- * <p>The commands are in this script, and not in a config. Otherwise whoever has the key could run
- * any program.
+ * <p>The commands are in this script, and not in a config. Otherwise whoever has the key could run any program.
  */
 final class NotifyScript {
     private static final String MASTER = "MASTER";
-    private static final ImmutableList<String> STATES =
-            ImmutableList.of(MASTER, "BACKUP", "FAULT", "STOP");
+    private static final ImmutableList<String> STATES = ImmutableList.of(MASTER, "BACKUP", "FAULT", "STOP");
 
     /**
      * One command for one state.
@@ -65,32 +63,19 @@ final class NotifyScript {
         return calls;
     }
 
-    private static Optional<List<String>> command(
-            List<Directive> lines, ScriptReader scripts, Translation to) {
+    private static Optional<List<String>> command(List<Directive> lines, ScriptReader scripts, Translation to) {
         for (Directive repeated : Iterables.skip(lines, 1)) {
             to.note(Rank.NOT_NEEDED, repeated, "keepalived runs only the first such line, too");
             repeated.dismiss();
         }
-        return lines.stream()
-                .findFirst()
-                .map(
-                        line -> {
-                            List<String> words = new ArrayList<>(scripts.command(line));
-                            Optional<String> user = scripts.user(line.user(2));
-                            user.ifPresent(
-                                    it ->
-                                            to.note(
-                                                    Rank.REVIEW,
-                                                    line,
-                                                    "it runs as the user "
-                                                            + it
-                                                            + ", whom each server must have"));
-                            words.addAll(
-                                    0,
-                                    user.map(it -> List.of("start_as", it))
-                                            .orElse(List.of("start")));
-                            return words;
-                        });
+        return lines.stream().findFirst().map(line -> {
+            List<String> words = new ArrayList<>(scripts.command(line));
+            Optional<String> user = scripts.user(line.user(2));
+            user.ifPresent(
+                    it -> to.note(Rank.REVIEW, line, "it runs as the user " + it + ", whom each server must have"));
+            words.addAll(0, user.map(it -> List.of("start_as", it)).orElse(List.of("start")));
+            return words;
+        });
     }
 
     /** Adds the calls of a system. Servers that are added later get those of the last router. */
@@ -116,12 +101,10 @@ final class NotifyScript {
     private static String commands(VrrpGroup group, String state) {
         return group.calls().stream()
                 .filter(it -> it.state().equals(state))
-                .map(
-                        it ->
-                                "\t\t"
-                                        + ScriptReader.quote(it.words())
-                                        + (it.takesPriority() ? " " + group.priority() : "")
-                                        + "\n")
+                .map(it -> "\t\t"
+                        + ScriptReader.quote(it.words())
+                        + (it.takesPriority() ? " " + group.priority() : "")
+                        + "\n")
                 .collect(Collectors.joining());
     }
 
@@ -132,9 +115,7 @@ final class NotifyScript {
         }
         try {
             return Optional.of(
-                    Resources.toString(
-                                    Resources.getResource(NotifyScript.class, "notify.sh"),
-                                    StandardCharsets.UTF_8)
+                    Resources.toString(Resources.getResource(NotifyScript.class, "notify.sh"), StandardCharsets.UTF_8)
                             .replace("\t# CASES\n", cases));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

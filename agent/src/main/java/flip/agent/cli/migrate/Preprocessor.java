@@ -20,8 +20,7 @@ final class Preprocessor {
 
     private static final int MAX_CHARACTERS = 4 << 20;
     private static final Pattern INCLUDE = Pattern.compile("include[rmwba]?\\s+\"?([^\"\0]+)\"?");
-    private static final Pattern CONDITION =
-            Pattern.compile("@(\\^?)(\\S+)\\s*(.*)", Pattern.DOTALL);
+    private static final Pattern CONDITION = Pattern.compile("@(\\^?)(\\S+)\\s*(.*)", Pattern.DOTALL);
     private static final Pattern DEFINITION = Pattern.compile("\\$(\\w+)=(.*)", Pattern.DOTALL);
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}|\\$(\\w+)(?!\\S)");
 
@@ -82,9 +81,8 @@ final class Preprocessor {
 
     private void read(Path file, int depth) {
         try {
-            Deque<String> rest =
-                    new ArrayDeque<>(
-                            files.read(file).lines().map(Tokenizer::stripComment).toList());
+            Deque<String> rest = new ArrayDeque<>(
+                    files.read(file).lines().map(Tokenizer::stripComment).toList());
             int count = rest.size();
             while (!rest.isEmpty()) {
                 expand(new Line(file, count - rest.size() + 1, nextLine(rest)), depth);
@@ -123,17 +121,11 @@ final class Preprocessor {
 
     private void substitute(Line line, int depth) throws IOException {
         variables.put("_PWD", line.file().toAbsolutePath().resolveSibling("").toString());
-        String text =
-                VARIABLE.matcher(line.text())
-                        .replaceAll(
-                                it -> {
-                                    String value =
-                                            variables.getOrDefault(
-                                                    it.group(it.group(1) == null ? 2 : 1),
-                                                    it.group());
-                                    checkLimits(line, value, depth);
-                                    return Matcher.quoteReplacement(value);
-                                });
+        String text = VARIABLE.matcher(line.text()).replaceAll(it -> {
+            String value = variables.getOrDefault(it.group(it.group(1) == null ? 2 : 1), it.group());
+            checkLimits(line, value, depth);
+            return Matcher.quoteReplacement(value);
+        });
         Matcher include = INCLUDE.matcher(text);
         if (!text.equals(line.text())) {
             for (String part : text.lines().toList()) {
@@ -143,8 +135,7 @@ final class Preprocessor {
             include(line, include.group(1), depth);
         } else if (text.startsWith("~")) {
             throw new IllegalArgumentException(
-                    line.place()
-                            + ": ~SEQ and ~LST are not expanded. Write their lines into a copy of the file");
+                    line.place() + ": ~SEQ and ~LST are not expanded. Write their lines into a copy of the file");
         } else {
             lines.add(line);
         }
@@ -164,8 +155,7 @@ final class Preprocessor {
         characters += added.length() + 1;
         if (depth > MAX_DEPTH || characters > MAX_CHARACTERS) {
             throw new IllegalArgumentException(
-                    line.place()
-                            + " expands without end: a file or variable must not contain itself");
+                    line.place() + " expands without end: a file or variable must not contain itself");
         }
     }
 }

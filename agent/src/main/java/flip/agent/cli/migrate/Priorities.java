@@ -37,11 +37,10 @@ final class Priorities {
 
     /** Returns the routers with their priorities, the preferred one first. */
     List<VrrpGroup> order(List<VrrpGroup> routers) {
-        List<VrrpGroup> ordered =
-                routers.stream()
-                        .map(it -> it.withPriority(priority(it, routers)))
-                        .sorted(Comparator.comparingInt(VrrpGroup::priority).reversed())
-                        .toList();
+        List<VrrpGroup> ordered = routers.stream()
+                .map(it -> it.withPriority(priority(it, routers)))
+                .sorted(Comparator.comparingInt(VrrpGroup::priority).reversed())
+                .toList();
         for (int i = 0; i < ordered.size(); i++) {
             for (VrrpGroup lower : Iterables.skip(ordered, i + 1)) {
                 compare(ordered.get(i), lower);
@@ -54,22 +53,14 @@ final class Priorities {
         VrrpGroup first = routers.get(0);
         Optional<Integer> given = source.given(group.router(), group.name());
         // A shared file tells the priority if a condition on the host changes it.
-        if (given.isPresent()
-                || withFile.contains(group.router())
-                || group.priority() != first.priority()) {
+        if (given.isPresent() || withFile.contains(group.router()) || group.priority() != first.priority()) {
             return given.orElse(group.priority());
         }
         boolean isClear = first.startsAsMaster() && !first.hasWeights() && routers.size() == 2;
-        Optional<Integer> answer =
-                isClear
-                        ? Optional.empty()
-                        : source.ask(
-                                "%s has the priority %d in %s. Which has %s?"
-                                        .formatted(
-                                                first.router(),
-                                                first.priority(),
-                                                first.name(),
-                                                group.router()));
+        Optional<Integer> answer = isClear
+                ? Optional.empty()
+                : source.ask("%s has the priority %d in %s. Which has %s?"
+                        .formatted(first.router(), first.priority(), first.name(), group.router()));
         if (answer.isPresent()) {
             return answer.get();
         }
@@ -133,16 +124,16 @@ final class Priorities {
     private static Set<Integer> losses(VrrpGroup group) {
         Set<Integer> sums = new TreeSet<>(Set.of(0));
         for (Trackers.Check check : group.checks()) {
-            sums.addAll(
-                    sums.stream()
-                            .map(it -> Math.min(4 * MAX_EFFECTIVE, it + Math.abs(check.weight())))
-                            .toList());
+            sums.addAll(sums.stream()
+                    .map(it -> Math.min(4 * MAX_EFFECTIVE, it + Math.abs(check.weight())))
+                    .toList());
         }
         return sums;
     }
 
     private static int effective(VrrpGroup group, int loss) {
-        int bonus = group.checks().stream().mapToInt(it -> Math.max(0, it.weight())).sum();
+        int bonus =
+                group.checks().stream().mapToInt(it -> Math.max(0, it.weight())).sum();
         return Math.max(1, Math.min(MAX_EFFECTIVE, group.priority() + bonus - loss));
     }
 }

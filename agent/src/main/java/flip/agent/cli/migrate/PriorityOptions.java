@@ -70,14 +70,13 @@ final class PriorityOptions implements Priorities.Source {
      * @throws IllegalArgumentException if one was not used, or is out of range
      */
     void verify() {
-        priorities.forEach(
-                (key, value) -> {
-                    if (!validKeys.contains(key) || !isPriority(value)) {
-                        throw new IllegalArgumentException(
-                                "--priority %s=%d needs a number from 1 to 255, and one of keepalived's routers: %s"
-                                        .formatted(key, value, validKeys));
-                    }
-                });
+        priorities.forEach((key, value) -> {
+            if (!validKeys.contains(key) || !isPriority(value)) {
+                throw new IllegalArgumentException(
+                        "--priority %s=%d needs a number from 1 to 255, and one of keepalived's routers: %s"
+                                .formatted(key, value, validKeys));
+            }
+        });
     }
 
     private String readLine() {

@@ -11,35 +11,27 @@ import java.util.stream.Stream;
 final class ScriptReader {
     private static final String DEFAULT_USER = "keepalived_script";
     private static final Pattern QUOTED = Pattern.compile("'[^']*'|\"[^\"]*\"");
-    private static final Pattern SHELL_SYNTAX =
-            Pattern.compile("[|;<>`]|&(&|\\s|$)|\\$\\(|\\[\\[\\s");
-    private static final Pattern COMMAND_SEPARATOR =
-            Pattern.compile("[|;(){]|&&|\\b(then|else|do)\\s");
+    private static final Pattern SHELL_SYNTAX = Pattern.compile("[|;<>`]|&(&|\\s|$)|\\$\\(|\\[\\[\\s");
+    private static final Pattern COMMAND_SEPARATOR = Pattern.compile("[|;(){]|&&|\\b(then|else|do)\\s");
 
     /** A program that runs its arguments. */
-    private static final Pattern WRAPPER =
-            Pattern.compile("(.*/)?((ba|da)?sh|python[\\d.]*|sudo|env|timeout|nice)");
+    private static final Pattern WRAPPER = Pattern.compile("(.*/)?((ba|da)?sh|python[\\d.]*|sudo|env|timeout|nice)");
 
     /** A command that only prints, or leaves the start to a service manager. */
-    private static final Pattern HARMLESS =
-            Pattern.compile(
-                    "^((if|!|\\S*sudo|\\S*sh -c)\\s+)*(\\S*/)?(echo|printf|logger|grep|systemctl|service|supervisorctl|docker|podman)\\s");
+    private static final Pattern HARMLESS = Pattern.compile(
+            "^((if|!|\\S*sudo|\\S*sh -c)\\s+)*(\\S*/)?(echo|printf|logger|grep|systemctl|service|supervisorctl|docker|podman)\\s");
 
     private static final Pattern START =
-            Pattern.compile(
-                    "\\b(setsid|nohup|daemonize|start(up)?\\.sh)\\b|[\\s-](re)?start(\\s|$)|&$");
+            Pattern.compile("\\b(setsid|nohup|daemonize|start(up)?\\.sh)\\b|[\\s-](re)?start(\\s|$)|&$");
 
     /** A call of a usual daemon, unless it only tests or signals. */
-    private static final Pattern DAEMON =
-            Pattern.compile(
-                    "(sudo )?((\\S*/)?(nginx|haproxy|httpd|apache2|mysqld(_safe)?|redis-server)|\\S*/sbin/\\w+d)(\\s(?!-[tvVs]).*)?");
+    private static final Pattern DAEMON = Pattern.compile(
+            "(sudo )?((\\S*/)?(nginx|haproxy|httpd|apache2|mysqld(_safe)?|redis-server)|\\S*/sbin/\\w+d)(\\s(?!-[tvVs]).*)?");
 
     /** The name as a process, unit or pid file. Its folder and its log do not count. */
-    private static final Pattern KEEPALIVED =
-            Pattern.compile("\\bkeepalived(\\.service|\\.pid)?(?![\\w/.-])");
+    private static final Pattern KEEPALIVED = Pattern.compile("\\bkeepalived(\\.service|\\.pid)?(?![\\w/.-])");
 
-    private static final Pattern CONTROL =
-            Pattern.compile("\\b(p?kill(all)?|stop|restart|systemctl|pidof|pgrep)\\b");
+    private static final Pattern CONTROL = Pattern.compile("\\b(p?kill(all)?|stop|restart|systemctl|pidof|pgrep)\\b");
 
     private final Directive file;
     private final HostFiles files;
@@ -51,14 +43,8 @@ final class ScriptReader {
         this.files = files;
         this.to = to;
         boolean exists =
-                files.tryRead("/etc/passwd")
-                        .orElse("")
-                        .lines()
-                        .anyMatch(it -> it.startsWith(DEFAULT_USER + ":"));
-        this.defaultUser =
-                file.global("script_user")
-                        .flatMap(it -> it.user(1))
-                        .orElse(exists ? DEFAULT_USER : "root");
+                files.tryRead("/etc/passwd").orElse("").lines().anyMatch(it -> it.startsWith(DEFAULT_USER + ":"));
+        this.defaultUser = file.global("script_user").flatMap(it -> it.user(1)).orElse(exists ? DEFAULT_USER : "root");
     }
 
     /** Returns the words that keepalived passes: it splits the value of the line once more. */
@@ -68,7 +54,9 @@ final class ScriptReader {
             throw new IllegalArgumentException(line + " names no program");
         }
         if (words.get(0).matches("exit|cd|!|[^/].*/.*")
-                || SHELL_SYNTAX.matcher(QUOTED.matcher(line.value()).replaceAll("")).find()) {
+                || SHELL_SYNTAX
+                        .matcher(QUOTED.matcher(line.value()).replaceAll(""))
+                        .find()) {
             to.note(
                     Rank.CHANGED,
                     line,
@@ -82,10 +70,7 @@ final class ScriptReader {
         return words;
     }
 
-    /**
-     * Like {@link #command}, for a check. Unlike keepalived, flip kills what a check leaves
-     * running.
-     */
+    /** Like {@link #command}, for a check. Unlike keepalived, flip kills what a check leaves running. */
     List<String> checkCommand(Directive line) {
         List<String> words = command(line);
         String advice = "flip kills what a check leaves running; start services with systemctl";
@@ -140,24 +125,18 @@ final class ScriptReader {
         }
         return COMMAND_SEPARATOR
                 .splitAsStream(String.join(" ", words))
-                .flatMap(
-                        command ->
-                                Stream.of(command.split(" ", -1))
-                                        .takeWhile(it -> !it.endsWith(">"))
-                                        .filter(
-                                                it ->
-                                                        it.startsWith("/")
-                                                                && !WRAPPER.matcher(it).matches())
-                                        .limit(1))
+                .flatMap(command -> Stream.of(command.split(" ", -1))
+                        .takeWhile(it -> !it.endsWith(">"))
+                        .filter(it -> it.startsWith("/") && !WRAPPER.matcher(it).matches())
+                        .limit(1))
                 .toList();
     }
 
     /** Returns the lines of a command and of its readable scripts, without comments. */
     private Stream<String> code(List<String> words) {
-        Stream<String> scripts =
-                programs(words).stream()
-                        .flatMap(it -> files.tryRead(it).stream())
-                        .filter(it -> !it.contains("\0"));
+        Stream<String> scripts = programs(words).stream()
+                .flatMap(it -> files.tryRead(it).stream())
+                .filter(it -> !it.contains("\0"));
         return Stream.concat(Stream.of(String.join(" ", words)), scripts)
                 .flatMap(String::lines)
                 .map(it -> it.replaceFirst("(^|\\s)#.*", ""));

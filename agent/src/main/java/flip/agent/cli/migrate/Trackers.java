@@ -14,8 +14,7 @@ import java.util.regex.Pattern;
 
 /** Translates the tracked scripts, processes and interfaces of one router into health checks. */
 final class Trackers {
-    private static final Pattern PROCESS =
-            Pattern.compile("(?:\\S*/)?(?:killall -0|pidof|pgrep -x) (\\w[\\w.-]*)");
+    private static final Pattern PROCESS = Pattern.compile("(?:\\S*/)?(?:killall -0|pidof|pgrep -x) (\\w[\\w.-]*)");
     private static final Pattern PORT = Pattern.compile("</dev/tcp/([\\w.]+)/(\\d+)");
     private static final int INTERFACE_INTERVAL_MILLIS = 100;
     private static final int PROCESS_INTERVAL_MILLIS = 500;
@@ -25,14 +24,10 @@ final class Trackers {
      *
      * @param keys all keys but the command
      * @param command empty for other kinds
-     * @param weight added to the priority while the check passes if positive, and while it fails if
-     *     negative
+     * @param weight added to the priority while the check passes if positive, and while it fails if negative
      */
     record Check(String name, Map<String, Object> keys, List<String> command, int weight) {
-        /**
-         * Turns a check of an interface into a command, which may differ between servers. Other
-         * checks stay.
-         */
+        /** Turns a check of an interface into a command, which may differ between servers. Other checks stay. */
         Check withInterfaceAsCommand() {
             if (!keys.containsKey("interface")) {
                 return this;
@@ -40,11 +35,7 @@ final class Trackers {
             Map<String, Object> others = new LinkedHashMap<>(keys);
             others.remove("interface");
             others.put("interval", PROCESS_INTERVAL_MILLIS);
-            return new Check(
-                    name,
-                    others,
-                    List.of("grep", "-qx", "1", "/sys/class/net/" + name + "/carrier"),
-                    weight);
+            return new Check(name, others, List.of("grep", "-qx", "1", "/sys/class/net/" + name + "/carrier"), weight);
         }
     }
 
@@ -85,22 +76,16 @@ final class Trackers {
                     "an address always leaves an interface without a carrier; connect the servers through a switch");
         }
         for (Directive line : block.items("track_interface")) {
-            weight(line, line, allowsWeights)
-                    .ifPresent(it -> trackInterface(line.name(), it.value()));
+            weight(line, line, allowsWeights).ifPresent(it -> trackInterface(line.name(), it.value()));
         }
         for (Directive line : block.items("track_script")) {
             definition("vrrp_script", line)
-                    .ifPresent(
-                            script ->
-                                    weight(line, script, allowsWeights)
-                                            .ifPresent(it -> trackScript(script, it)));
+                    .ifPresent(script -> weight(line, script, allowsWeights).ifPresent(it -> trackScript(script, it)));
         }
         for (Directive line : block.items("track_process")) {
             definition("vrrp_track_process", line)
-                    .ifPresent(
-                            process ->
-                                    weight(line, process, allowsWeights)
-                                            .ifPresent(it -> trackProcess(process, it.value())));
+                    .ifPresent(process ->
+                            weight(line, process, allowsWeights).ifPresent(it -> trackProcess(process, it.value())));
         }
     }
 
@@ -131,10 +116,9 @@ final class Trackers {
     /** Returns the weight of a tracker; empty if the tracker is left out. */
     private Optional<Weight> weight(Directive line, Directive definition, boolean allowsWeights) {
         Optional<Directive> usual = definition.last("weight");
-        int value =
-                line.after("weight")
-                        .map(line::number)
-                        .orElse(usual.map(Directive::number).orElse(0));
+        int value = line.after("weight")
+                .map(line::number)
+                .orElse(usual.map(Directive::number).orElse(0));
         boolean usuallyReverse = usual.filter(it -> it.flag("reverse")).isPresent();
         boolean reverse = !line.flag("noreverse") && (line.flag("reverse") || usuallyReverse);
         if (value != 0 && !allowsWeights) {
@@ -158,8 +142,7 @@ final class Trackers {
         if (!watched.contains(name)) {
             add(
                     name,
-                    ImmutableMap.of(
-                            "interface", name, "interval", INTERFACE_INTERVAL_MILLIS, "fall", 2),
+                    ImmutableMap.of("interface", name, "interval", INTERFACE_INTERVAL_MILLIS, "fall", 2),
                     List.of(),
                     weight);
         }
@@ -169,18 +152,11 @@ final class Trackers {
         String name = required(process, "process").value();
         long delay = process.last("delay").map(Directive::millis).orElse(0L);
         Function<String, Long> tries =
-                key ->
-                        1
-                                + process.last(key).map(Directive::millis).orElse(delay)
-                                        / PROCESS_INTERVAL_MILLIS;
+                key -> 1 + process.last(key).map(Directive::millis).orElse(delay) / PROCESS_INTERVAL_MILLIS;
         process.last("quorum")
                 .filter(it -> it.number() != 1)
-                .ifPresent(
-                        it ->
-                                to.note(
-                                        Rank.CHANGED,
-                                        it,
-                                        "one process is enough now; count them in a \"command\" check"));
+                .ifPresent(it ->
+                        to.note(Rank.CHANGED, it, "one process is enough now; count them in a \"command\" check"));
         add(
                 process.value(),
                 ImmutableMap.of(
@@ -211,22 +187,25 @@ final class Trackers {
             command = command(line, weight.reverse());
             scripts.user(user).ifPresent(it -> keys.put("user", it));
         }
-        long interval =
-                script.last("interval").map(Directive::millis).filter(it -> it > 0).orElse(1000L);
-        long timeout =
-                script.last("timeout").map(Directive::millis).filter(it -> it > 0).orElse(interval);
+        long interval = script.last("interval")
+                .map(Directive::millis)
+                .filter(it -> it > 0)
+                .orElse(1000L);
+        long timeout = script.last("timeout")
+                .map(Directive::millis)
+                .filter(it -> it > 0)
+                .orElse(interval);
         if (timeout > interval) {
-            to.note(
-                    Rank.CHANGED,
-                    script,
-                    "its interval is now as long as its timeout; shorten both if you can");
+            to.note(Rank.CHANGED, script, "its interval is now as long as its timeout; shorten both if you can");
         }
         keys.put("interval", Math.max(interval, timeout));
         keys.put("timeout", timeout);
         keys.put(
-                weight.reverse() ? "fall" : "rise", script.last("rise").map(this::tries).orElse(1));
+                weight.reverse() ? "fall" : "rise",
+                script.last("rise").map(this::tries).orElse(1));
         keys.put(
-                weight.reverse() ? "rise" : "fall", script.last("fall").map(this::tries).orElse(1));
+                weight.reverse() ? "rise" : "fall",
+                script.last("fall").map(this::tries).orElse(1));
         add(script.value(), keys, command, weight.reverse() ? -weight.value() : weight.value());
     }
 
@@ -250,10 +229,7 @@ final class Trackers {
             line.dismiss();
         }
         if (reverse) {
-            to.note(
-                    Rank.REVIEW,
-                    line,
-                    "reverse negates its exit code, but a timeout still counts against the server");
+            to.note(Rank.REVIEW, line, "reverse negates its exit code, but a timeout still counts against the server");
             words.addAll(0, List.of("/bin/sh", "-c", "! \"$@\"", "reverse"));
         } else if (words.size() == 1 || !words.get(0).startsWith("/")) {
             // Otherwise flip would pass the datum, or search scripts_dir in place of PATH.
@@ -271,7 +247,6 @@ final class Trackers {
     }
 
     private static Directive required(Directive block, String name) {
-        return block.last(name)
-                .orElseThrow(() -> new IllegalArgumentException(block + " has no " + name));
+        return block.last(name).orElseThrow(() -> new IllegalArgumentException(block + " has no " + name));
     }
 }

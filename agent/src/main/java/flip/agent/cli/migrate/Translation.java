@@ -16,16 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * A configuration that is made from that of another program, and what could not be carried over.
- */
+/** A configuration that is made from that of another program, and what could not be carried over. */
 final class Translation {
     private static final int PORT = 2200;
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
-    private final Map<String, Object> keys =
-            new LinkedHashMap<>(Map.of("key", SharedSecrets.random()));
+    private final Map<String, Object> keys = new LinkedHashMap<>(Map.of("key", SharedSecrets.random()));
     private final Map<String, String> servers = new LinkedHashMap<>();
     private final Map<String, Object> systems = new LinkedHashMap<>();
     private final Map<Rank, Set<String>> notes = new EnumMap<>(Rank.class);
@@ -55,15 +52,8 @@ final class Translation {
 
     /** Adds a system of addresses with the safe settings, and returns it for more. */
     Map<String, Object> system(String name) {
-        Map<String, Object> system =
-                new LinkedHashMap<>(
-                        ImmutableMap.of(
-                                "driver",
-                                "ip_driver",
-                                "kernel_lease",
-                                true,
-                                "no_quorum_policy",
-                                "stop"));
+        Map<String, Object> system = new LinkedHashMap<>(
+                ImmutableMap.of("driver", "ip_driver", "kernel_lease", true, "no_quorum_policy", "stop"));
         systems.put(name, system);
         return system;
     }
@@ -134,12 +124,12 @@ final class Translation {
     }
 
     private Map<String, Object> server(String id, String ip, int priority) {
-        Map<String, Object> server =
-                new LinkedHashMap<>(ImmutableMap.of("ip", ip, "port", PORT, "priority", priority));
+        Map<String, Object> server = new LinkedHashMap<>(ImmutableMap.of("ip", ip, "port", PORT, "priority", priority));
         server.put(
                 "systems",
                 systems.keySet().stream()
-                        .filter(it -> carriers.getOrDefault(it, servers.keySet()).contains(id))
+                        .filter(it ->
+                                carriers.getOrDefault(it, servers.keySet()).contains(id))
                         .toList());
         if (overrides.containsKey(id)) {
             server.put("config", overrides.get(id));
@@ -150,8 +140,7 @@ final class Translation {
     /** Reads a whole number. */
     static long number(String key, String written) {
         if (!written.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException(
-                    key + " is \"" + written + "\", and must be a whole number");
+            throw new IllegalArgumentException(key + " is \"" + written + "\", and must be a whole number");
         }
         return Long.parseLong(written);
     }

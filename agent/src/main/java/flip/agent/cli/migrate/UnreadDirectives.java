@@ -12,71 +12,55 @@ final class UnreadDirectives {
     private record Advice(String names, Rank rank, String text) {}
 
     private static final Advice UNKNOWN =
-            new Advice(
-                    "",
-                    Rank.CHANGED,
-                    "it is left out; look for a counterpart in docs/reference/configuration.md");
+            new Advice("", Rank.CHANGED, "it is left out; look for a counterpart in docs/reference/configuration.md");
 
     /** The first whose pattern matches counts. */
-    private static final ImmutableList<Advice> ADVICE =
-            ImmutableList.of(
-                    new Advice("authentication", Rank.NOT_NEEDED, "the \"key\" seals every packet"),
-                    new Advice(
-                            "(virtual_)?router_id|lvs_id|(vrrp_)?(version|skip_check_adv_addr|check_unicast_src|mcast_group[46])|native_ipv6|mcast_src_ip|vmac_xmit_base",
-                            Rank.NOT_NEEDED,
-                            "flip does not speak VRRP"),
-                    new Advice(
-                            "max_auto_priority|vrrp_(rt_)?priority|vrrp_no_swap|debug|process_names",
-                            Rank.NOT_NEEDED,
-                            "this tunes the process of keepalived"),
-                    new Advice(
-                            "accept|preempt|promote_secondaries|dynamic_interfaces|init_fail",
-                            Rank.NOT_NEEDED,
-                            "flip does this by default"),
-                    new Advice(
-                            "vrrp_script|vrrp_track_process",
-                            Rank.NOT_NEEDED,
-                            "no instance tracks it"),
-                    new Advice(
-                            "vrrp_strict|strict_mode|vrrp_iptables",
-                            Rank.REVIEW,
-                            "the owner accepts packets to its addresses; if it must not, drop them in your firewall"),
-                    new Advice(
-                            "enable_script_security",
-                            Rank.REVIEW,
-                            "flip does not check who may edit these scripts; let only root do so"),
-                    new Advice(
-                            "smtp_alert.*",
-                            Rank.CHANGED,
-                            "flip sends no mail; send it from a \"change\" script"),
-                    new Advice(
-                            "smtp_.*|notification_email.*",
-                            Rank.REVIEW,
-                            "send mail from a \"change\" script"),
-                    new Advice(
-                            "(vrrp_)?(garp|gna)_.*",
-                            Rank.REVIEW,
-                            "flip announces five times in 3 s, and then at each \"refresh\" of \"announce\", by default 10 s"),
-                    new Advice(
-                            "virtual_server.*|lvs_.*",
-                            Rank.CHANGED,
-                            "flip balances no load; keep that part in keepalived, or use ipvsadm"),
-                    new Advice(
-                            "static_.*",
-                            Rank.CHANGED,
-                            "this does not move; put it into the network configuration of each host"),
-                    new Advice(
-                            "(vrrp_)?track_.*|quorum.*|param_match|full_command",
-                            Rank.CHANGED,
-                            "it is left out; write a \"health\" check with a \"command\" for it"),
-                    new Advice(
-                            ".*notify_fifo.*",
-                            Rank.CHANGED,
-                            "flip writes to no FIFO; read `flip events --follow`"),
-                    new Advice(
-                            "enable_(snmp.*|traps|dbus)",
-                            Rank.CHANGED,
-                            "flip has neither SNMP nor D-Bus; see docs/guides/monitoring.md"));
+    private static final ImmutableList<Advice> ADVICE = ImmutableList.of(
+            new Advice("authentication", Rank.NOT_NEEDED, "the \"key\" seals every packet"),
+            new Advice(
+                    "(virtual_)?router_id|lvs_id|(vrrp_)?(version|skip_check_adv_addr|check_unicast_src|mcast_group[46])|native_ipv6|mcast_src_ip|vmac_xmit_base",
+                    Rank.NOT_NEEDED,
+                    "flip does not speak VRRP"),
+            new Advice(
+                    "max_auto_priority|vrrp_(rt_)?priority|vrrp_no_swap|debug|process_names",
+                    Rank.NOT_NEEDED,
+                    "this tunes the process of keepalived"),
+            new Advice(
+                    "accept|preempt|promote_secondaries|dynamic_interfaces|init_fail",
+                    Rank.NOT_NEEDED,
+                    "flip does this by default"),
+            new Advice("vrrp_script|vrrp_track_process", Rank.NOT_NEEDED, "no instance tracks it"),
+            new Advice(
+                    "vrrp_strict|strict_mode|vrrp_iptables",
+                    Rank.REVIEW,
+                    "the owner accepts packets to its addresses; if it must not, drop them in your firewall"),
+            new Advice(
+                    "enable_script_security",
+                    Rank.REVIEW,
+                    "flip does not check who may edit these scripts; let only root do so"),
+            new Advice("smtp_alert.*", Rank.CHANGED, "flip sends no mail; send it from a \"change\" script"),
+            new Advice("smtp_.*|notification_email.*", Rank.REVIEW, "send mail from a \"change\" script"),
+            new Advice(
+                    "(vrrp_)?(garp|gna)_.*",
+                    Rank.REVIEW,
+                    "flip announces five times in 3 s, and then at each \"refresh\" of \"announce\", by default 10 s"),
+            new Advice(
+                    "virtual_server.*|lvs_.*",
+                    Rank.CHANGED,
+                    "flip balances no load; keep that part in keepalived, or use ipvsadm"),
+            new Advice(
+                    "static_.*",
+                    Rank.CHANGED,
+                    "this does not move; put it into the network configuration of each host"),
+            new Advice(
+                    "(vrrp_)?track_.*|quorum.*|param_match|full_command",
+                    Rank.CHANGED,
+                    "it is left out; write a \"health\" check with a \"command\" for it"),
+            new Advice(".*notify_fifo.*", Rank.CHANGED, "flip writes to no FIFO; read `flip events --follow`"),
+            new Advice(
+                    "enable_(snmp.*|traps|dbus)",
+                    Rank.CHANGED,
+                    "flip has neither SNMP nor D-Bus; see docs/guides/monitoring.md"));
 
     private UnreadDirectives() {}
 
@@ -95,17 +79,12 @@ final class UnreadDirectives {
                 places.computeIfAbsent(line.name(), it -> new LinkedHashSet<>()).add(line.place());
             }
         }
-        places.forEach(
-                (name, lines) -> {
-                    Advice advice =
-                            ADVICE.stream()
-                                    .filter(it -> name.matches(it.names()))
-                                    .findFirst()
-                                    .orElse(UNKNOWN);
-                    to.note(
-                            advice.rank(),
-                            name + " (" + String.join(", ", lines) + ")",
-                            advice.text());
-                });
+        places.forEach((name, lines) -> {
+            Advice advice = ADVICE.stream()
+                    .filter(it -> name.matches(it.names()))
+                    .findFirst()
+                    .orElse(UNKNOWN);
+            to.note(advice.rank(), name + " (" + String.join(", ", lines) + ")", advice.text());
+        });
     }
 }

@@ -12,22 +12,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Translates a configuration of vippy. That is JavaScript, so single quotes and comments are read,
- * too.
- */
+/** Translates a configuration of vippy. That is JavaScript, so single quotes and comments are read, too. */
 final class VippyFile {
     private static final String UNDOCUMENTED = "vippy does not document this key; it is left out";
 
-    private static final ImmutableMap<String, String> ALTERNATIVES =
-            ImmutableMap.of(
-                    "chat",
-                            "flip needs no multicast; the \"ip\" of each server must reach it on UDP and TCP port 2200",
-                    "chat_interface", "the servers talk over the network of their \"ip\"",
-                    "arp-cache", "nothing to set; flip shares new neighbours every second",
-                    "management",
-                            "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}",
-                    "plugins", "write \"health\" checks, a \"change\" script, or a plugin in Java");
+    private static final ImmutableMap<String, String> ALTERNATIVES = ImmutableMap.of(
+            "chat", "flip needs no multicast; the \"ip\" of each server must reach it on UDP and TCP port 2200",
+            "chat_interface", "the servers talk over the network of their \"ip\"",
+            "arp-cache", "nothing to set; flip shares new neighbours every second",
+            "management", "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}",
+            "plugins", "write \"health\" checks, a \"change\" script, or a plugin in Java");
 
     private VippyFile() {}
 
@@ -40,9 +34,7 @@ final class VippyFile {
         String where = "the file";
         try {
             // The parser's own report of a wrong type would quote the file, with its secret.
-            if (!(JsonParser.parseString(text) instanceof JsonObject file)
-                    || !file.has("vips")
-                    || !file.has("nodes")) {
+            if (!(JsonParser.parseString(text) instanceof JsonObject file) || !file.has("vips") || !file.has("nodes")) {
                 throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");
             }
             for (String key : file.keySet()) {
@@ -64,8 +56,7 @@ final class VippyFile {
     private static void translate(String key, JsonObject file, Translation to) {
         JsonElement value = file.get(key);
         switch (key) {
-            case "secret" ->
-                    to.note(Rank.REVIEW, key, "the file has a new \"key\", which nobody can guess");
+            case "secret" -> to.note(Rank.REVIEW, key, "the file has a new \"key\", which nobody can guess");
             case "version" -> to.put(key, Translation.number(key, value.getAsString()));
             case "mature" -> to.put(key, Translation.millis(value.getAsString()));
             case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
@@ -74,19 +65,19 @@ final class VippyFile {
                 to.put("ping_timeout", stale);
                 to.put("guard", Math.max(375, stale / 25));
             }
-            case "nodes" ->
-                    items(value)
-                            .forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
+            case "nodes" -> items(value).forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
             case "vips" ->
-                    to.system("ip")
-                            .put("data", items(value).stream().map(it -> group(it, file)).toList());
+                to.system("ip")
+                        .put(
+                                "data",
+                                items(value).stream().map(it -> group(it, file)).toList());
             case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
             case "notify" -> {} // Each address has its part of it.
             default ->
-                    to.note(
-                            ALTERNATIVES.containsKey(key) ? Rank.REVIEW : Rank.CHANGED,
-                            key,
-                            ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
+                to.note(
+                        ALTERNATIVES.containsKey(key) ? Rank.REVIEW : Rank.CHANGED,
+                        key,
+                        ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
         }
     }
 
@@ -98,8 +89,7 @@ final class VippyFile {
                 default -> to.note(Rank.REVIEW, "logging." + key, UNDOCUMENTED);
             }
         }
-        if (log.get("mask") instanceof JsonObject mask
-                && !new JsonPrimitive(true).equals(mask.get("warning"))) {
+        if (log.get("mask") instanceof JsonObject mask && !new JsonPrimitive(true).equals(mask.get("warning"))) {
             to.note(
                     Rank.REVIEW,
                     "logging.mask",
@@ -110,7 +100,9 @@ final class VippyFile {
 
     /** A comma after the last item reads as null. */
     private static List<JsonElement> items(JsonElement list) {
-        return list.getAsJsonArray().asList().stream().filter(it -> !it.isJsonNull()).toList();
+        return list.getAsJsonArray().asList().stream()
+                .filter(it -> !it.isJsonNull())
+                .toList();
     }
 
     private static Map<String, Object> group(JsonElement vips, JsonObject file) {
@@ -121,16 +113,11 @@ final class VippyFile {
                 group.put("prefer", item);
             } else {
                 String device = field(item, "interface");
-                data.add(
-                        ImmutableMap.of(
-                                "id",
-                                field(item, "ip"),
-                                "config",
-                                ImmutableMap.of(
-                                        "interface",
-                                        device,
-                                        "announce",
-                                        Map.of("to", notified(file, device)))));
+                data.add(ImmutableMap.of(
+                        "id",
+                        field(item, "ip"),
+                        "config",
+                        ImmutableMap.of("interface", device, "announce", Map.of("to", notified(file, device)))));
             }
         }
         group.put("group", data);
@@ -140,7 +127,8 @@ final class VippyFile {
     private static List<String> notified(JsonObject file, String device) {
         return file.has("notify")
                 ? items(file.get("notify")).stream()
-                        .filter(it -> it.isJsonPrimitive() || field(it, "interface").equals(device))
+                        .filter(it ->
+                                it.isJsonPrimitive() || field(it, "interface").equals(device))
                         .map(it -> it.isJsonPrimitive() ? it.getAsString() : field(it, "ip"))
                         .toList()
                 : List.of();

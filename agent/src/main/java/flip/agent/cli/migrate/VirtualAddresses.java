@@ -22,8 +22,7 @@ import java.util.stream.Stream;
 final class VirtualAddresses {
     private static final String INTERFACE = "interface";
     private static final ImmutableMap<String, String> SYNONYMS =
-            ImmutableMap.of(
-                    "gw", "via", "lookup", "table", "preference", "priority", "pref", "priority");
+            ImmutableMap.of("gw", "via", "lookup", "table", "preference", "priority", "pref", "priority");
 
     private final Map<String, Map<String, Object>> configs = new LinkedHashMap<>();
 
@@ -38,8 +37,7 @@ final class VirtualAddresses {
      *
      * @param usedMacs the virtual MACs of this router so far; new ones are added
      */
-    VirtualAddresses(
-            Directive file, List<Directive> instances, Set<String> usedMacs, Translation to) {
+    VirtualAddresses(Directive file, List<Directive> instances, Set<String> usedMacs, Translation to) {
         this.file = file;
         this.to = to;
         instances.forEach(it -> readAddresses(it, usedMacs));
@@ -65,16 +63,13 @@ final class VirtualAddresses {
     Map<String, Map<String, Object>> configs() {
         Map<String, Map<String, Object>> result = new LinkedHashMap<>();
         configs.forEach((id, config) -> result.put(id, new LinkedHashMap<>(config)));
-        mainInterface()
-                .ifPresent(name -> result.values().forEach(it -> it.remove(INTERFACE, name)));
+        mainInterface().ifPresent(name -> result.values().forEach(it -> it.remove(INTERFACE, name)));
         return result;
     }
 
     /** The addresses without their prefixes. */
     Set<String> addresses() {
-        return configs.keySet().stream()
-                .map(VirtualAddresses::withoutPrefix)
-                .collect(ImmutableSet.toImmutableSet());
+        return configs.keySet().stream().map(VirtualAddresses::withoutPrefix).collect(ImmutableSet.toImmutableSet());
     }
 
     static String withoutPrefix(String address) {
@@ -88,9 +83,8 @@ final class VirtualAddresses {
             return;
         }
         Optional<String> primary = instance.get(INTERFACE);
-        Optional<String> mac =
-                instance.last("use_vmac")
-                        .map(it -> mac(it, instance, lines.get(0).name().contains(":")));
+        Optional<String> mac = instance.last("use_vmac")
+                .map(it -> mac(it, instance, lines.get(0).name().contains(":")));
         if (mac.isPresent() && !usedMacs.add(mac.get())) {
             to.note(
                     Rank.CHANGED,
@@ -102,16 +96,11 @@ final class VirtualAddresses {
         }
         Map<String, Object> announce = announce(instance);
         for (Directive line : lines) {
-            String device =
-                    device(line)
-                            .or(() -> primary)
-                            .orElseThrow(
-                                    () ->
-                                            new IllegalArgumentException(
-                                                    line
-                                                            + " has no interface: add \"dev NAME\" to it"));
-            Map<String, Object> config =
-                    configs.computeIfAbsent(address(line), it -> new LinkedHashMap<>());
+            String device = device(line)
+                    .or(() -> primary)
+                    .orElseThrow(
+                            () -> new IllegalArgumentException(line + " has no interface: add \"dev NAME\" to it"));
+            Map<String, Object> config = configs.computeIfAbsent(address(line), it -> new LinkedHashMap<>());
             config.put(INTERFACE, device);
             if (primary.equals(Optional.of(device))) {
                 mac.ifPresent(it -> config.put("mac", it));
@@ -127,10 +116,7 @@ final class VirtualAddresses {
         if (!line.name().matches("[\\d.]+/(?!([012]?\\d|3[012])$).*")) {
             return line.name();
         }
-        to.note(
-                Rank.REVIEW,
-                line,
-                "it has no valid prefix length, so it gets /32, as in keepalived");
+        to.note(Rank.REVIEW, line, "it has no valid prefix length, so it gets /32, as in keepalived");
         return withoutPrefix(line.name()) + "/32";
     }
 
@@ -153,29 +139,21 @@ final class VirtualAddresses {
                     "its label is left out; a \"label\" looks like eth0:web, and cannot stand beside a \"mac\"");
         }
         line.after("brd")
-                .ifPresent(
-                        it ->
-                                to.note(
-                                        Rank.REVIEW,
-                                        line,
-                                        "\"brd "
-                                                + it
-                                                + "\" is left out; the usual broadcast address of a subnet works without it"));
+                .ifPresent(it -> to.note(
+                        Rank.REVIEW,
+                        line,
+                        "\"brd " + it + "\" is left out; the usual broadcast address of a subnet works without it"));
     }
 
     /** RFC 5798, section 7.3, unless the line has a MAC of its own. */
     private String mac(Directive line, Directive instance, boolean ipv6) {
-        int router =
-                instance.last("virtual_router_id")
-                        .orElseThrow(
-                                () ->
-                                        new IllegalArgumentException(
-                                                line + " needs a virtual_router_id"))
-                        .number();
+        int router = instance.last("virtual_router_id")
+                .orElseThrow(() -> new IllegalArgumentException(line + " needs a virtual_router_id"))
+                .number();
         String mac = ipv6 ? "00:00:5e:00:02" : "00:00:5e:00:01";
         String link = "vrrp." + router;
-        for (String word :
-                Iterables.concat(line.word(1).stream().toList(), line.word(2).stream().toList())) {
+        for (String word : Iterables.concat(
+                line.word(1).stream().toList(), line.word(2).stream().toList())) {
             if (word.contains(":")) {
                 mac = word;
             } else {
@@ -209,31 +187,24 @@ final class VirtualAddresses {
         return announce;
     }
 
-    /**
-     * A route comes with its source, or else with an address of its interface, or else with the
-     * first.
-     */
+    /** A route comes with its source, or else with an address of its interface, or else with the first. */
     private void route(Directive line) {
         Optional<String> source = line.after("src");
         Optional<String> device = device(line);
-        Optional<String> address =
-                source.isPresent()
-                        ? ipv4().keySet().stream()
-                                .filter(it -> withoutPrefix(it).equals(source.get()))
-                                .findFirst()
-                        : ipv4().entrySet().stream()
-                                .filter(
-                                        it ->
-                                                device.orElse("")
-                                                        .equals(it.getValue().get(INTERFACE)))
-                                .map(Map.Entry::getKey)
-                                .findFirst()
-                                .or(this::firstIpv4);
-        String text =
-                text(line).replaceAll("\\b(src \\S+|dev \\S+|(to|add|prepend)\\b) ?", "").strip()
-                        + device.map(it -> " dev " + it).orElse("");
-        if (attach(line, "routes", text, address.filter(it -> Route.isList(text)))
-                && source.isEmpty()) {
+        Optional<String> address = source.isPresent()
+                ? ipv4().keySet().stream()
+                        .filter(it -> withoutPrefix(it).equals(source.get()))
+                        .findFirst()
+                : ipv4().entrySet().stream()
+                        .filter(it -> device.orElse("").equals(it.getValue().get(INTERFACE)))
+                        .map(Map.Entry::getKey)
+                        .findFirst()
+                        .or(this::firstIpv4);
+        String text = text(line)
+                        .replaceAll("\\b(src \\S+|dev \\S+|(to|add|prepend)\\b) ?", "")
+                        .strip()
+                + device.map(it -> " dev " + it).orElse("");
+        if (attach(line, "routes", text, address.filter(it -> Route.isList(text))) && source.isEmpty()) {
             to.note(
                     Rank.CHANGED,
                     line,
@@ -247,36 +218,26 @@ final class VirtualAddresses {
         String text = text(line).replace("from all", "from 0.0.0.0/0");
         // In flip, a rule without a selector is only for packets from its address.
         String rule = text.startsWith("table") ? "from 0.0.0.0/0 " + text : text;
-        if (attach(line, "rules", rule, firstIpv4().filter(it -> Rule.isList(rule)))
-                && !rule.contains("priority")) {
-            to.note(
-                    Rank.REVIEW,
-                    line,
-                    "the rule gets the priority 1000; write another if its order matters");
+        if (attach(line, "rules", rule, firstIpv4().filter(it -> Rule.isList(rule))) && !rule.contains("priority")) {
+            to.note(Rank.REVIEW, line, "the rule gets the priority 1000; write another if its order matters");
         }
     }
 
     private static String text(Directive line) {
-        return line.words().stream()
-                .map(it -> SYNONYMS.getOrDefault(it, it))
-                .collect(Collectors.joining(" "));
+        return line.words().stream().map(it -> SYNONYMS.getOrDefault(it, it)).collect(Collectors.joining(" "));
     }
 
-    /**
-     * Adds a route or rule to an address. Without one, notes that it is left out, and returns
-     * false.
-     */
+    /** Adds a route or rule to an address. Without one, notes that it is left out, and returns false. */
     private boolean attach(Directive line, String key, String text, Optional<String> address) {
         address.map(configs::get)
                 .ifPresentOrElse(
                         it -> it.merge(key, text, (before, next) -> before + ", " + next),
-                        () ->
-                                to.note(
-                                        Rank.CHANGED,
-                                        line,
-                                        "\""
-                                                + key
-                                                + "\" cannot say this; add it in an \"alive\" script, and remove it in \"down\""));
+                        () -> to.note(
+                                Rank.CHANGED,
+                                line,
+                                "\""
+                                        + key
+                                        + "\" cannot say this; add it in an \"alive\" script, and remove it in \"down\""));
         return address.isPresent();
     }
 

@@ -28,13 +28,11 @@ record VrrpGroup(
 
     /** Reads the groups in the file of a router. */
     static List<VrrpGroup> readAll(String router, Directive file, HostFiles files, Translation to) {
-        return new Reader(router, file, new ScriptReader(file, files, to), new HashSet<>(), to)
-                .readAll();
+        return new Reader(router, file, new ScriptReader(file, files, to), new HashSet<>(), to).readAll();
     }
 
     VrrpGroup withPriority(int other) {
-        return new VrrpGroup(
-                router, name, other, startsAsMaster, failback, addresses, checks, calls);
+        return new VrrpGroup(router, name, other, startsAsMaster, failback, addresses, checks, calls);
     }
 
     boolean hasWeights() {
@@ -45,27 +43,17 @@ record VrrpGroup(
     boolean matches(VrrpGroup other) {
         Set<String> own = addresses.addresses();
         Set<String> others = other.addresses.addresses();
-        return (own.isEmpty() && others.isEmpty())
-                ? name.equals(other.name)
-                : !Collections.disjoint(own, others);
+        return (own.isEmpty() && others.isEmpty()) ? name.equals(other.name) : !Collections.disjoint(own, others);
     }
 
-    private record Reader(
-            String router,
-            Directive file,
-            ScriptReader scripts,
-            Set<String> usedMacs,
-            Translation to) {
+    private record Reader(String router, Directive file, ScriptReader scripts, Set<String> usedMacs, Translation to) {
         List<VrrpGroup> readAll() {
             List<VrrpGroup> groups = new ArrayList<>();
             List<Directive> instances = new ArrayList<>(file.all("vrrp_instance"));
             for (Directive group : file.all("vrrp_sync_group")) {
                 List<Directive> members = takeMembers(group, instances);
                 if (members.isEmpty()) {
-                    to.note(
-                            Rank.CHANGED,
-                            group,
-                            "it is left out; list its instances in group { }, and import again");
+                    to.note(Rank.CHANGED, group, "it is left out; list its instances in group { }, and import again");
                     group.dismiss();
                 } else {
                     groups.add(read(group, members));
@@ -77,15 +65,15 @@ record VrrpGroup(
 
         private List<Directive> takeMembers(Directive group, List<Directive> instances) {
             List<Directive> members = new ArrayList<>();
-            for (String name :
-                    group.items("group").stream().flatMap(it -> it.words().stream()).toList()) {
+            for (String name : group.items("group").stream()
+                    .flatMap(it -> it.words().stream())
+                    .toList()) {
                 if (!members.addAll(
                         instances.stream().filter(it -> it.value().equals(name)).toList())) {
                     to.note(
                             Rank.REVIEW,
                             group,
-                            name
-                                    + " is no instance, or is in another group; keepalived ignores it, too");
+                            name + " is no instance, or is in another group; keepalived ignores it, too");
                 }
                 instances.removeAll(members);
             }
@@ -95,18 +83,22 @@ record VrrpGroup(
         private VrrpGroup read(Directive head, List<Directive> instances) {
             VirtualAddresses addresses = new VirtualAddresses(file, instances, usedMacs, to);
             Trackers trackers = new Trackers(file, scripts, addresses.interfaces(), to);
-            boolean allowsWeights =
-                    head.last("sync_group_tracking_weight")
-                            .or(() -> head.last("global_tracking"))
-                            .isPresent();
+            boolean allowsWeights = head.last("sync_group_tracking_weight")
+                    .or(() -> head.last("global_tracking"))
+                    .isPresent();
             List<NotifyScript.Call> calls = new ArrayList<>();
-            for (Directive block :
-                    ImmutableSet.<Directive>builder().addAll(instances).add(head).build()) {
+            for (Directive block : ImmutableSet.<Directive>builder()
+                    .addAll(instances)
+                    .add(head)
+                    .build()) {
                 trackers.read(block, allowsWeights || block.equals(head));
                 calls.addAll(NotifyScript.read(block, scripts, to));
             }
             Directive first = instances.get(0);
-            if (instances.stream().map(it -> priority(it) + " " + failback(it)).distinct().count()
+            if (instances.stream()
+                            .map(it -> priority(it) + " " + failback(it))
+                            .distinct()
+                            .count()
                     > 1) {
                 to.note(
                         Rank.CHANGED,
@@ -131,10 +123,9 @@ record VrrpGroup(
         }
 
         private int priority(Directive instance) {
-            int priority =
-                    instance.last("priority")
-                            .map(Directive::number)
-                            .orElse(isMaster(instance) ? OWNER_PRIORITY : DEFAULT_PRIORITY);
+            int priority = instance.last("priority")
+                    .map(Directive::number)
+                    .orElse(isMaster(instance) ? OWNER_PRIORITY : DEFAULT_PRIORITY);
             if (priority < 1 || priority > OWNER_PRIORITY) {
                 to.note(
                         Rank.REVIEW,
@@ -146,15 +137,13 @@ record VrrpGroup(
         }
 
         private String failback(Directive instance) {
-            Optional<String> delay =
-                    instance.last("preempt_delay")
-                            .map(Directive::millis)
-                            .filter(it -> it > 0)
-                            .map(it -> it + " ms");
+            Optional<String> delay = instance.last("preempt_delay")
+                    .map(Directive::millis)
+                    .filter(it -> it > 0)
+                    .map(it -> it + " ms");
             Optional<String> failback =
                     instance.last("nopreempt").map(it -> "manual").or(() -> delay);
-            if (failback.isPresent()
-                    && (isMaster(instance) || priority(instance) == OWNER_PRIORITY)) {
+            if (failback.isPresent() && (isMaster(instance) || priority(instance) == OWNER_PRIORITY)) {
                 to.note(
                         Rank.REVIEW,
                         instance,

@@ -10,10 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/**
- * Joins the routers' versions of one group into a system. Where flip has one value, the preferred
- * router decides.
- */
+/** Joins the routers' versions of one group into a system. Where flip has one value, the preferred router decides. */
 final class VrrpSystem {
     private final List<VrrpGroup> routers;
     private final VrrpGroup preferred;
@@ -57,10 +54,7 @@ final class VrrpSystem {
         }
         List<String> order = routers.stream().map(VrrpGroup::router).toList();
         to.restrict(name, order);
-        preferred
-                .addresses()
-                .mainInterface()
-                .ifPresent(it -> system.put("config", Map.of("interface", it)));
+        preferred.addresses().mainInterface().ifPresent(it -> system.put("config", Map.of("interface", it)));
         group.put("prefer", order);
         group.put("group", data.entrySet().stream().map(VrrpSystem::datum).toList());
         system.put("data", List.of(group));
@@ -70,7 +64,9 @@ final class VrrpSystem {
         if (!preferred.checks().isEmpty()) {
             system.put(
                     "health",
-                    IntStream.range(0, preferred.checks().size()).mapToObj(this::check).toList());
+                    IntStream.range(0, preferred.checks().size())
+                            .mapToObj(this::check)
+                            .toList());
             system.put("when_all_fail", "release");
             to.note(
                     Rank.REVIEW,
@@ -91,13 +87,11 @@ final class VrrpSystem {
         Trackers.Check usual = check.withInterfaceAsCommand();
         StringBuilder cases = new StringBuilder();
         for (VrrpGroup other : Iterables.filter(routers, this::hasSameCheckKeys)) {
-            List<String> command = other.checks().get(index).withInterfaceAsCommand().command();
+            List<String> command =
+                    other.checks().get(index).withInterfaceAsCommand().command();
             if (!command.equals(usual.command())) {
                 cases.append(
-                        "%s) exec %s;; "
-                                .formatted(
-                                        ShellQuoting.quoted(other.router()),
-                                        ScriptReader.quote(command)));
+                        "%s) exec %s;; ".formatted(ShellQuoting.quoted(other.router()), ScriptReader.quote(command)));
             }
         }
         Map<String, Object> keys = new LinkedHashMap<>();
@@ -120,15 +114,13 @@ final class VrrpSystem {
         return other.checks().stream()
                 .map(it -> it.withInterfaceAsCommand().keys())
                 .toList()
-                .equals(
-                        preferred.checks().stream()
-                                .map(it -> it.withInterfaceAsCommand().keys())
-                                .toList());
+                .equals(preferred.checks().stream()
+                        .map(it -> it.withInterfaceAsCommand().keys())
+                        .toList());
     }
 
     private void addDifferences(VrrpGroup other) {
-        if (other.hasWeights()
-                && other.calls().stream().anyMatch(NotifyScript.Call::takesPriority)) {
+        if (other.hasWeights() && other.calls().stream().anyMatch(NotifyScript.Call::takesPriority)) {
             to.note(
                     Rank.CHANGED,
                     name,

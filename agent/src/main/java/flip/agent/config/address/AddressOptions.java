@@ -11,8 +11,8 @@ import java.util.Set;
 /**
  * The config of an address, without its prefix.
  *
- * <p>A wrong {@code scope}, {@code connections} or {@code announce} gets its default here. The
- * watch also reads the configs of users' own scripts, where these keys may mean something else.
+ * <p>A wrong {@code scope}, {@code connections} or {@code announce} gets its default here. The watch also reads the
+ * configs of users' own scripts, where these keys may mean something else.
  *
  * @param interfaceName a name or alternative name, as it was written
  * @param label the part of the label behind the colon
@@ -37,8 +37,7 @@ public record AddressOptions(
     /** These are folders in {@code /proc/sys/net/ipv4/conf}, beside those of the interfaces. */
     private static final Set<String> RESERVED_NAMES = Set.of("", ".", "..", "all", "default");
 
-    private static final CharMatcher NOT_IN_AN_INTERFACE =
-            CharMatcher.anyOf("\"\\*/\0 \t\n\013\f\r");
+    private static final CharMatcher NOT_IN_AN_INTERFACE = CharMatcher.anyOf("\"\\*/\0 \t\n\013\f\r");
 
     private static final String NOT_IN_A_LABEL = "[^\\w.-]";
 
@@ -78,9 +77,7 @@ public record AddressOptions(
         return text.length() <= MAX_NAME_BYTES && text.matches("[\\w.-]+:[\\w.-]+");
     }
 
-    /**
-     * Reads the options. Only IPv4 has routes, rules and labels, so a system may mix both families.
-     */
+    /** Reads the options. Only IPv4 has routes, rules and labels, so a system may mix both families. */
     static AddressOptions of(ConfigValues config, String system, boolean ipv4) {
         return new AddressOptions(
                 interfaceName(config.text("interface"), system),
@@ -99,13 +96,10 @@ public record AddressOptions(
     private static String interfaceName(String text, String system) {
         if (text.isEmpty()) {
             throw new IllegalArgumentException(
-                    "no interface is given: add \"interface\" to the config of system \""
-                            + system
-                            + "\"");
+                    "no interface is given: add \"interface\" to the config of system \"" + system + "\"");
         }
         if (!isInterfaceName(text)) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" cannot be an interface" + remedy("interface", system));
+            throw new IllegalArgumentException("\"" + text + "\" cannot be an interface" + remedy("interface", system));
         }
         return text;
     }
@@ -116,8 +110,7 @@ public record AddressOptions(
         }
         Optional<VirtualMac> mac = VirtualMac.parse(text);
         if (mac.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "\"" + text + "\" is not a unicast MAC" + remedy("mac", system));
+            throw new IllegalArgumentException("\"" + text + "\" is not a unicast MAC" + remedy("mac", system));
         }
         return mac;
     }
@@ -127,10 +120,7 @@ public record AddressOptions(
             return text.isEmpty() ? List.of() : Route.parseAll(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    e.getMessage()
-                            + remedy("routes", system)
-                            + ", such as \"default via 192.0.2.1\"",
-                    e);
+                    e.getMessage() + remedy("routes", system) + ", such as \"default via 192.0.2.1\"", e);
         }
     }
 
@@ -138,16 +128,14 @@ public record AddressOptions(
         try {
             return text.isEmpty() ? List.of() : Rule.parseAll(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    e.getMessage() + remedy("rules", system) + ", such as \"table 100\"", e);
+            throw new IllegalArgumentException(e.getMessage() + remedy("rules", system) + ", such as \"table 100\"", e);
         }
     }
 
     private static Optional<String> label(String text) {
         return text.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        text.substring(text.lastIndexOf(':') + 1).replaceAll(NOT_IN_A_LABEL, ""));
+                : Optional.of(text.substring(text.lastIndexOf(':') + 1).replaceAll(NOT_IN_A_LABEL, ""));
     }
 
     private static String remedy(String key, String system) {

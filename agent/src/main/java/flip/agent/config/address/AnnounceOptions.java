@@ -49,16 +49,13 @@ public record AnnounceOptions(Duration pace, Optional<Duration> refresh, List<Ta
 
     static AnnounceOptions of(ConfigValues announce) {
         int perSecond =
-                Words.number(announce.text("per_second"), 1, MAX_PER_SECOND)
-                        .orElse(DEFAULT_PER_SECOND);
+                Words.number(announce.text("per_second"), 1, MAX_PER_SECOND).orElse(DEFAULT_PER_SECOND);
         List<Target> to = new ArrayList<>();
         for (String item : announce.texts("to")) {
             Target.parse(item).ifPresent(to::add);
         }
         return new AnnounceOptions(
-                Duration.ofNanos(Duration.ofSeconds(1).toNanos() / perSecond),
-                refresh(announce.text("refresh")),
-                to);
+                Duration.ofNanos(Duration.ofSeconds(1).toNanos() / perSecond), refresh(announce.text("refresh")), to);
     }
 
     private static Optional<Duration> refresh(String text) {

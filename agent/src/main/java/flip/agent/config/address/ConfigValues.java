@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The members of a JSON object, with scalars as text, as scripts get them. A member of another type
- * than the one asked for counts as missing.
+ * The members of a JSON object, with scalars as text, as scripts get them. A member of another type than the one asked
+ * for counts as missing.
  *
  * <p>Gson's tree would load dozens of classes, and delay the first takeover.
  */

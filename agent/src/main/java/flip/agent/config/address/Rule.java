@@ -11,8 +11,7 @@ import java.util.Optional;
  * @param table unsigned
  * @param priority unsigned
  */
-public record Rule(
-        String text, Optional<Subnet> from, Optional<Subnet> to, int table, int priority) {
+public record Rule(String text, Optional<Subnet> from, Optional<Subnet> to, int table, int priority) {
     /** Without a priority, the kernel would take each rule for a new one. */
     private static final int DEFAULT_PRIORITY = 1000;
 
@@ -30,9 +29,7 @@ public record Rule(
         return Words.accepts(Rule::parseAll, text);
     }
 
-    /**
-     * Returns the sources that the rule selects. A rule that names no network selects its address.
-     */
+    /** Returns the sources that the rule selects. A rule that names no network selects its address. */
     public Optional<Subnet> source(InetAddress address) {
         return from.isEmpty() && to.isEmpty() ? Optional.of(Subnet.of(address)) : from;
     }

@@ -28,8 +28,7 @@ public record Subnet(InetAddress address, int prefix) {
         Optional<InetAddress> address = Words.ipv4(parts[0]);
         return parts.length == 1
                 ? address.map(Subnet::of)
-                : Words.number(parts[1], 0, 32)
-                        .flatMap(prefix -> address.map(it -> new Subnet(it, prefix)));
+                : Words.number(parts[1], 0, 32).flatMap(prefix -> address.map(it -> new Subnet(it, prefix)));
     }
 
     /** Returns whether an address is in this network. */

@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * A hardware address that moves with a datum or group. Its owner has a macvlan link for it.
  *
- * <p>The index and the name of that link follow from the MAC. So a kernel lease can guard the link
- * before it exists, and any process finds a link that a killed one has left.
+ * <p>The index and the name of that link follow from the MAC. So a kernel lease can guard the link before it exists,
+ * and any process finds a link that a killed one has left.
  *
  * @param bits the 48 bits of the MAC
  */
@@ -31,9 +31,7 @@ public record VirtualMac(long bits) {
             return Optional.empty();
         }
         long bits = Long.parseLong(text.replace(":", ""), 16);
-        return bits == 0 || (bits & MULTICAST_BIT) != 0
-                ? Optional.empty()
-                : Optional.of(new VirtualMac(bits));
+        return bits == 0 || (bits & MULTICAST_BIT) != 0 ? Optional.empty() : Optional.of(new VirtualMac(bits));
     }
 
     /** Returns whether an interface index is that of a virtual MAC's link. */

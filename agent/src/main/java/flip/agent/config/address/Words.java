@@ -42,20 +42,19 @@ final class Words {
         }
     }
 
-    /**
-     * Reads a decimal number. Leading zeros are refused, because {@code ip} takes them for octal.
-     */
+    /** Reads a decimal number. Leading zeros are refused, because {@code ip} takes them for octal. */
     static Optional<Integer> number(String word, long min, long max) {
         Long number = Longs.tryParse(word);
-        return number != null && number >= min && number <= max && number.toString().equals(word)
+        return number != null
+                        && number >= min
+                        && number <= max
+                        && number.toString().equals(word)
                 ? Optional.of(number.intValue())
                 : Optional.empty();
     }
 
     static Optional<InetAddress> ipv4(String word) {
-        return IpAddress.parseVirtual(word)
-                .map(IpAddress::inetAddress)
-                .filter(Inet4Address.class::isInstance);
+        return IpAddress.parseVirtual(word).map(IpAddress::inetAddress).filter(Inet4Address.class::isInstance);
     }
 
     boolean hasNext() {

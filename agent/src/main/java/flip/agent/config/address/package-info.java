@@ -1,6 +1,6 @@
 /**
- * The grammar of an address and its config. The check of {@code flip.json}, the importers and the
- * helper all read it here. Nothing in this package looks at the host.
+ * The grammar of an address and its config. The check of {@code flip.json}, the importers and the helper all read it
+ * here. Nothing in this package looks at the host.
  *
  * <p>May use {@code os}.
  */

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Writes JSON in one canonical way: no blanks, sorted keys, numbers without exponents, and ASCII
- * only, so that the number of characters is the number of bytes.
+ * Writes JSON in one canonical way: no blanks, sorted keys, numbers without exponents, and ASCII only, so that the
+ * number of characters is the number of bytes.
  */
 public final class CanonicalJson {
     private CanonicalJson() {}
@@ -20,8 +20,7 @@ public final class CanonicalJson {
     }
 
     /**
-     * Merges two objects. Members of {@code over} replace those of {@code under}, except that two
-     * objects are merged.
+     * Merges two objects. Members of {@code over} replace those of {@code under}, except that two objects are merged.
      */
     public static Json.ObjectNode merged(Json.ObjectNode under, Json.ObjectNode over) {
         if (over.members().isEmpty()) {
@@ -34,8 +33,7 @@ public final class CanonicalJson {
     }
 
     private static Json.Member merged(Json.Member under, Json.Member over) {
-        return under.value() instanceof Json.ObjectNode lower
-                        && over.value() instanceof Json.ObjectNode upper
+        return under.value() instanceof Json.ObjectNode lower && over.value() instanceof Json.ObjectNode upper
                 ? new Json.Member(over.key(), over.position(), merged(lower, upper))
                 : over;
     }
@@ -43,8 +41,7 @@ public final class CanonicalJson {
     private static void write(StringBuilder text, Json value) {
         if (value instanceof Json.ObjectNode object) {
             String separator = "{";
-            for (Json.Member member :
-                    ImmutableList.sortedCopyOf(comparing(Json.Member::key), object.members())) {
+            for (Json.Member member : ImmutableList.sortedCopyOf(comparing(Json.Member::key), object.members())) {
                 text.append(separator);
                 writeText(text, member.key());
                 text.append(':');

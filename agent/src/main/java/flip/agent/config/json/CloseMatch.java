@@ -7,10 +7,7 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * Finds the word that a user probably meant, when a few letters are added, missing, wrong or
- * swapped.
- */
+/** Finds the word that a user probably meant, when a few letters are added, missing, wrong or swapped. */
 public final class CloseMatch {
     private static final int MAX_LENGTH = 64;
 
@@ -25,9 +22,7 @@ public final class CloseMatch {
         int most = written.length() < 3 ? 0 : Math.max(1, written.length() / 3);
         return known.stream()
                 .filter(word -> distance(plain, plain(word)) <= most)
-                .min(
-                        comparingInt((String word) -> distance(plain, plain(word)))
-                                .thenComparing(word -> word));
+                .min(comparingInt((String word) -> distance(plain, plain(word))).thenComparing(word -> word));
     }
 
     /** Ignores case, and takes a hyphen for an underscore. */
@@ -46,10 +41,7 @@ public final class CloseMatch {
                 }
                 int replaced = cost[i - 1][j - 1] + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
                 cost[i][j] = Ints.min(cost[i - 1][j] + 1, cost[i][j - 1] + 1, replaced);
-                if (i > 1
-                        && j > 1
-                        && a.charAt(i - 1) == b.charAt(j - 2)
-                        && a.charAt(i - 2) == b.charAt(j - 1)) {
+                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
                     cost[i][j] = Math.min(cost[i][j], cost[i - 2][j - 2] + 1);
                 }
             }

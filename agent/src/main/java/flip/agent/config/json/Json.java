@@ -20,9 +20,7 @@ public sealed interface Json {
         if (this instanceof TextNode text) {
             return Optional.of(text.value());
         }
-        return this instanceof NumberNode || this instanceof BooleanNode
-                ? Optional.of(kind())
-                : Optional.empty();
+        return this instanceof NumberNode || this instanceof BooleanNode ? Optional.of(kind()) : Optional.empty();
     }
 
     /** Object. No key is in it twice. */

@@ -14,15 +14,12 @@ import java.util.regex.Pattern;
 
 /** Parser for strict JSON, which keeps the position of each value. */
 public final class JsonParser {
-    private static final Pattern POSITION =
-            Pattern.compile("JsonReader at line (\\d+) column (\\d+) path ");
+    private static final Pattern POSITION = Pattern.compile("JsonReader at line (\\d+) column (\\d+) path ");
 
     private static final Pattern LONG_EXPONENT = Pattern.compile("[eE][+-]?\\d{3,}");
     private static final Pattern BELOW_SECRET = Pattern.compile("\\$\\.keys?\\b");
 
-    /**
-     * Most levels: deeper than any configuration, but shallow enough for the agent's small stacks.
-     */
+    /** Most levels: deeper than any configuration, but shallow enough for the agent's small stacks. */
     public static final int MAX_LEVELS = 32;
 
     /** Most values: many times a large configuration, but few enough for the agent's small heap. */
@@ -78,9 +75,7 @@ public final class JsonParser {
             return Optional.of(value);
         } catch (LimitExceededException e) {
             problems.error(
-                    source.place(skipped(), path),
-                    String.valueOf(e.getMessage()),
-                    "No configuration needs that much.");
+                    source.place(skipped(), path), String.valueOf(e.getMessage()), "No configuration needs that much.");
             return Optional.empty();
         } catch (IOException e) {
             SyntaxError.report(problems, reached, path, e);
@@ -105,7 +100,7 @@ public final class JsonParser {
                 yield new Json.NullNode(place);
             }
             case END_ARRAY, END_OBJECT, NAME, END_DOCUMENT ->
-                    throw new AssertionError("a strict reader gave no value at " + reader);
+                throw new AssertionError("a strict reader gave no value at " + reader);
         };
     }
 
@@ -118,14 +113,12 @@ public final class JsonParser {
             SourcePosition start = source.place(skipped(), at);
             String key = reader.nextName();
             if (key.length() > MAX_KEY_LENGTH) {
-                throw new LimitExceededException(
-                        "a key may have at most " + MAX_KEY_LENGTH + " characters");
+                throw new LimitExceededException("a key may have at most " + MAX_KEY_LENGTH + " characters");
             }
             // After a stray brace, a secret stands in the place of a name.
             String shown = BELOW_SECRET.matcher(at).lookingAt() ? "***" : key;
             SourcePosition keyPlace =
-                    new SourcePosition(
-                            start.line(), start.column(), SourcePosition.member(at, shown));
+                    new SourcePosition(start.line(), start.column(), SourcePosition.member(at, shown));
             mark();
             Json value = value(keyPlace.path());
             SourcePosition first = seen.putIfAbsent(key, keyPlace);
@@ -158,7 +151,8 @@ public final class JsonParser {
     }
 
     private Json number(SourcePosition place, String spelling) {
-        if (spelling.length() <= MAX_NUMBER_LENGTH && !LONG_EXPONENT.matcher(spelling).find()) {
+        if (spelling.length() <= MAX_NUMBER_LENGTH
+                && !LONG_EXPONENT.matcher(spelling).find()) {
             BigDecimal value = new BigDecimal(spelling);
             BigDecimal plain = value.signum() == 0 ? BigDecimal.ZERO : value.stripTrailingZeros();
             return new Json.NumberNode(place, plain.toPlainString());
@@ -173,9 +167,7 @@ public final class JsonParser {
         if (!position.lookingAt()) {
             throw new AssertionError("no position in " + reader);
         }
-        reached =
-                source.offset(
-                        Integer.parseInt(position.group(1)), Integer.parseInt(position.group(2)));
+        reached = source.offset(Integer.parseInt(position.group(1)), Integer.parseInt(position.group(2)));
     }
 
     /** Position of the next token. */

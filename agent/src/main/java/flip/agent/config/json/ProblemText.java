@@ -17,9 +17,7 @@ public final class ProblemText {
     /** Quotes the beginning of a text. Keys are hidden first: a part of one is not recognised. */
     public static String quoted(String whole) {
         String text = SecretMask.without(whole);
-        return "\""
-                + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text)
-                + "\"";
+        return "\"" + (text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text) + "\"";
     }
 
     /** Replaces characters that end a line, or that control a terminal, as JSON does. */

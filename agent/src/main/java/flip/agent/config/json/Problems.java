@@ -82,10 +82,8 @@ public final class Problems {
         return ImmutableList.sortedCopyOf(comparing(Problem::position), new LinkedHashSet<>(found));
     }
 
-    private void add(
-            Problem.Severity severity, SourcePosition position, String what, String remedy) {
-        if (found.size() < MAX_PROBLEMS
-                || found.stream().noneMatch(other -> other.severity() == severity)) {
+    private void add(Problem.Severity severity, SourcePosition position, String what, String remedy) {
+        if (found.size() < MAX_PROBLEMS || found.stream().noneMatch(other -> other.severity() == severity)) {
             found.add(source.problem(severity, position, what, remedy));
         }
     }

@@ -5,27 +5,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the characters of a text that must not be shown: the values of keys, even misspelled, and
- * even in invalid JSON. Errors with parts of the file go into logs, and into questions to other
- * people.
+ * Finds the characters of a text that must not be shown: the values of keys, even misspelled, and even in invalid JSON.
+ * Errors with parts of the file go into logs, and into questions to other people.
  */
 final class SecretMask {
-    private static final Pattern SECRET =
-            Pattern.compile(
-                    "(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}"
-                            // The colon may be doubled, missing, or mistyped.
-                            + "(?:[\"']?\\s{0,100}[:=;][:=;>,\\s]{0,100}|[\"'][ \\t.]{0,100}(?=[\"'\\[]))");
+    private static final Pattern SECRET = Pattern.compile("(?i)(?:key|kye|kee|secret|passw)(?!_file)[\\w-]{0,20}"
+            // The colon may be doubled, missing, or mistyped.
+            + "(?:[\"']?\\s{0,100}[:=;][:=;>,\\s]{0,100}|[\"'][ \\t.]{0,100}(?=[\"'\\[]))");
 
     /**
-     * A key as {@code flip keygen} prints it. A typing error may put one anywhere, drop a few
-     * characters, or join it to another word.
+     * A key as {@code flip keygen} prints it. A typing error may put one anywhere, drop a few characters, or join it to
+     * another word.
      */
-    private static final Pattern GENERATED =
-            Pattern.compile("(?<![\\w-])(?=[a-z\\d_-]*+[A-Z])[\\w-]{40,}");
+    private static final Pattern GENERATED = Pattern.compile("(?<![\\w-])(?=[a-z\\d_-]*+[A-Z])[\\w-]{40,}");
 
     /** Start of a list. A brace starts one, too, if no colon follows its first text. */
-    private static final Pattern LIST =
-            Pattern.compile("\\[|\\{\\s{0,100}\"[^\"]{0,200}\"(?!\\s{0,100}:)");
+    private static final Pattern LIST = Pattern.compile("\\[|\\{\\s{0,100}\"[^\"]{0,200}\"(?!\\s{0,100}:)");
 
     /** A value whose opening quote is missing. */
     private static final Pattern BARE = Pattern.compile("[^\"'{,}\\r\\n]{1,200}");

@@ -9,16 +9,13 @@ import java.util.regex.Pattern;
  * @param column from 1
  * @param path of the value, such as {@code $.servers.flip1.port}
  */
-public record SourcePosition(int line, int column, String path)
-        implements Comparable<SourcePosition> {
+public record SourcePosition(int line, int column, String path) implements Comparable<SourcePosition> {
     /** The whole file. */
     public static final SourcePosition WHOLE = new SourcePosition(0, 0, "$");
 
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z_$][\\w$]*");
 
-    /**
-     * End of a path that was cut. Each value has a path, and people read it, so it must be short.
-     */
+    /** End of a path that was cut. Each value has a path, and people read it, so it must be short. */
     private static final String MORE = "...";
 
     private static final int MAX_PATH_LENGTH = 240;
@@ -30,10 +27,7 @@ public record SourcePosition(int line, int column, String path)
             return path;
         }
         String masked = SecretMask.without(key);
-        String shown =
-                masked.length() > MAX_KEY_LENGTH
-                        ? masked.substring(0, MAX_KEY_LENGTH) + MORE
-                        : masked;
+        String shown = masked.length() > MAX_KEY_LENGTH ? masked.substring(0, MAX_KEY_LENGTH) + MORE : masked;
         return bounded(
                 PLAIN.matcher(shown).matches()
                         ? path + "." + shown

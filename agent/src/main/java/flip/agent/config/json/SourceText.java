@@ -45,8 +45,7 @@ final class SourceText {
         return new SourcePosition(line + 1, offset - lineStarts[line] + 1, path);
     }
 
-    Problem problem(
-            Problem.Severity severity, SourcePosition position, String what, String remedy) {
+    Problem problem(Problem.Severity severity, SourcePosition position, String what, String remedy) {
         if (position.line() == 0) {
             return new Problem(severity, name, position, "", -1, what, remedy);
         }
@@ -54,10 +53,7 @@ final class SourceText {
         int at = start + position.column() - 1;
         int end = position.line() < lineStarts.length ? lineStarts[position.line()] : text.length();
         // If the file is one long line, only the part around the position is shown.
-        int from =
-                end - start <= MAX_EXCERPT_LENGTH
-                        ? start
-                        : Math.max(start, at - MAX_EXCERPT_LENGTH / 2);
+        int from = end - start <= MAX_EXCERPT_LENGTH ? start : Math.max(start, at - MAX_EXCERPT_LENGTH / 2);
         int to = Math.min(end, from + MAX_EXCERPT_LENGTH);
         return new Problem(
                 severity,

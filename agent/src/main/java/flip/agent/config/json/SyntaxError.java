@@ -26,10 +26,7 @@ final class SyntaxError {
         int token = separated ? skipBlanks(text, at + 1) : at;
         if (token >= text.length()) {
             if (text.isBlank()) {
-                problems.error(
-                        SourcePosition.WHOLE,
-                        "the file is empty",
-                        "Write one JSON object: { ... }.");
+                problems.error(SourcePosition.WHOLE, "the file is empty", "Write one JSON object: { ... }.");
             } else {
                 problems.error(
                         source.place(text.stripTrailing().length(), path),
@@ -67,10 +64,8 @@ final class SyntaxError {
         if (sentence.startsWith("Use JsonReader")) {
             return "this is not JSON";
         } else if (sentence.startsWith("Unescaped control characters")) {
-            return "this text has a line break or a control character in it, or lacks its closing"
-                    + " quote";
-        } else if (sentence.startsWith("Unterminated object")
-                || sentence.startsWith("Unterminated array")) {
+            return "this text has a line break or a control character in it, or lacks its closing" + " quote";
+        } else if (sentence.startsWith("Unterminated object") || sentence.startsWith("Unterminated array")) {
             return "a comma is missing before this";
         } else if (sentence.startsWith("Expected ':'")) {
             return "a colon is missing before this";
@@ -99,8 +94,7 @@ final class SyntaxError {
         } else if (first == '/' || first == '#') {
             return "Remove it.";
         } else if (Character.isLetter(first) || first == '_') {
-            return "Texts and keys need double quotes. Without them there are only numbers,"
-                    + " true, false and null.";
+            return "Texts and keys need double quotes. Without them there are only numbers," + " true, false and null.";
         } else if (Character.isDigit(first) || first == '-' || first == '.') {
             return "A number has no leading zero, no leading point and no plus sign.";
         } else if (first == ',' && !separated) {

@@ -28,17 +28,15 @@ import java.util.Optional;
 /**
  * The main loop of {@code ip_driver}, which speaks the protocol of docs/reference/driver.md.
  *
- * <p>One thread carries out requests and ends leases, so a release never races with an {@code
- * alive}. However the loop ends, everything is released. The last will is sent only while nothing
- * is held, and nothing is acquired after it (R17).
+ * <p>One thread carries out requests and ends leases, so a release never races with an {@code alive}. However the loop
+ * ends, everything is released. The last will is sent only while nothing is held, and nothing is acquired after it
+ * (R17).
  */
 public final class AddressDriver {
     /** A longer lease must be a mistake. */
     private static final Duration MAX_LEASE = Duration.ofDays(1);
 
-    /**
-     * A living agent answers {@code released} within this time. Otherwise its last will is sent.
-     */
+    /** A living agent answers {@code released} within this time. Otherwise its last will is sent. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofMillis(40);
 
     private static final Duration AUDIT_PERIOD = Duration.ofMinutes(1);
@@ -57,17 +55,14 @@ public final class AddressDriver {
     private final Holdings holdings;
     private final LastWill will;
 
-    /**
-     * Systems whose lease has ended and whose release has failed, with the time of the next try.
-     */
+    /** Systems whose lease has ended and whose release has failed, with the time of the next try. */
     private final Map<String, Moment> unreleased = new HashMap<>();
 
     private Moment willDue = Moment.FOREVER;
     private Moment auditDue;
 
     /** Makes a driver for a caller that has acquired the lock. */
-    public AddressDriver(Kernel kernel, Log log, LineChannel agent, DriverLock lock)
-            throws IOException {
+    public AddressDriver(Kernel kernel, Log log, LineChannel agent, DriverLock lock) throws IOException {
         this.kernel = kernel;
         this.log = log;
         this.agent = agent;
@@ -87,15 +82,11 @@ public final class AddressDriver {
             Optional<String> noLeases = holdings.prepare();
             noLeases.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
             rehearse();
-            agent.send(
-                    "hello 1 will",
-                    noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
+            agent.send("hello 1 will", noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
             try {
                 serve(changes);
             } catch (IOException | RuntimeException | Error e) {
-                log.warn(
-                        "the driver has failed, and releases everything: "
-                                + Throwables.getStackTraceAsString(e));
+                log.warn("the driver has failed, and releases everything: " + Throwables.getStackTraceAsString(e));
             }
             if (!releaseAll()) {
                 return 1;
@@ -113,8 +104,7 @@ public final class AddressDriver {
     private void serve(NetlinkSocket changes) throws IOException {
         while (true) {
             boolean notified = !agent.await(nextDue(), List.of(changes.fd())).isEmpty();
-            Moment heard =
-                    kernel.now(); // Before the reading: a pause of this process is no silence of
+            Moment heard = kernel.now(); // Before the reading: a pause of this process is no silence of
             // the agent.
             List<String> lines = agent.receive();
             for (List<Command> batch : Command.batches(lines)) {
@@ -140,9 +130,8 @@ public final class AddressDriver {
     }
 
     private Moment nextDue() {
-        Moment due =
-                Moment.earlier(
-                        willDue, Moment.earlier(auditDue, holdings.announcements().nextDue()));
+        Moment due = Moment.earlier(
+                willDue, Moment.earlier(auditDue, holdings.announcements().nextDue()));
         for (String system : holdings.held().systems()) {
             due = Moment.earlier(due, releaseDue(system));
         }
@@ -160,29 +149,23 @@ public final class AddressDriver {
             case ALIVE, DOWN -> change(verb, batch);
             case RENEW -> renew(batch);
             case CLOCK ->
-                    batch.forEach(
-                            it ->
-                                    reply(
-                                            it,
-                                            new Reply(
-                                                    Reply.Status.OK,
-                                                    BigDecimal.valueOf(
-                                                                    kernel.now().nanos() / 1000, 3)
-                                                            .toPlainString())));
+                batch.forEach(it -> reply(
+                        it,
+                        new Reply(
+                                Reply.Status.OK,
+                                BigDecimal.valueOf(kernel.now().nanos() / 1000, 3)
+                                        .toPlainString())));
             case WILL -> batch.forEach(it -> reply(it, will.replace(it.arguments())));
             case NOWILL -> batch.forEach(it -> reply(it, will.revoke()));
             case UNKNOWN -> batch.forEach(this::refuse);
         }
         agent.flush();
         holdings.finish();
-        if (verb
-                == Command.Verb
-                        .DOWN) { // The agent's core lives. On a busy host, its nowill may take
+        if (verb == Command.Verb.DOWN) { // The agent's core lives. On a busy host, its nowill may take
             // longer than the timeout.
             willDue = Moment.FOREVER;
         } else if (verb != Command.Verb.CLOCK
-                && willDue.isBefore(
-                        Moment.FOREVER)) { // An agent whose core hangs still asks for the clock.
+                && willDue.isBefore(Moment.FOREVER)) { // An agent whose core hangs still asks for the clock.
             willDue = kernel.now().plus(SILENCE_TIMEOUT);
         }
     }
@@ -224,9 +207,7 @@ public final class AddressDriver {
 
     private List<Reply> apply(Command.Verb verb, List<Request> requests) {
         try {
-            return verb == Command.Verb.ALIVE
-                    ? holdings.acquire(requests)
-                    : holdings.release(requests);
+            return verb == Command.Verb.ALIVE ? holdings.acquire(requests) : holdings.release(requests);
         } catch (RuntimeException e) {
             return Collections.nCopies(requests.size(), Reply.failed(e));
         }
@@ -262,8 +243,8 @@ public final class AddressDriver {
     }
 
     /**
-     * Releases the systems whose leases have ended. They go together: one after the other, they
-     * would outlast the guard.
+     * Releases the systems whose leases have ended. They go together: one after the other, they would outlast the
+     * guard.
      */
     private void endLeases() {
         Moment now = kernel.now();
@@ -331,8 +312,6 @@ public final class AddressDriver {
     }
 
     private static String name(VirtualAddress address) {
-        return PercentEncoding.encode(address.system())
-                + " "
-                + PercentEncoding.encode(address.datum());
+        return PercentEncoding.encode(address.system()) + " " + PercentEncoding.encode(address.datum());
     }
 }

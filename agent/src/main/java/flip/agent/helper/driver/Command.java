@@ -38,23 +38,22 @@ record Command(Verb verb, String id, String arguments) {
         if (!ID.matcher(words[0]).matches()) {
             return new Command(Verb.UNKNOWN, "", line);
         }
-        Verb verb =
-                switch (words.length < 2 ? "" : words[1]) {
-                    case "alive" -> Verb.ALIVE;
-                    case "down" -> Verb.DOWN;
-                    case "clock" -> Verb.CLOCK;
-                    case "will" -> Verb.WILL;
-                    case "nowill" -> Verb.NOWILL;
-                    default -> Verb.UNKNOWN;
-                };
+        Verb verb = switch (words.length < 2 ? "" : words[1]) {
+            case "alive" -> Verb.ALIVE;
+            case "down" -> Verb.DOWN;
+            case "clock" -> Verb.CLOCK;
+            case "will" -> Verb.WILL;
+            case "nowill" -> Verb.NOWILL;
+            default -> Verb.UNKNOWN;
+        };
         return new Command(verb, words[0], words.length < 3 ? "" : words[2]);
     }
 
     /**
      * Groups successive commands of one verb, so that each group is one step in the kernel.
      *
-     * <p>The agent renews each system just before its first {@code alive}. Such a renewal goes
-     * ahead of the {@code alive}s of other systems, so that those stay one group.
+     * <p>The agent renews each system just before its first {@code alive}. Such a renewal goes ahead of the
+     * {@code alive}s of other systems, so that those stay one group.
      */
     static List<List<Command>> batches(List<String> lines) {
         List<List<Command>> batches = new ArrayList<>();
@@ -63,9 +62,7 @@ record Command(Verb verb, String id, String arguments) {
         Set<String> acquiring = new HashSet<>();
         for (String line : lines) {
             Command command = parse(line);
-            if (command.verb == Verb.RENEW
-                    && !acquiring.isEmpty()
-                    && !acquiring.contains(command.system())) {
+            if (command.verb == Verb.RENEW && !acquiring.isEmpty() && !acquiring.contains(command.system())) {
                 ahead.add(command);
                 continue;
             }

@@ -26,12 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Ends the connections of addresses that leave this host. Failures are logged, and never stop a
- * release.
+ * Ends the connections of addresses that leave this host. Failures are logged, and never stop a release.
  *
- * <p>A table of the kernel may be long, a disk may hang, and any user can make a reset hang. So
- * each step runs on a worker thread, and the caller waits 100 ms at most. A step that takes longer
- * goes on, but spares each address that has come back.
+ * <p>A table of the kernel may be long, a disk may hang, and any user can make a reset hang. So each step runs on a
+ * worker thread, and the caller waits 100 ms at most. A step that takes longer goes on, but spares each address that
+ * has come back.
  */
 public final class ConnectionKiller implements AutoCloseable {
     /** A busy host needs some of this time to run a step at all. */
@@ -49,10 +48,8 @@ public final class ConnectionKiller implements AutoCloseable {
     /** Each step that hangs keeps a worker. */
     private static final int MAX_WORKERS = 32;
 
-    private static final String NOT_RESET =
-            "connections were not reset, so their clients must time out";
-    private static final String NOT_ENDED =
-            "connections of a released address were not ended: they may go on sending";
+    private static final String NOT_RESET = "connections were not reset, so their clients must time out";
+    private static final String NOT_ENDED = "connections of a released address were not ended: they may go on sending";
     private static final String NAT_NOT_ENDED =
             "connections through NAT were not ended: this host may still serve them";
 
@@ -62,14 +59,8 @@ public final class ConnectionKiller implements AutoCloseable {
     private final Conntrack conntrack;
     private final ArrivalCleaner arrivals;
     private final Set<InetAddress> released = ConcurrentHashMap.newKeySet();
-    private final ExecutorService workers =
-            new ThreadPoolExecutor(
-                    1,
-                    MAX_WORKERS,
-                    10,
-                    TimeUnit.SECONDS,
-                    new SynchronousQueue<>(),
-                    Threads.factory("flip-connections"));
+    private final ExecutorService workers = new ThreadPoolExecutor(
+            1, MAX_WORKERS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), Threads.factory("flip-connections"));
 
     public ConnectionKiller(Kernel kernel, Log log) {
         this(kernel, log, STEP_TIMEOUT);
@@ -83,24 +74,18 @@ public final class ConnectionKiller implements AutoCloseable {
         this.arrivals = new ArrivalCleaner(kernel, log);
     }
 
-    /**
-     * Starts a worker, and loads modules and programs, so that the first release waits for none of
-     * them.
-     */
+    /** Starts a worker, and loads modules and programs, so that the first release waits for none of them. */
     public void prepare() {
-        run(
-                "connections cannot be reset on this host",
-                () -> {
-                    // No connection has the address 0.0.0.0.
-                    destroy(List.of(InetAddress.getByAddress(new byte[4])), Moment.NEVER);
-                    SocketDestroyer.rehearse(kernel);
-                    return true;
-                });
+        run("connections cannot be reset on this host", () -> {
+            // No connection has the address 0.0.0.0.
+            destroy(List.of(InetAddress.getByAddress(new byte[4])), Moment.NEVER);
+            SocketDestroyer.rehearse(kernel);
+            return true;
+        });
     }
 
     /**
-     * Resets the TCP connections of addresses that are about to be removed. Later, no reset would
-     * reach an IPv4 client.
+     * Resets the TCP connections of addresses that are about to be removed. Later, no reset would reach an IPv4 client.
      *
      * @return whether connections may be left for {@link #endRemaining}
      */
@@ -112,15 +97,12 @@ public final class ConnectionKiller implements AutoCloseable {
         Moment deadline = kernel.now().plus(RESET_BUDGET);
         Optional<Boolean> found = run(NOT_RESET, () -> destroy(leaving, deadline));
         if (found.isEmpty()) {
-            log.warn(
-                    "connections were not reset in time: their clients must time out. A process may hang on a socket");
+            log.warn("connections were not reset in time: their clients must time out. A process may hang on a socket");
         }
         return found.orElse(true);
     }
 
-    /**
-     * Ends all TCP connections of addresses that were removed. Those of IPv6 would go on sending.
-     */
+    /** Ends all TCP connections of addresses that were removed. Those of IPv6 would go on sending. */
     public void endRemaining(Set<InetAddress> addresses) {
         if (!addresses.isEmpty()) {
             List<InetAddress> removed = markReleased(addresses);
@@ -129,35 +111,28 @@ public final class ConnectionKiller implements AutoCloseable {
     }
 
     /**
-     * Ends the connections that NAT leads from removed addresses to a container, or to another
-     * port. They have no socket on the address. Before the removal, their next packet would begin
-     * them again.
+     * Ends the connections that NAT leads from removed addresses to a container, or to another port. They have no
+     * socket on the address. Before the removal, their next packet would begin them again.
      */
     public void endTranslated(Set<InetAddress> addresses) {
         Set<InetAddress> removed = new HashSet<>(markReleased(addresses));
-        Conntrack.Filter filter =
-                flow -> {
-                    InetAddress address = flow.destination().getAddress();
-                    return removed.contains(address) && released.contains(address);
-                };
+        Conntrack.Filter filter = flow -> {
+            InetAddress address = flow.destination().getAddress();
+            return removed.contains(address) && released.contains(address);
+        };
         try {
             if (!removed.isEmpty() && conntrack.isInUse()) {
-                run(
-                        NAT_NOT_ENDED,
-                        () -> {
-                            conntrack.deleteTranslated(filter);
-                            return true;
-                        });
+                run(NAT_NOT_ENDED, () -> {
+                    conntrack.deleteTranslated(filter);
+                    return true;
+                });
             }
         } catch (IOException e) {
             warn(NAT_NOT_ENDED, e);
         }
     }
 
-    /**
-     * Notes that addresses were added, and hands them to the {@link ArrivalCleaner}. Does not
-     * block.
-     */
+    /** Notes that addresses were added, and hands them to the {@link ArrivalCleaner}. Does not block. */
     public void clearOnArrival(Set<InetAddress> addresses) {
         released.removeAll(addresses);
         arrivals.clear(addresses);
@@ -184,41 +159,34 @@ public final class ConnectionKiller implements AutoCloseable {
     }
 
     /**
-     * Resets connections while they are listed, up to a deadline. Returns whether there were any:
-     * the kernel may then have skipped others in its list.
+     * Resets connections while they are listed, up to a deadline. Returns whether there were any: the kernel may then
+     * have skipped others in its list.
      */
     private boolean destroy(List<InetAddress> addresses, Moment deadline) throws IOException {
         try (SockDiag sockets = new SockDiag(kernel);
                 SocketDestroyer destroyer = new SocketDestroyer(kernel)) {
-            sockets.connections(
-                    addresses,
-                    connection -> {
-                        if (released.contains(connection.local().getAddress())) {
-                            destroyer.destroy(connection);
-                        }
-                        return destroyer.count() < MIN_RESETS || kernel.now().isBefore(deadline);
-                    });
+            sockets.connections(addresses, connection -> {
+                if (released.contains(connection.local().getAddress())) {
+                    destroyer.destroy(connection);
+                }
+                return destroyer.count() < MIN_RESETS || kernel.now().isBefore(deadline);
+            });
             return destroyer.count() > 0;
         }
     }
 
-    /**
-     * Runs a step on a worker. Returns nothing if it still runs. A failure is logged, and counts as
-     * true.
-     */
+    /** Runs a step on a worker. Returns nothing if it still runs. A failure is logged, and counts as true. */
     private Optional<Boolean> run(String consequence, Callable<Boolean> step) {
-        Callable<Boolean> logged =
-                () -> {
-                    try {
-                        return step.call();
-                    } catch (IOException e) {
-                        warn(consequence, e);
-                        return true;
-                    }
-                };
+        Callable<Boolean> logged = () -> {
+            try {
+                return step.call();
+            } catch (IOException e) {
+                warn(consequence, e);
+                return true;
+            }
+        };
         try {
-            return Optional.of(
-                    workers.submit(logged).get(stepTimeout.toNanos(), TimeUnit.NANOSECONDS));
+            return Optional.of(workers.submit(logged).get(stepTimeout.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException e) {
             return Optional.empty();
         } catch (InterruptedException e) {

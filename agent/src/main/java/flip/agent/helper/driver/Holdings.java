@@ -34,12 +34,10 @@ import java.util.Set;
 /**
  * The addresses that a driver holds, with their leases. Acquires and releases many in one step.
  *
- * <p>An address counts as held from before the kernel is asked to add it, because the answer may be
- * lost. Only a list of the kernel without the address ends that. Its kernel lease covers all of
- * this time (I3).
+ * <p>An address counts as held from before the kernel is asked to add it, because the answer may be lost. Only a list
+ * of the kernel without the address ends that. Its kernel lease covers all of this time (I3).
  *
- * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has
- * died. Not thread-safe.
+ * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has died. Not thread-safe.
  */
 public final class Holdings implements AutoCloseable {
     private final Kernel kernel;
@@ -76,10 +74,7 @@ public final class Holdings implements AutoCloseable {
         announcements = AnnouncementScheduler.forTakeover(kernel, log, it -> isLeased(it.system()));
     }
 
-    /**
-     * Removes what a former driver has left under a kernel lease. Returns whether all of it is
-     * gone.
-     */
+    /** Removes what a former driver has left under a kernel lease. Returns whether all of it is gone. */
     public boolean removeLeftovers() throws IOException {
         Set<AddressKey> leftovers = filter.leftovers();
         if (leftovers.isEmpty()) {
@@ -105,8 +100,8 @@ public final class Holdings implements AutoCloseable {
     }
 
     /**
-     * Runs the code of a takeover and a release for an address on no interface. So the first real
-     * ones are fast, and need no disk.
+     * Runs the code of a takeover and a release for an address on no interface. So the first real ones are fast, and
+     * need no disk.
      */
     public void rehearse() {
         Request request = new Request("", "0.0.0.1", "{\"interface\":\"lo\"}");
@@ -150,9 +145,7 @@ public final class Holdings implements AutoCloseable {
         return refusals;
     }
 
-    /**
-     * Notes a refused renewal. Otherwise a system that never had a lease would be held without end.
-     */
+    /** Notes a refused renewal. Otherwise a system that never had a lease would be held without end. */
     void requireLease(String system) {
         leaseEnds.putIfAbsent(system, Moment.NEVER);
     }
@@ -195,27 +188,21 @@ public final class Holdings implements AutoCloseable {
         arrived.addAll(addressesOf(batch.keySet()));
         fresh.removeAll(batch.keySet());
         forgetAbsent(fresh);
-        admitted.forEach(
-                (at, address) -> replies[at] = failures.getOrDefault(address.key(), Reply.OK));
+        admitted.forEach((at, address) -> replies[at] = failures.getOrDefault(address.key(), Reply.OK));
         return List.of(replies);
     }
 
-    /**
-     * Finds the place of a datum, and releases a former one. Throws the reason against acquiring
-     * it.
-     */
+    /** Finds the place of a datum, and releases a former one. Throws the reason against acquiring it. */
     private VirtualAddress admit(AddressSpec spec) throws IOException {
         VirtualAddress address = VirtualAddress.resolve(rtnetlink, spec);
         String system = spec.system();
         if (needsKernelLease(address) && !leaseEnds.containsKey(system)) {
-            throw new IllegalArgumentException(
-                    "kernel_lease of " + system + ": renew its lease first");
+            throw new IllegalArgumentException("kernel_lease of " + system + ": renew its lease first");
         }
         if (needsKernelLease(address) && address.index() == Link.LOOPBACK_IFINDEX) {
-            throw new IllegalArgumentException(
-                    "kernel_lease of "
-                            + system
-                            + ": no packet of another host passes the interface lo: choose another");
+            throw new IllegalArgumentException("kernel_lease of "
+                    + system
+                    + ": no packet of another host passes the interface lo: choose another");
         }
         Optional<VirtualAddress> former = held.get(system, spec.datum());
         if (former.isPresent() && former.get().key().equals(address.key())) {
@@ -223,13 +210,12 @@ public final class Holdings implements AutoCloseable {
         }
         Optional<VirtualAddress> other = held.get(address.key());
         if (other.isPresent()) {
-            throw new IllegalArgumentException(
-                    "%s on %s is held as %s %s"
-                            .formatted(
-                                    InetAddresses.toAddrString(spec.address()),
-                                    spec.options().interfaceName(),
-                                    other.get().system(),
-                                    other.get().datum()));
+            throw new IllegalArgumentException("%s on %s is held as %s %s"
+                    .formatted(
+                            InetAddresses.toAddrString(spec.address()),
+                            spec.options().interfaceName(),
+                            other.get().system(),
+                            other.get().datum()));
         }
         if (former.isPresent()) {
             String failure = remove(List.of(former.get())).get(former.get().key());
@@ -253,17 +239,14 @@ public final class Holdings implements AutoCloseable {
                 systems.put(address.key(), address.system());
             }
         }
-        Map<String, PacketFilter.Refusal> refusals =
-                systems.isEmpty() ? Map.of() : filter.renew(leaseEnds, systems);
+        Map<String, PacketFilter.Refusal> refusals = systems.isEmpty() ? Map.of() : filter.renew(leaseEnds, systems);
         Map<AddressKey, Reply> failures = new HashMap<>();
         for (Map.Entry<AddressKey, String> each : systems.entrySet()) {
             PacketFilter.Refusal refusal = refusals.get(each.getValue());
             if (refusal != null) {
                 failures.put(
                         each.getKey(),
-                        refusal.expired()
-                                ? Reply.unleased(refusal.reason())
-                                : Reply.failed(refusal.reason()));
+                        refusal.expired() ? Reply.unleased(refusal.reason()) : Reply.failed(refusal.reason()));
             }
         }
         return failures;
@@ -277,9 +260,7 @@ public final class Holdings implements AutoCloseable {
         }
         try {
             filter.clearCopies(batch.keySet());
-            addresses
-                    .add(batch.values())
-                    .forEach((key, reason) -> failures.put(key, Reply.failed(reason)));
+            addresses.add(batch.values()).forEach((key, reason) -> failures.put(key, Reply.failed(reason)));
         } catch (IOException e) {
             batch.keySet().forEach(key -> failures.put(key, Reply.failed(e)));
         }
@@ -302,8 +283,8 @@ public final class Holdings implements AutoCloseable {
     // Releasing.
 
     /**
-     * Releases addresses, also ones that this driver never held, and returns a reply for each.
-     * {@link #finish} must follow.
+     * Releases addresses, also ones that this driver never held, and returns a reply for each. {@link #finish} must
+     * follow.
      */
     public List<Reply> release(List<Request> requests) {
         Reply[] replies = new Reply[requests.size()];
@@ -339,8 +320,7 @@ public final class Holdings implements AutoCloseable {
     }
 
     /** Looks for an address among those that are on this host, but not held. */
-    private Optional<VirtualAddress> findStray(AddressSpec spec, Set<AddressKey> strays)
-            throws IOException {
+    private Optional<VirtualAddress> findStray(AddressSpec spec, Set<AddressKey> strays) throws IOException {
         try {
             VirtualAddress address = VirtualAddress.resolve(rtnetlink, spec);
             return held.get(address.key()).isEmpty() && addresses.isOnHost(address, strays)
@@ -364,8 +344,7 @@ public final class Holdings implements AutoCloseable {
     }
 
     /**
-     * Drops packets, resets connections, and removes the addresses. Returns the failures. {@link
-     * #finish} must follow.
+     * Drops packets, resets connections, and removes the addresses. Returns the failures. {@link #finish} must follow.
      */
     Map<AddressKey, String> remove(Collection<VirtualAddress> leaving) {
         if (leaving.isEmpty()) {
@@ -440,8 +419,8 @@ public final class Holdings implements AutoCloseable {
     // Changes by others.
 
     /**
-     * Returns whether notifications of the kernel are a reason to {@link #audit}, which may wait
-     * for a lock of the kernel.
+     * Returns whether notifications of the kernel are a reason to {@link #audit}, which may wait for a lock of the
+     * kernel.
      */
     boolean needsAudit(NetlinkSocket.Notifications notifications) {
         Set<Integer> changedInterfaces = new HashSet<>();
@@ -455,9 +434,7 @@ public final class Holdings implements AutoCloseable {
                 }
                 AddressKey key = address.get().key();
                 if (held.get(key).isPresent()) {
-                    if (message.type() == Rtnetlink.RTM_DELADDR
-                            || address.get().isDuplicate()
-                            || lost.contains(key)) {
+                    if (message.type() == Rtnetlink.RTM_DELADDR || address.get().isDuplicate() || lost.contains(key)) {
                         return true;
                     }
                 } else if (!address.get().isDeprecated()) {
@@ -470,18 +447,13 @@ public final class Holdings implements AutoCloseable {
         return notifications.overrun()
                 || (!changedInterfaces.isEmpty()
                         && held.all().stream()
-                                .anyMatch(
-                                        it ->
-                                                (changedInterfaces.contains(it.index())
-                                                                || changedInterfaces.contains(
-                                                                        it.key().index()))
-                                                        && dependsOnHostNetwork(it)));
+                                .anyMatch(it -> (changedInterfaces.contains(it.index())
+                                                || changedInterfaces.contains(
+                                                        it.key().index()))
+                                        && dependsOnHostNetwork(it)));
     }
 
-    /**
-     * Compares the held addresses with the kernel's list. Returns those that are newly gone, or
-     * duplicates.
-     */
+    /** Compares the held addresses with the kernel's list. Returns those that are newly gone, or duplicates. */
     List<VirtualAddress> audit() throws IOException {
         Set<AddressKey> working = new HashSet<>();
         for (InterfaceAddress each : rtnetlink.addresses()) {
@@ -513,10 +485,9 @@ public final class Holdings implements AutoCloseable {
     }
 
     /**
-     * After a restart of the host's network, routes are gone, and an address may have taken the
-     * subnet from the host's own. The link of a virtual MAC may be down, or udev may have
-     * overwritten its {@code rp_filter}. When a link comes up, the kernel restores the route to an
-     * IPv6 subnet only for an address without a lifetime.
+     * After a restart of the host's network, routes are gone, and an address may have taken the subnet from the host's
+     * own. The link of a virtual MAC may be down, or udev may have overwritten its {@code rp_filter}. When a link comes
+     * up, the kernel restores the route to an IPv6 subnet only for an address without a lifetime.
      */
     private static boolean dependsOnHostNetwork(VirtualAddress address) {
         AddressSpec spec = address.spec();

@@ -28,24 +28,23 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The kernel leases of one driver. The kernel drops packets from and to a guarded address, unless
- * the address is in a certain set. The kernel itself removes it from that set when the lease of its
- * system ends. No process of ours has to be alive for that.
+ * The kernel leases of one driver. The kernel drops packets from and to a guarded address, unless the address is in a
+ * certain set. The kernel itself removes it from that set when the lease of its system ends. No process of ours has to
+ * be alive for that.
  *
- * <p>A renewal that comes too late must never take effect, wherever this process may have paused.
- * But the kernel only knows for how long an element shall live from now on, not until when. So
- * there are two slots, of which one is in force:
+ * <p>A renewal that comes too late must never take effect, wherever this process may have paused. But the kernel only
+ * knows for how long an element shall live from now on, not until when. So there are two slots, of which one is in
+ * force:
  *
  * <ol>
  *   <li>A renewal fills the other slot. The timeouts are shorter than the leases, by an allowance.
- *   <li>It looks at the clock. If step 1 took longer than the allowance, it starts again. Otherwise
- *       the kernel will remove the elements before the leases end.
- *   <li>A second transaction puts the slot into force. If that comes late, the kernel has emptied
- *       the slot already.
+ *   <li>It looks at the clock. If step 1 took longer than the allowance, it starts again. Otherwise the kernel will
+ *       remove the elements before the leases end.
+ *   <li>A second transaction puts the slot into force. If that comes late, the kernel has emptied the slot already.
  * </ol>
  *
- * <p>All systems and interfaces share one pair of {@link LeaseTables}. The pair also exists while
- * it guards nothing, so a takeover does not wait for {@code nft}.
+ * <p>All systems and interfaces share one pair of {@link LeaseTables}. The pair also exists while it guards nothing, so
+ * a takeover does not wait for {@code nft}.
  */
 final class KernelLease {
     /** How long the filling of a slot may take, and so the least that a lease ends early. */
@@ -105,13 +104,14 @@ final class KernelLease {
     }
 
     /**
-     * Makes the tables, in place of former ones. New tables guard nothing. So they get the spare
-     * name, and one transaction fills them and deletes the former ones.
+     * Makes the tables, in place of former ones. New tables guard nothing. So they get the spare name, and one
+     * transaction fills them and deletes the former ones.
      */
     void rebuild(Duration timeout) throws IOException {
         fingerprint = List.of();
         // After a former driver, or a lost answer, only the kernel knows which name is in use.
-        if (!spare.readGuarded(nftables).isEmpty() && tables.readGuarded(nftables).isEmpty()) {
+        if (!spare.readGuarded(nftables).isEmpty()
+                && tables.readGuarded(nftables).isEmpty()) {
             swapTables();
         }
         nft.run(spare.script(), timeout);
@@ -149,8 +149,7 @@ final class KernelLease {
         return refusals;
     }
 
-    private Moment armOrRebuild(Map<String, Moment> leaseEnds, Set<AddressKey> added)
-            throws IOException {
+    private Moment armOrRebuild(Map<String, Moment> leaseEnds, Set<AddressKey> added) throws IOException {
 
         if (isIntact()) {
             try {
@@ -183,7 +182,8 @@ final class KernelLease {
             }
             List<Change> changes = tables.clear(slot);
             for (Map.Entry<Moment, List<InetAddress>> lease : lasting.entrySet()) {
-                changes.addAll(tables.fill(slot, lease.getValue(), lease.getKey().since(deadline)));
+                changes.addAll(
+                        tables.fill(slot, lease.getValue(), lease.getKey().since(deadline)));
             }
             for (Map.Entry<Integer, Moment> link : links.entrySet()) {
                 if (!link.getValue().isBefore(earliestEnd)) {
@@ -201,8 +201,7 @@ final class KernelLease {
     }
 
     /** Two systems may have one address on two interfaces. Then the longer lease counts. */
-    private NavigableMap<Moment, List<InetAddress>> addressesByLeaseEnd(
-            Map<String, Moment> leaseEnds) {
+    private NavigableMap<Moment, List<InetAddress>> addressesByLeaseEnd(Map<String, Moment> leaseEnds) {
         Map<InetAddress, Moment> ends = new HashMap<>();
         for (Map.Entry<AddressKey, String> entry : systems.entrySet()) {
             Moment end = leaseEnds.getOrDefault(entry.getValue(), Moment.NEVER);
@@ -220,17 +219,15 @@ final class KernelLease {
         Map<Integer, Moment> ends = new HashMap<>();
         for (Map.Entry<AddressKey, String> entry : systems.entrySet()) {
             if (VirtualMac.isLinkIndex(entry.getKey().index())) {
-                ends.put(
-                        entry.getKey().index(),
-                        leaseEnds.getOrDefault(entry.getValue(), Moment.NEVER));
+                ends.put(entry.getKey().index(), leaseEnds.getOrDefault(entry.getValue(), Moment.NEVER));
             }
         }
         return ends;
     }
 
     /**
-     * Whether the tables are as this driver left them. After a reload of saved rules, or {@code nft
-     * flush table}, each renewal would succeed, and yet guard nothing.
+     * Whether the tables are as this driver left them. After a reload of saved rules, or {@code nft flush table}, each
+     * renewal would succeed, and yet guard nothing.
      */
     private boolean isIntact() {
         try {
@@ -243,8 +240,8 @@ final class KernelLease {
     }
 
     /**
-     * Frees held addresses from restored tables, whose leases nobody renews. A table with another
-     * tag may be in use by another driver, so it only loses these addresses.
+     * Frees held addresses from restored tables, whose leases nobody renews. A table with another tag may be in use by
+     * another driver, so it only loses these addresses.
      */
     void clearCopies(Collection<AddressKey> held) throws IOException {
         if (!inherited.isEmpty()) {

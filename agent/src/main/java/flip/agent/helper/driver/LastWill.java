@@ -16,26 +16,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Datagrams that are sent when everything is released, and never before. Only the agents know their
- * meaning.
- */
+/** Datagrams that are sent when everything is released, and never before. Only the agents know their meaning. */
 final class LastWill {
-    private static final List<Duration> RESEND_DELAYS =
-            List.of(Duration.ofMillis(20), Duration.ofMillis(80));
+    private static final List<Duration> RESEND_DELAYS = List.of(Duration.ofMillis(20), Duration.ofMillis(80));
     private static final int MAX_DATAGRAM_BYTES = 2048;
     private static final Pattern PORT = Pattern.compile("[1-9][0-9]{0,4}");
-    private static final Pattern HEX =
-            Pattern.compile("\\p{XDigit}{2," + 2 * MAX_DATAGRAM_BYTES + "}");
+    private static final Pattern HEX = Pattern.compile("\\p{XDigit}{2," + 2 * MAX_DATAGRAM_BYTES + "}");
     private final Kernel kernel;
     private final Log log;
 
     /** By address family. They are opened early, because later the host may have none left. */
     private final Map<Integer, Integer> sockets = new HashMap<>();
 
-    /**
-     * Why receivers are left out. The agent renews the will often, so each reason is logged once.
-     */
+    /** Why receivers are left out. The agent renews the will often, so each reason is logged once. */
     private List<String> problems = List.of();
 
     private List<Datagram> datagrams = List.of();
@@ -53,8 +46,8 @@ final class LastWill {
     }
 
     /**
-     * Takes ADDRESS PORT HEX for each receiver, and leaves out those to which nothing can be sent.
-     * After a failure the former will counts.
+     * Takes ADDRESS PORT HEX for each receiver, and leaves out those to which nothing can be sent. After a failure the
+     * former will counts.
      */
     Reply replace(String text) {
         String[] words = text.split(" ", -1);
@@ -119,11 +112,7 @@ final class LastWill {
         }
         if (!HEX.matcher(hex).matches() || hex.length() % 2 != 0) {
             throw new IllegalArgumentException(
-                    "the datagram for "
-                            + host
-                            + " is not 1 to "
-                            + MAX_DATAGRAM_BYTES
-                            + " bytes in hex");
+                    "the datagram for " + host + " is not 1 to " + MAX_DATAGRAM_BYTES + " bytes in hex");
         }
         InetAddress receiver = address.get().inetAddress();
         try {

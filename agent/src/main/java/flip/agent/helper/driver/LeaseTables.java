@@ -27,22 +27,21 @@ import java.util.Set;
 /**
  * The layout of the tables of a {@link KernelLease}, and the changes to them.
  *
- * <p>Linux answers for an address on every interface, and no family of tables sees all of that. So
- * two tables of one name change together: {@code inet} for IP, and {@code arp} for ARP packets that
- * the kernel sends. Neighbour discovery needs no rule, because its answers come from the address.
- * The sets are:
+ * <p>Linux answers for an address on every interface, and no family of tables sees all of that. So two tables of one
+ * name change together: {@code inet} for IP, and {@code arp} for ARP packets that the kernel sends. Neighbour discovery
+ * needs no rule, because its answers come from the address. The sets are:
  *
  * <ul>
  *   <li>{@code guarded4}, {@code guarded6}: the addresses that need a lease
  *   <li>{@code a4}, {@code a6}, {@code b4}, {@code b6}: the leases in each slot, which expire
  *   <li>{@code a}, {@code b}: the protocols for which a slot is in force, all or none
  *   <li>{@code places4}, {@code places6}: interface and address, for the next driver to remove
- *   <li>{@code guarded_link}, {@code a_link}, {@code b_link}: the same for the links of virtual
- *       MACs. Any frame from such a link would draw its MAC back to this host
+ *   <li>{@code guarded_link}, {@code a_link}, {@code b_link}: the same for the links of virtual MACs. Any frame from
+ *       such a link would draw its MAC back to this host
  * </ul>
  *
- * <p>Firewall tools save these tables, and restore them at any time. So they name no interface,
- * which may be missing at boot. And they drop nothing on a host that does not have the address.
+ * <p>Firewall tools save these tables, and restore them at any time. So they name no interface, which may be missing at
+ * boot. And they drop nothing on a host that does not have the address.
  */
 final class LeaseTables {
     enum Slot {
@@ -68,8 +67,7 @@ final class LeaseTables {
     private static final List<byte[]> ETHER_TYPES =
             List.of(new byte[] {8, 0}, new byte[] {8, 6}, new byte[] {(byte) 0x86, (byte) 0xdd});
 
-    private static final String TABLE =
-            """
+    private static final String TABLE = """
             table $table
             delete table $table
             table $table {
@@ -77,15 +75,13 @@ final class LeaseTables {
                 set b { type ether_type; }
             """;
 
-    private static final String SETS =
-            """
+    private static final String SETS = """
                 set guarded$v { type ipv$v_addr; }
                 set a$v { type ipv$v_addr; flags timeout; }
                 set b$v { type ipv$v_addr; flags timeout; }
             """;
 
-    private static final String CHECK =
-            """
+    private static final String CHECK = """
                 chain $chain$v {
                     meta protocol @a $field @a$v return
                     meta protocol @b $field @b$v return
@@ -93,8 +89,7 @@ final class LeaseTables {
                 }
             """;
 
-    private static final String IP_HOOK =
-            """
+    private static final String IP_HOOK = """
                 chain $name {
                     type filter hook $hook;
                     ip $field @guarded4 goto $chain4
@@ -102,23 +97,20 @@ final class LeaseTables {
                 }
             """;
 
-    private static final String ARP_HOOK =
-            """
+    private static final String ARP_HOOK = """
                 chain outgoing {
                     type filter hook output priority -300;
                     arp saddr ip @guarded4 goto says4
                 }
             """;
 
-    private static final String LINK_SETS =
-            """
+    private static final String LINK_SETS = """
             set guarded_link { type devgroup; }
             set a_link { type devgroup; flags timeout; }
             set b_link { type devgroup; flags timeout; }
             """;
 
-    private static final String LINK_HOOK =
-            """
+    private static final String LINK_HOOK = """
             chain $chain_links {
                 type filter hook $hook;
                 $field $deleted drop
@@ -171,8 +163,7 @@ final class LeaseTables {
                 "}\n");
     }
 
-    private static String ipHook(
-            String name, String hook, String chain, String field, String drop) {
+    private static String ipHook(String name, String hook, String chain, String field, String drop) {
         return check(chain, "4", "ip " + field, drop)
                 + check(chain, "6", "ip6 " + field, drop)
                 + IP_HOOK.replace("$name", name)
@@ -220,8 +211,7 @@ final class LeaseTables {
         for (IpVersion version : IpVersion.values()) {
             changes.add(new DeleteElements(inet, version.set(PLACES), places(version, keys)));
             for (Table table : tablesFor(version)) {
-                changes.add(
-                        new DeleteElements(table, version.set(GUARDED), version.keys(addresses)));
+                changes.add(new DeleteElements(table, version.set(GUARDED), version.keys(addresses)));
             }
         }
         return changes;
@@ -244,8 +234,7 @@ final class LeaseTables {
     }
 
     /** Stops guarding the links of these keys in a table of any driver. */
-    static void unguardLinks(Nftables nftables, Table table, Collection<AddressKey> keys)
-            throws IOException {
+    static void unguardLinks(Nftables nftables, Table table, Collection<AddressKey> keys) throws IOException {
         List<byte[]> silenced = groups(links(keys));
         if (!silenced.isEmpty()) {
             List<byte[]> guarded = nftables.elements(table, GUARDED + LINK);
@@ -285,7 +274,8 @@ final class LeaseTables {
                 if (place.length <= Integer.BYTES) {
                     throw new IOException("table " + name() + " has a place without an address");
                 }
-                int index = ByteBuffer.wrap(place).order(ByteOrder.nativeOrder()).getInt();
+                int index =
+                        ByteBuffer.wrap(place).order(ByteOrder.nativeOrder()).getInt();
                 byte[] address = Arrays.copyOfRange(place, Integer.BYTES, place.length);
                 keys.add(new AddressKey(index, InetAddress.getByAddress(address)));
             }
@@ -294,9 +284,7 @@ final class LeaseTables {
     }
 
     List<ByteBuffer> readFingerprint(Nftables nftables) throws IOException {
-        return List.of(
-                ByteBuffer.wrap(nftables.fingerprint(inet)),
-                ByteBuffer.wrap(nftables.fingerprint(arp)));
+        return List.of(ByteBuffer.wrap(nftables.fingerprint(inet)), ByteBuffer.wrap(nftables.fingerprint(arp)));
     }
 
     static Set<InetAddress> addresses(Collection<AddressKey> keys) {
@@ -366,12 +354,11 @@ final class LeaseTables {
         for (AddressKey key : keys) {
             if (version.matches(key.address())) {
                 byte[] address = key.address().getAddress();
-                places.add(
-                        ByteBuffer.allocate(Integer.BYTES + address.length)
-                                .order(ByteOrder.nativeOrder())
-                                .putInt(key.index())
-                                .put(address)
-                                .array());
+                places.add(ByteBuffer.allocate(Integer.BYTES + address.length)
+                        .order(ByteOrder.nativeOrder())
+                        .putInt(key.index())
+                        .put(address)
+                        .array());
             }
         }
         return places;

@@ -16,9 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Drops incoming packets for addresses that are about to be removed. Otherwise a client whose
- * connection was reset could connect to the old owner again. While no address leaves, the table is
- * dormant, and costs no packet anything.
+ * Drops incoming packets for addresses that are about to be removed. Otherwise a client whose connection was reset
+ * could connect to the old owner again. While no address leaves, the table is dormant, and costs no packet anything.
  */
 final class LeavingTable {
     /** The kernel then lifts the drop by itself, in case that this process was killed. */
@@ -27,8 +26,7 @@ final class LeavingTable {
     private static final String SET = "leaving";
 
     /** Only packets for this host pass the hook {@code input}. */
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             table inet $name {
                 flags dormant;
                 set leaving4 { type ipv4_addr; flags timeout; }
@@ -80,8 +78,7 @@ final class LeavingTable {
         List<Change> changes = new ArrayList<>();
         changes.add(new SetDormant(table, false));
         for (IpVersion version : IpVersion.values()) {
-            changes.add(
-                    new AddElements(table, version.set(SET), version.keys(addresses), MAX_DROP));
+            changes.add(new AddElements(table, version.set(SET), version.keys(addresses), MAX_DROP));
         }
         commit(changes, State.DROPPING);
     }

@@ -15,8 +15,8 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code nft} with a time limit. The child inherits the driver's lock, so no successor starts
- * while it may still change a table.
+ * Runs {@code nft} with a time limit. The child inherits the driver's lock, so no successor starts while it may still
+ * change a table.
  */
 final class NftRunner implements Nft {
     /** After a timeout, runs with {@link #SHORT_TIMEOUT} are refused for this long. */
@@ -26,12 +26,7 @@ final class NftRunner implements Nft {
 
     /** What an old {@code nft} or an old kernel says. */
     private static final List<String> UNSUPPORTED =
-            List.of(
-                    "not supported",
-                    "No such file",
-                    "Invalid argument",
-                    "unknown chain hook",
-                    "syntax error");
+            List.of("not supported", "No such file", "Invalid argument", "unknown chain hook", "syntax error");
 
     private final Kernel kernel;
     private final int lockFd;
@@ -92,9 +87,7 @@ final class NftRunner implements Nft {
                 throw new IOException("the script for nft does not fit into a pipe");
             }
             return ChildProcess.start(
-                    kernel,
-                    List.of(program.toString(), "-f", "-"),
-                    List.of(input.readEnd(), output, output, lockFd));
+                    kernel, List.of(program.toString(), "-f", "-"), List.of(input.readEnd(), output, output, lockFd));
         } finally {
             kernel.close(input.readEnd());
             kernel.close(input.writeEnd());

@@ -21,9 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a driver does with nftables: the {@link KernelLease} and the {@link
- * LeavingTable}. On a host that lacks one of them, its methods do nothing. A method that declares
- * no exception logs its failures. Not thread-safe.
+ * Everything that a driver does with nftables: the {@link KernelLease} and the {@link LeavingTable}. On a host that
+ * lacks one of them, its methods do nothing. A method that declares no exception logs its failures. Not thread-safe.
  */
 public final class PacketFilter implements AutoCloseable {
     /** No host has these addresses: see RFC 1122 §3.2.1.3 and RFC 6666. */
@@ -62,8 +61,8 @@ public final class PacketFilter implements AutoCloseable {
     /**
      * Asks whether the kernel has nftables. Changes nothing, and starts no process.
      *
-     * @throws IOException if the kernel cannot tell now. A passing shortage must not leave a driver
-     *     without kernel leases for as long as it runs.
+     * @throws IOException if the kernel cannot tell now. A passing shortage must not leave a driver without kernel
+     *     leases for as long as it runs.
      */
     public static PacketFilter open(Kernel kernel, Log log, DriverLock lock) throws IOException {
         PacketFilter filter = new PacketFilter(kernel, log, lock);
@@ -75,17 +74,16 @@ public final class PacketFilter implements AutoCloseable {
             if (!(e instanceof ErrnoException refusal) || refusal.isTransient()) {
                 throw e;
             }
-            filter.whyNoLeases =
-                    refusal.errno() == ErrnoException.EPERM
-                            ? "run the agent as root or give it CAP_NET_ADMIN"
-                            : "this kernel has no nftables: " + e.getMessage();
+            filter.whyNoLeases = refusal.errno() == ErrnoException.EPERM
+                    ? "run the agent as root or give it CAP_NET_ADMIN"
+                    : "this kernel has no nftables: " + e.getMessage();
         }
         return filter;
     }
 
     /**
-     * Returns the addresses that a former driver with this lock had under a kernel lease. Changes
-     * nothing, and starts no process.
+     * Returns the addresses that a former driver with this lock had under a kernel lease. Changes nothing, and starts
+     * no process.
      */
     public Set<AddressKey> leftovers() throws IOException {
         if (!hasNftables) {
@@ -99,8 +97,8 @@ public final class PacketFilter implements AutoCloseable {
     /**
      * Replaces the tables of a former driver by empty ones, and so finds out what this host can do.
      *
-     * @param keepGuarding whether some {@link #leftovers} are still on the host. Then they stay
-     *     guarded, without a lease.
+     * @param keepGuarding whether some {@link #leftovers} are still on the host. Then they stay guarded, without a
+     *     lease.
      */
     public void prepare(boolean keepGuarding) throws IOException {
         if (!hasNftables) {
@@ -141,8 +139,8 @@ public final class PacketFilter implements AutoCloseable {
         for (String address : REHEARSAL_ADDRESSES) {
             systems.put(new AddressKey(REHEARSAL_INDEX, InetAddress.getByName(address)), tag);
         }
-        Refusal refusal =
-                renew(Map.of(tag, kernel.now().plus(Duration.ofMinutes(1))), systems).get(tag);
+        Refusal refusal = renew(Map.of(tag, kernel.now().plus(Duration.ofMinutes(1))), systems)
+                .get(tag);
         clearCopies(systems.keySet());
         dropIncoming(systems.keySet());
         liftDrop();
@@ -158,14 +156,12 @@ public final class PacketFilter implements AutoCloseable {
     }
 
     /**
-     * Guards more addresses, and renews the leases of all guarded ones. Returns only the systems
-     * that got no lease. A new address must be passed to {@link #unguard} later, even if its system
-     * was refused.
+     * Guards more addresses, and renews the leases of all guarded ones. Returns only the systems that got no lease. A
+     * new address must be passed to {@link #unguard} later, even if its system was refused.
      *
      * @param leaseEnds the end of the lease for each system; a missing one counts as ended
      */
-    public Map<String, Refusal> renew(
-            Map<String, Moment> leaseEnds, Map<AddressKey, String> systemOfNewAddresses) {
+    public Map<String, Refusal> renew(Map<String, Moment> leaseEnds, Map<AddressKey, String> systemOfNewAddresses) {
         return whyNoLeases == null ? lease.renew(leaseEnds, systemOfNewAddresses) : Map.of();
     }
 
@@ -207,10 +203,7 @@ public final class PacketFilter implements AutoCloseable {
         }
     }
 
-    /**
-     * Deletes the tables, except those that still guard an address. Without {@link #prepare}, it
-     * deletes none.
-     */
+    /** Deletes the tables, except those that still guard an address. Without {@link #prepare}, it deletes none. */
     @Override
     public void close() {
         try (nftables) {

@@ -12,10 +12,6 @@ public record Request(String system, String datum, String configJson) {
         if (parts.length < 3 || List.of(parts).contains("")) {
             return Optional.empty();
         }
-        return Optional.of(
-                new Request(
-                        PercentEncoding.decode(parts[0]),
-                        PercentEncoding.decode(parts[1]),
-                        parts[2]));
+        return Optional.of(new Request(PercentEncoding.decode(parts[0]), PercentEncoding.decode(parts[1]), parts[2]));
     }
 }

@@ -15,8 +15,8 @@ import java.time.Duration;
 import java.util.HexFormat;
 
 /**
- * The {@code flock} of a driver (docs/reference/driver.md). Whoever has it knows that the former
- * driver and its children are gone.
+ * The {@code flock} of a driver (docs/reference/driver.md). Whoever has it knows that the former driver and its
+ * children are gone.
  */
 public final class DriverLock implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMillis(5);
@@ -37,15 +37,11 @@ public final class DriverLock implements AutoCloseable {
         this.fd = fd;
     }
 
-    /**
-     * Opens or makes the file, and does not lock it yet. A file on a read-only disk can be locked,
-     * too.
-     */
+    /** Opens or makes the file, and does not lock it yet. A file on a read-only disk can be locked, too. */
     public static DriverLock open(Kernel kernel, Path path) throws IOException {
         try {
             int fd = openFile(kernel, path);
-            return new DriverLock(
-                    kernel, Files.readSymbolicLink(Path.of("/proc/self/fd/" + fd)), fd);
+            return new DriverLock(kernel, Files.readSymbolicLink(Path.of("/proc/self/fd/" + fd)), fd);
         } catch (ErrnoException e) {
             throw new IOException("cannot open the lock " + e.getMessage(), e);
         }
@@ -78,10 +74,7 @@ public final class DriverLock implements AutoCloseable {
         return true;
     }
 
-    /**
-     * Waits for the lock, and says {@code waiting} meanwhile. Returns false if the agent goes away
-     * first.
-     */
+    /** Waits for the lock, and says {@code waiting} meanwhile. Returns false if the agent goes away first. */
     public boolean acquire(LineChannel agent) throws IOException {
         Moment nextReport = Moment.NEVER;
         while (!tryAcquire()) {
@@ -111,8 +104,8 @@ public final class DriverLock implements AutoCloseable {
     }
 
     /**
-     * Returns a name such as flip_1a2b3c4d, which keeps two drivers on one host apart. The digits
-     * are FNV-1a of the path.
+     * Returns a name such as flip_1a2b3c4d, which keeps two drivers on one host apart. The digits are FNV-1a of the
+     * path.
      */
     public String tag() {
         int hash = 0x811c9dc5;
@@ -128,9 +121,7 @@ public final class DriverLock implements AutoCloseable {
                 kernel.ftruncate(fd, 0);
                 kernel.write(fd, (ProcessHandle.current().pid() + "\n").getBytes(UTF_8));
             }
-        } catch (
-                IOException
-                        e) { // The disk is full or read-only. A successor then says "waiting 0".
+        } catch (IOException e) { // The disk is full or read-only. A successor then says "waiting 0".
         }
     }
 
@@ -138,10 +129,8 @@ public final class DriverLock implements AutoCloseable {
     private long holder() {
         try (InputStream content = Files.newInputStream(path)) {
             long pid = Long.parseLong(new String(content.readNBytes(MAX_PID_BYTES), UTF_8).strip());
-            try (DirectoryStream<Path> open =
-                    Files.newDirectoryStream(
-                            Path.of("/proc/" + pid + "/fd"),
-                            it -> Files.exists(it) && Files.isSameFile(it, path))) {
+            try (DirectoryStream<Path> open = Files.newDirectoryStream(
+                    Path.of("/proc/" + pid + "/fd"), it -> Files.exists(it) && Files.isSameFile(it, path))) {
                 return open.iterator().hasNext() ? pid : 0;
             }
         } catch (IOException | DirectoryIteratorException | NumberFormatException e) {

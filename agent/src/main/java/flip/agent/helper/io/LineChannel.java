@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads and writes the lines of docs/reference/driver.md. It never waits for the agent: an agent
- * that hangs must not make its helper hang. Not thread-safe.
+ * Reads and writes the lines of docs/reference/driver.md. It never waits for the agent: an agent that hangs must not
+ * make its helper hang. Not thread-safe.
  */
 public final class LineChannel {
     private static final int MAX_LINE_BYTES = 1 << 20;
@@ -56,19 +56,17 @@ public final class LineChannel {
     }
 
     /**
-     * Flushes, and waits for input here or on other descriptors, up to a deadline. May return
-     * earlier. Returns those others that are ready.
+     * Flushes, and waits for input here or on other descriptors, up to a deadline. May return earlier. Returns those
+     * others that are ready.
      */
     public Set<Integer> await(Moment deadline, Collection<Integer> others) throws ErrnoException {
         flush();
         List<Integer> readable = new ArrayList<>(others);
         readable.add(input);
-        Set<Integer> ready =
-                new HashSet<>(
-                        kernel.poll(
-                                readable,
-                                unsent.size() == 0 ? List.of() : List.of(output),
-                                closed || !received.isEmpty() ? Moment.NEVER : deadline));
+        Set<Integer> ready = new HashSet<>(kernel.poll(
+                readable,
+                unsent.size() == 0 ? List.of() : List.of(output),
+                closed || !received.isEmpty() ? Moment.NEVER : deadline));
         ready.remove(input);
         ready.remove(output);
         return ready;

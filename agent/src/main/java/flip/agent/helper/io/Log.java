@@ -12,22 +12,21 @@ public interface Log {
     void warn(String sentence);
 
     /**
-     * Returns a log on standard error, whose lines begin with the name of a program. It drops lines
-     * while the agent does not read.
+     * Returns a log on standard error, whose lines begin with the name of a program. It drops lines while the agent
+     * does not read.
      */
     static Log toStandardError(Kernel kernel, String program) {
         int standardError = 2;
         int maxLength = 1000; // A pipe that is ready takes 4,096 bytes without blocking.
         return sentence -> {
-            String line =
-                    program
-                            + ": "
-                            + LineChannel.oneLine(
-                                    sentence.substring(0, Math.min(sentence.length(), maxLength)))
-                            + "\n";
+            String line = program
+                    + ": "
+                    + LineChannel.oneLine(sentence.substring(0, Math.min(sentence.length(), maxLength)))
+                    + "\n";
             try {
                 synchronized (Log.class) {
-                    if (!kernel.poll(List.of(), List.of(standardError), Moment.NEVER).isEmpty()) {
+                    if (!kernel.poll(List.of(), List.of(standardError), Moment.NEVER)
+                            .isEmpty()) {
                         kernel.write(standardError, line.getBytes(UTF_8));
                     }
                 }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The process that ran {@code flip elect}. A shell and two JVMs stand between it and the command,
- * and each changes what it passes on. So {@code bin/flip} records the caller in variables.
+ * The process that ran {@code flip elect}. A shell and two JVMs stand between it and the command, and each changes what
+ * it passes on. So {@code bin/flip} records the caller in variables.
  *
  * @param setup shell commands that restore the umask and the limit of open files
  * @param descriptors the open descriptors
@@ -35,15 +35,10 @@ public record Caller(Map<String, String> environment, String setup, List<Integer
             }
         }
         return new Caller(
-                NativeStrings.environment(Base64.getDecoder().decode(encoded.toString())),
-                setup,
-                descriptors);
+                NativeStrings.environment(Base64.getDecoder().decode(encoded.toString())), setup, descriptors);
     }
 
-    /**
-     * Returns a table for {@link Kernel#spawn}, in a process that has each descriptor N as N +
-     * offset.
-     */
+    /** Returns a table for {@link Kernel#spawn}, in a process that has each descriptor N as N + offset. */
     public List<Integer> descriptorTable(int offset) {
         List<Integer> table = new ArrayList<>();
         for (int fd : descriptors) {

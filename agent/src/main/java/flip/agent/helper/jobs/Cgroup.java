@@ -47,9 +47,7 @@ public record Cgroup(Path folder) {
         for (String line : ProcFs.text(process.resolve("mountinfo")).split("\n", -1)) {
             String[] fields = line.split(" ", -1); // ID PARENT DEVICE ROOT MOUNT_POINT ...
             if (line.contains(" - cgroup2 ") && cgroup.startsWith(fields[3])) {
-                last =
-                        Optional.of(
-                                Path.of(fields[4]).resolve(Path.of(fields[3]).relativize(cgroup)));
+                last = Optional.of(Path.of(fields[4]).resolve(Path.of(fields[3]).relativize(cgroup)));
             }
         }
         return last;
@@ -64,9 +62,7 @@ public record Cgroup(Path folder) {
         return Files.exists(folder.resolve(KILL));
     }
 
-    /**
-     * Makes a cgroup below this one, and moves a process there. That can take tens of milliseconds.
-     */
+    /** Makes a cgroup below this one, and moves a process there. That can take tens of milliseconds. */
     Cgroup createChild(String name, int pid) throws IOException {
         Cgroup child = new Cgroup(Files.createDirectory(folder.resolve(name)));
         try {

@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/**
- * One job, from its {@code alive} until it is released. It sends the answers and reports about
- * itself.
- */
+/** One job, from its {@code alive} until it is released. It sends the answers and reports about itself. */
 final class Job {
     /** Lines of one reading of output. The log takes no more. */
     static final int MAX_LINES = 50;
@@ -98,9 +95,7 @@ final class Job {
         return launch.join().processes();
     }
 
-    /**
-     * I3: a running job never gets more time, as other servers may not know of a longer guard yet.
-     */
+    /** I3: a running job never gets more time, as other servers may not know of a longer guard yet. */
     void limitUrgentGrace(Duration limit) {
         if (limit.compareTo(urgentGrace) < 0) {
             urgentGrace = limit;
@@ -132,15 +127,12 @@ final class Job {
         if (!now.isBefore(killAt)) {
             processes().killGroup();
         } else if (phase == Phase.ENDING) {
-            killAt =
-                    Moment.earlier(
-                            killAt, now.plus(unleased ? urgentGrace : request.spec().grace()));
+            killAt = Moment.earlier(
+                    killAt, now.plus(unleased ? urgentGrace : request.spec().grace()));
         }
     }
 
-    /**
-     * Signals the processes of an ending job. The arguments are for {@link JobProcesses#refresh}.
-     */
+    /** Signals the processes of an ending job. The arguments are for {@link JobProcesses#refresh}. */
     void signalProcesses(List<Orphan> orphans, boolean onlyJob) {
         JobProcesses processes = processes();
         processes.refresh(orphans, onlyJob);
@@ -158,10 +150,7 @@ final class Job {
         }
     }
 
-    /**
-     * Answers each {@code down} if the job is over, and returns whether it is. One that ended by
-     * itself stays held.
-     */
+    /** Answers each {@code down} if the job is over, and returns whether it is. One that ended by itself stays held. */
     boolean release() throws ErrnoException {
         if (phase != Phase.GONE || !(isUnwanted() || launch.isCompletedExceptionally())) {
             return false;
@@ -176,8 +165,7 @@ final class Job {
 
     /** Reads output once, and logs at most so many lines. Returns their number. */
     int forwardOutput(int maxLines) throws ErrnoException {
-        Optional<byte[]> bytes =
-                outputFd == Kernel.CLOSED ? Optional.empty() : kernel.read(outputFd);
+        Optional<byte[]> bytes = outputFd == Kernel.CLOSED ? Optional.empty() : kernel.read(outputFd);
         if (bytes.isEmpty()) {
             return 0;
         }
@@ -204,9 +192,7 @@ final class Job {
         outputFd = launched.output();
         try {
             if (isUnwanted()) {
-                return unleased
-                        ? unleasedAnswer(system())
-                        : "failed the job was stopped before its start";
+                return unleased ? unleasedAnswer(system()) : "failed the job was stopped before its start";
             }
             kernel.write(launched.gate(), (processes().mark() + "\n").getBytes(UTF_8));
             return "ok " + processes().first().pid();
@@ -221,10 +207,9 @@ final class Job {
         forwardOutput(MAX_LINES);
         int signal = waitStatus & 0x7f; // WTERMSIG of wait(2)
         String how = signal == 0 ? "with exit code " + (waitStatus >> 8) : "by signal " + signal;
-        String said =
-                output.lastLine().isEmpty()
-                        ? ""
-                        : ", and last said: " + Sandbox.current().explain(output.lastLine());
+        String said = output.lastLine().isEmpty()
+                ? ""
+                : ", and last said: " + Sandbox.current().explain(output.lastLine());
         agent.send(
                 request.spec().restartsAfter(waitStatus) ? "failed" : "finished",
                 request.name(),

@@ -19,9 +19,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Starts the first process of each job. Java cannot run code between fork and exec. So that process
- * begins as a shell, which waits at a gate: a pipe. It becomes the program only when it has its
- * leash and its cgroup.
+ * Starts the first process of each job. Java cannot run code between fork and exec. So that process begins as a shell,
+ * which waits at a gate: a pipe. It becomes the program only when it has its leash and its cgroup.
  */
 final class JobLauncher {
     /** Variables that {@code bin/flip} hides from this JVM have this prefix. */
@@ -31,12 +30,8 @@ final class JobLauncher {
     private static final int MAX_SHELL_DESCRIPTOR = 9;
     private static final Path BASH = Path.of("/bin/bash");
 
-    /**
-     * The unit protects the agent from the OOM killer, but a job may grow. A container may forbid
-     * the change.
-     */
-    private static final String JOB_SETUP =
-            "exec </dev/null; echo 0 2>/dev/null >/proc/self/oom_score_adj";
+    /** The unit protects the agent from the OOM killer, but a job may grow. A container may forbid the change. */
+    private static final String JOB_SETUP = "exec </dev/null; echo 0 2>/dev/null >/proc/self/oom_score_adj";
 
     private final Kernel kernel;
     private final Log log;
@@ -53,8 +48,7 @@ final class JobLauncher {
     record Launched(JobProcesses processes, int gate, int output) {}
 
     /** With a caller, a job inherits from that, and not from the agent. */
-    JobLauncher(Kernel kernel, Log log, Optional<Cgroup> parent, Optional<Caller> caller)
-            throws IOException {
+    JobLauncher(Kernel kernel, Log log, Optional<Cgroup> parent, Optional<Caller> caller) throws IOException {
         this.kernel = kernel;
         this.log = log;
         this.parent = parent;
@@ -71,20 +65,18 @@ final class JobLauncher {
             Kernel.Pipe output = pipe(toClose);
             kernel.setNonBlocking(output.readEnd());
             // For `>/dev/stderr` in a job of another user, which opens the pipe again.
-            if (caller.isEmpty()
-                    && !new File("/proc/self/fd/" + output.writeEnd()).setWritable(true, false)) {
+            if (caller.isEmpty() && !new File("/proc/self/fd/" + output.writeEnd()).setWritable(true, false)) {
                 log.warn("a job of another user cannot open /dev/stdout on this host");
             }
             int pid = spawn(spec, mark, gate.readEnd(), output.writeEnd());
             ProcessHandle first =
-                    ProcessHandle.of(pid)
-                            .orElseThrow(() -> new IOException("the job was killed at its start"));
+                    ProcessHandle.of(pid).orElseThrow(() -> new IOException("the job was killed at its start"));
             leash.attach(pid);
-            if (caller.isEmpty() && ProcFs.status(first).filter(it -> it.nice() < 0).isPresent()) {
+            if (caller.isEmpty()
+                    && ProcFs.status(first).filter(it -> it.nice() < 0).isPresent()) {
                 kernel.setpriority(pid, 0);
             }
-            JobProcesses processes =
-                    new JobProcesses(kernel, first, mark, leash, confine(mark, pid));
+            JobProcesses processes = new JobProcesses(kernel, first, mark, leash, confine(mark, pid));
             toClose.removeAll(List.of(gate.writeEnd(), output.readEnd()));
             return new Launched(processes, gate.writeEnd(), output.readEnd());
         } catch (IOException e) {
@@ -106,39 +98,29 @@ final class JobLauncher {
         environment.putAll(spec.environment());
         environment.put(JobSweeper.VARIABLE, mark);
 
-        List<Integer> descriptors =
-                new ArrayList<>(
-                        caller.map(it -> it.descriptorTable(Caller.DESCRIPTOR_OFFSET))
-                                .orElse(List.of(Kernel.CLOSED, output, output)));
+        List<Integer> descriptors = new ArrayList<>(caller.map(it -> it.descriptorTable(Caller.DESCRIPTOR_OFFSET))
+                .orElse(List.of(Kernel.CLOSED, output, output)));
         descriptors.add(Kernel.CLOSED);
         int free = descriptors.indexOf(Kernel.CLOSED);
         descriptors.set(free, gate);
 
-        String script =
-                "read -r FLIP_JOB <&"
-                        + free
-                        + " || exit; exec "
-                        + free
-                        + "<&-; "
-                        + caller.map(Caller::setup).orElse(JOB_SETUP)
-                        + "; exec \"$@\"";
+        String script = "read -r FLIP_JOB <&"
+                + free
+                + " || exit; exec "
+                + free
+                + "<&-; "
+                + caller.map(Caller::setup).orElse(JOB_SETUP)
+                + "; exec \"$@\"";
         List<String> command = new ArrayList<>(shell(environment.keySet(), free));
         command.addAll(List.of("-c", script, "flip"));
         command.addAll(spec.command());
         return kernel.spawn(command, environment, descriptors);
     }
 
-    /**
-     * dash drops variables such as a.b, and cannot name high descriptors. With -p, bash reads no
-     * startup file.
-     */
+    /** dash drops variables such as a.b, and cannot name high descriptors. With -p, bash reads no startup file. */
     private static List<String> shell(Set<String> variables, int gate) {
-        boolean portable =
-                gate <= MAX_SHELL_DESCRIPTOR
-                        && variables.stream().allMatch(SHELL_NAME.asMatchPredicate());
-        return portable || !Files.isExecutable(BASH)
-                ? List.of("/bin/sh")
-                : List.of(BASH.toString(), "--norc", "-p");
+        boolean portable = gate <= MAX_SHELL_DESCRIPTOR && variables.stream().allMatch(SHELL_NAME.asMatchPredicate());
+        return portable || !Files.isExecutable(BASH) ? List.of("/bin/sh") : List.of(BASH.toString(), "--norc", "-p");
     }
 
     private Optional<Cgroup> confine(String mark, int pid) {
@@ -154,13 +136,8 @@ final class JobLauncher {
     private static Map<String, String> agentEnvironment() throws IOException {
         Map<String, String> variables = new LinkedHashMap<>();
         NativeStrings.environment(Files.readAllBytes(Path.of("/proc/self/environ")))
-                .forEach(
-                        (name, value) ->
-                                variables.put(
-                                        name.startsWith(SAVED)
-                                                ? name.substring(SAVED.length())
-                                                : name,
-                                        value));
+                .forEach((name, value) ->
+                        variables.put(name.startsWith(SAVED) ? name.substring(SAVED.length()) : name, value));
         variables.remove("MALLOC_ARENA_MAX", "1");
         return variables;
     }

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import flip.agent.helper.io.Log;
 
 /**
- * Cuts what a job prints into lines for the log. A client of the job may choose that text, so
- * dropped lines cost little.
+ * Cuts what a job prints into lines for the log. A client of the job may choose that text, so dropped lines cost
+ * little.
  */
 final class JobOutput {
     static final int MAX_LINE_BYTES = 900;
@@ -22,9 +22,7 @@ final class JobOutput {
         this.log = log;
     }
 
-    /**
-     * Takes output, or no bytes for its end. Logs at most so many lines, and returns their number.
-     */
+    /** Takes output, or no bytes for its end. Logs at most so many lines, and returns their number. */
     int accept(byte[] bytes, int maxLines) {
         int logged = 0;
         for (byte each : bytes.length == 0 ? new byte[] {'\n'} : bytes) {

@@ -10,12 +10,10 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * The processes of one job. These are its first process, the members of its cgroup, the orphans
- * with its process group or its mark, and the descendants of them all. A process that was seen once
- * stays known.
+ * The processes of one job. These are its first process, the members of its cgroup, the orphans with its process group
+ * or its mark, and the descendants of them all. A process that was seen once stays known.
  *
- * <p>A cgroup alone would not do: {@code su} may move a process to the cgroup of a new login
- * session.
+ * <p>A cgroup alone would not do: {@code su} may move a process to the cgroup of a new login session.
  */
 final class JobProcesses {
     private final Kernel kernel;
@@ -27,8 +25,7 @@ final class JobProcesses {
     private final Set<ProcessHandle> terminated = new HashSet<>();
     private OptionalInt status = OptionalInt.empty();
 
-    JobProcesses(
-            Kernel kernel, ProcessHandle first, String mark, Leash leash, Optional<Cgroup> cgroup) {
+    JobProcesses(Kernel kernel, ProcessHandle first, String mark, Leash leash, Optional<Cgroup> cgroup) {
         this.kernel = kernel;
         this.first = first;
         this.mark = mark;
@@ -62,8 +59,7 @@ final class JobProcesses {
     /**
      * Searches for processes.
      *
-     * @param onlyJob whether no other job has processes. Then all orphans count, even those without
-     *     any sign
+     * @param onlyJob whether no other job has processes. Then all orphans count, even those without any sign
      */
     void refresh(List<Orphan> orphans, boolean onlyJob) {
         known.removeIf(process -> !process.isAlive());

@@ -18,8 +18,7 @@ import java.util.Map;
  * @param restart "always", "on-failure" or "never"
  * @param grace time from TERM to KILL while the job has a lease
  */
-public record JobSpec(
-        List<String> command, Map<String, String> environment, String restart, Duration grace) {
+public record JobSpec(List<String> command, Map<String, String> environment, String restart, Duration grace) {
     public JobSpec {
         command = List.copyOf(command);
         environment = Map.copyOf(environment);

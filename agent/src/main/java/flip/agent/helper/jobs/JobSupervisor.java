@@ -27,12 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The main loop of the driver of jobs. A job ends with its lease, and with the agent. The agent
- * decides on restarts.
+ * The main loop of the driver of jobs. A job ends with its lease, and with the agent. The agent decides on restarts.
  *
- * <p>The protocol is that of docs/reference/driver.md, with three differences. The line {@code
- * guard MILLISECONDS} comes at the start, and with each configuration. Answers may overtake each
- * other. The {@code ok} for an {@code alive} has the process id.
+ * <p>The protocol is that of docs/reference/driver.md, with three differences. The line {@code guard MILLISECONDS}
+ * comes at the start, and with each configuration. Answers may overtake each other. The {@code ok} for an {@code alive}
+ * has the process id.
  *
  * <p>A second thread launches the jobs, so a slow start delays no end.
  */
@@ -47,9 +46,8 @@ public final class JobSupervisor {
     private static final Duration OUTPUT_PERIOD = Duration.ofMillis(50);
 
     private static final int MAX_ECHO_LENGTH = 80;
-    private static final Pattern REQUEST =
-            Pattern.compile(
-                    "(?s)renew \\S+ \\d{1,12}(\\.\\d+)?|guard \\d{1,12}|\\d+ (clock|(alive|down) \\S+ \\S+ .+)");
+    private static final Pattern REQUEST = Pattern.compile(
+            "(?s)renew \\S+ \\d{1,12}(\\.\\d+)?|guard \\d{1,12}|\\d+ (clock|(alive|down) \\S+ \\S+ .+)");
 
     private final Kernel kernel;
     private final LineChannel agent;
@@ -67,8 +65,7 @@ public final class JobSupervisor {
     private boolean scanDue;
     private long launched;
 
-    private JobSupervisor(
-            Kernel kernel, Log log, LineChannel agent, JobSweeper sweeper, Optional<Caller> caller)
+    private JobSupervisor(Kernel kernel, Log log, LineChannel agent, JobSweeper sweeper, Optional<Caller> caller)
             throws IOException {
         this.kernel = kernel;
         this.agent = agent;
@@ -78,10 +75,7 @@ public final class JobSupervisor {
         kernel.setNonBlocking(wakeUp.writeEnd());
     }
 
-    /**
-     * Serves an agent on the standard streams, until it and all jobs are gone. Returns the exit
-     * code.
-     */
+    /** Serves an agent on the standard streams, until it and all jobs are gone. Returns the exit code. */
     public static int serveAgent(Kernel kernel, Path lockFile) throws IOException {
         Log log = Log.toStandardError(kernel, "jobs");
         LineChannel agent = new LineChannel(kernel, log, 0, 1);
@@ -136,9 +130,7 @@ public final class JobSupervisor {
             }
         }
         Set<Integer> ready =
-                agent.isClosed()
-                        ? kernel.poll(descriptors, List.of(), deadline)
-                        : agent.await(deadline, descriptors);
+                agent.isClosed() ? kernel.poll(descriptors, List.of(), deadline) : agent.await(deadline, descriptors);
         if (ready.contains(wakeUp.readEnd())) {
             kernel.read(wakeUp.readEnd());
             scanDue = true;
@@ -192,12 +184,7 @@ public final class JobSupervisor {
                 JobSpec spec = JobSpec.parse(json);
                 jobs.put(
                         name,
-                        new Job(
-                                kernel,
-                                agent,
-                                new Job.Request(id, system, name, spec),
-                                launch(spec),
-                                urgentGrace));
+                        new Job(kernel, agent, new Job.Request(id, system, name, spec), launch(spec), urgentGrace));
             } catch (IllegalArgumentException e) {
                 agent.send(id, "failed " + e.getMessage());
             }
@@ -207,20 +194,16 @@ public final class JobSupervisor {
     private CompletableFuture<JobLauncher.Launched> launch(JobSpec spec) {
         String mark = sweeper.mark(++launched);
         CompletableFuture<JobLauncher.Launched> result = new CompletableFuture<>();
-        launches.execute(
-                () -> {
-                    try {
-                        JobLauncher.Launched job = launcher.launch(spec, mark);
-                        job.processes()
-                                .refresh(
-                                        List.of(),
-                                        false); // Loads the code that an urgent end needs.
-                        result.complete(job);
-                    } catch (IOException | RuntimeException e) {
-                        result.completeExceptionally(e);
-                    }
-                    wake();
-                });
+        launches.execute(() -> {
+            try {
+                JobLauncher.Launched job = launcher.launch(spec, mark);
+                job.processes().refresh(List.of(), false); // Loads the code that an urgent end needs.
+                result.complete(job);
+            } catch (IOException | RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+            wake();
+        });
         return result;
     }
 

@@ -18,11 +18,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Kills what the jobs of a killed driver have left: processes outside the reach of their {@link
- * Leash}.
+ * Kills what the jobs of a killed driver have left: processes outside the reach of their {@link Leash}.
  *
- * <p>Each job has a mark, flip-job-OWNER-DRIVER_PID-NUMBER. It is the name of its cgroup, and the
- * value of FLIP_JOB. OWNER is the same for all drivers with one lock file.
+ * <p>Each job has a mark, flip-job-OWNER-DRIVER_PID-NUMBER. It is the name of its cgroup, and the value of FLIP_JOB.
+ * OWNER is the same for all drivers with one lock file.
  */
 public final class JobSweeper {
     static final String VARIABLE = "FLIP_JOB";
@@ -44,11 +43,8 @@ public final class JobSweeper {
     /** Returns the sweeper for the drivers of an agent. Sweep only while holding the lock. */
     public static JobSweeper of(DriverLock lock) throws IOException {
         // Not the path: a host sees the processes of its containers, which may use the same one.
-        Map<String, Object> file =
-                Files.readAttributes(Path.of("/proc/self/fd/" + lock.fd()), "unix:dev,ino");
-        return new JobSweeper(
-                file.get("dev") + "-" + file.get("ino"),
-                Optional.of(Path.of(lock.path() + ".cgroup")));
+        Map<String, Object> file = Files.readAttributes(Path.of("/proc/self/fd/" + lock.fd()), "unix:dev,ino");
+        return new JobSweeper(file.get("dev") + "-" + file.get("ino"), Optional.of(Path.of(lock.path() + ".cgroup")));
     }
 
     /** Returns the sweeper for a driver without a lock. No other driver may have that owner. */
@@ -56,10 +52,7 @@ public final class JobSweeper {
         return new JobSweeper(owner, Optional.empty());
     }
 
-    /**
-     * Kills all processes of the owner, and removes its cgroups. Returns whether that was done by
-     * the deadline.
-     */
+    /** Kills all processes of the owner, and removes its cgroups. Returns whether that was done by the deadline. */
     public boolean sweep(Kernel kernel, Moment deadline) throws ErrnoException {
         while (killRemaining()) {
             if (kernel.now().isAfter(deadline)) {
@@ -88,9 +81,7 @@ public final class JobSweeper {
         String environment = "\0" + ProcFs.environment(process) + "\0";
         String name = "\0" + VARIABLE + "=";
         int at = environment.indexOf(name);
-        return at < 0
-                ? ""
-                : environment.substring(at + name.length(), environment.indexOf('\0', at + 1));
+        return at < 0 ? "" : environment.substring(at + name.length(), environment.indexOf('\0', at + 1));
     }
 
     /** Returns whether anything was left. The steps that may hang come last. */

@@ -7,9 +7,8 @@ import java.util.List;
 /**
  * A pipe that has the kernel kill a process group when this process ends, even by KILL.
  *
- * <p>This process holds both ends. When one closes, the other raises its I/O signal, which is set
- * to KILL: see fcntl(2). The kernel remembers the group itself, so a later group with the same id
- * is safe.
+ * <p>This process holds both ends. When one closes, the other raises its I/O signal, which is set to KILL: see
+ * fcntl(2). The kernel remembers the group itself, so a later group with the same id is safe.
  */
 final class Leash {
     // asm-generic/fcntl.h

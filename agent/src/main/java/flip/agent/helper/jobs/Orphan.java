@@ -11,8 +11,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * A process of some job whose parent has ended. The driver is a subreaper, so it has adopted the
- * process.
+ * A process of some job whose parent has ended. The driver is a subreaper, so it has adopted the process.
  *
  * @param group its process group, or 0
  * @param mark its FLIP_JOB, or ""
@@ -21,10 +20,7 @@ record Orphan(ProcessHandle process, int group, String mark) {
     /** Limit for a job that keeps making orphans. */
     private static final int MAX_SCANS = 5;
 
-    /**
-     * Collects the orphans that have ended, and returns the others. The first processes of jobs are
-     * left alone.
-     */
+    /** Collects the orphans that have ended, and returns the others. The first processes of jobs are left alone. */
     static List<Orphan> scan(Kernel kernel, Set<ProcessHandle> firstProcesses) {
         Set<ProcessHandle> seen = new HashSet<>(firstProcesses);
         List<Orphan> orphans = new ArrayList<>();
@@ -37,11 +33,10 @@ record Orphan(ProcessHandle process, int group, String mark) {
                     changed = true;
                     if (reap(kernel, child).isEmpty()) {
                         Optional<ProcFs.Status> status = ProcFs.status(child);
-                        orphans.add(
-                                new Orphan(
-                                        child,
-                                        status.isPresent() ? status.get().group() : 0,
-                                        JobSweeper.markOf(ProcFs.folder(child))));
+                        orphans.add(new Orphan(
+                                child,
+                                status.isPresent() ? status.get().group() : 0,
+                                JobSweeper.markOf(ProcFs.folder(child))));
                     }
                 }
             }

@@ -1,6 +1,6 @@
 /**
- * The driver of jobs, which also guards the command of {@code flip elect}. Start with {@code
- * JobSupervisor}. {@code JobProcesses} says how all processes of a job are found.
+ * The driver of jobs, which also guards the command of {@code flip elect}. Start with {@code JobSupervisor}.
+ * {@code JobProcesses} says how all processes of a job are found.
  *
  * <p>May use the core, {@code os}, {@code kernel} and {@code helper.io}.
  */

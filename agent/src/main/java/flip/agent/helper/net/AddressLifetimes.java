@@ -29,23 +29,20 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets addresses under a kernel lease expire some seconds after that lease ({@code valid_lft}).
- * Otherwise the address of a killed driver would answer again as soon as somebody flushes the
- * packet filter.
+ * Lets addresses under a kernel lease expire some seconds after that lease ({@code valid_lft}). Otherwise the address
+ * of a killed driver would answer again as soon as somebody flushes the packet filter.
  *
- * <p>An address lives for its lease and a grace period. It is refreshed when renewals have used up
- * half of that period. A refresh needs the kernel's RTNL lock, which others may hold for seconds.
- * So a worker thread sends it, and {@link #renew} never waits.
+ * <p>An address lives for its lease and a grace period. It is refreshed when renewals have used up half of that period.
+ * A refresh needs the kernel's RTNL lock, which others may hold for seconds. So a worker thread sends it, and
+ * {@link #renew} never waits.
  *
- * <p>The request that refreshes an address also creates it. So the worker leaves out addresses that
- * the kernel does not list, and {@link #forget} must precede each removal (I3).
+ * <p>The request that refreshes an address also creates it. So the worker leaves out addresses that the kernel does not
+ * list, and {@link #forget} must precede each removal (I3).
  */
 final class AddressLifetimes implements AutoCloseable {
     private static final Duration MIN_GRACE = Duration.ofSeconds(8);
 
-    /**
-     * For each refresh the kernel walks through all addresses. So many are refreshed less often.
-     */
+    /** For each refresh the kernel walks through all addresses. So many are refreshed less often. */
     private static final Duration GRACE_PER_ADDRESS = Duration.ofMillis(40);
 
     /** A release may have to wait for one batch. */
@@ -58,9 +55,7 @@ final class AddressLifetimes implements AutoCloseable {
     private final Map<AddressKey, Lifetime> tracked = new ConcurrentHashMap<>();
     private final AtomicBoolean queued = new AtomicBoolean();
 
-    /**
-     * Held while a batch is chosen and sent. Fair, so that a release comes before the next batch.
-     */
+    /** Held while a batch is chosen and sent. Fair, so that a release comes before the next batch. */
     private final Lock sending = new ReentrantLock(true);
 
     /**
@@ -79,25 +74,17 @@ final class AddressLifetimes implements AutoCloseable {
 
         NetlinkMessage request(Moment now) {
             int seconds =
-                    expires()
-                            ? (int) Math.max(1, expiry.since(now).toSeconds())
-                            : AddressRequests.INFINITY_LIFE_TIME;
+                    expires() ? (int) Math.max(1, expiry.since(now).toSeconds()) : AddressRequests.INFINITY_LIFE_TIME;
             return AddressRequests.add(
-                    address().key(),
-                    assignment.prefix(),
-                    address().spec().options(),
-                    label,
-                    seconds);
+                    address().key(), assignment.prefix(), address().spec().options(), label, seconds);
         }
 
         /**
-         * Returns whether the request may replace this entry. When an IPv6 address gains or loses
-         * its lifetime, the kernel changes the route to its subnet. The host's own address may
-         * share that route.
+         * Returns whether the request may replace this entry. When an IPv6 address gains or loses its lifetime, the
+         * kernel changes the route to its subnet. The host's own address may share that route.
          */
         boolean canUpdate(InterfaceAddress entry) {
-            boolean hasIpv6Subnet =
-                    entry.key().address() instanceof Inet6Address && entry.prefix() < 128;
+            boolean hasIpv6Subnet = entry.key().address() instanceof Inet6Address && entry.prefix() < 128;
             return !hasIpv6Subnet || entry.isPermanent() != expires();
         }
     }
@@ -112,10 +99,8 @@ final class AddressLifetimes implements AutoCloseable {
     Lifetime plan(Assignment assignment, Optional<String> label, int adding) {
         VirtualAddress address = assignment.address();
         Duration grace = grace(tracked.size() + adding);
-        boolean expires =
-                address.spec().options().kernelLease() && leaseEnds.containsKey(address.system());
-        return new Lifetime(
-                assignment, label, expires ? leaseEnd(address).plus(grace) : Moment.FOREVER, grace);
+        boolean expires = address.spec().options().kernelLease() && leaseEnds.containsKey(address.system());
+        return new Lifetime(assignment, label, expires ? leaseEnd(address).plus(grace) : Moment.FOREVER, grace);
     }
 
     /** Begins to refresh an address that the kernel has taken, if it expires. */
@@ -153,8 +138,8 @@ final class AddressLifetimes implements AutoCloseable {
     }
 
     /**
-     * Returns the leased addresses that have used up one part in {@code divisor} of their grace
-     * period. Adds those that would live too long, as after a lease was shortened.
+     * Returns the leased addresses that have used up one part in {@code divisor} of their grace period. Adds those that
+     * would live too long, as after a lease was shortened.
      */
     private List<Lifetime> due(int divisor) {
         List<Lifetime> due = new ArrayList<>();
@@ -164,8 +149,7 @@ final class AddressLifetimes implements AutoCloseable {
             Moment leaseEnd = leaseEnd(each.address());
             long margin = each.expiry().nanos() - leaseEnd.nanos();
             long grace = each.grace().toNanos();
-            if (leaseEnd.isAfter(now)
-                    && (margin <= grace - grace / divisor || margin > maxMargin)) {
+            if (leaseEnd.isAfter(now) && (margin <= grace - grace / divisor || margin > maxMargin)) {
                 due.add(each);
             }
         }
@@ -216,16 +200,12 @@ final class AddressLifetimes implements AutoCloseable {
                     renewed.add(plan(current.assignment(), current.label(), 0));
                 }
             }
-            int[] errors =
-                    rtnetlink.socket().request(Lists.transform(renewed, it -> it.request(now)));
+            int[] errors = rtnetlink.socket().request(Lists.transform(renewed, it -> it.request(now)));
             for (int i = 0; i < errors.length; i++) {
                 if (errors[i] == 0) {
                     track(renewed.get(i));
                 } else {
-                    warn(
-                            renewed.get(i).address().datum()
-                                    + ": "
-                                    + ErrnoException.describe(errors[i]));
+                    warn(renewed.get(i).address().datum() + ": " + ErrnoException.describe(errors[i]));
                 }
             }
         } finally {
@@ -238,14 +218,11 @@ final class AddressLifetimes implements AutoCloseable {
     }
 
     private static Duration grace(int addresses) {
-        return Duration.ofNanos(
-                Math.max(MIN_GRACE.toNanos(), GRACE_PER_ADDRESS.toNanos() * addresses));
+        return Duration.ofNanos(Math.max(MIN_GRACE.toNanos(), GRACE_PER_ADDRESS.toNanos() * addresses));
     }
 
     private void warn(String reason) {
-        log.warn(
-                "cannot extend the lifetime of an address; the next renewal tries again: "
-                        + reason);
+        log.warn("cannot extend the lifetime of an address; the next renewal tries again: " + reason);
     }
 
     @Override

@@ -43,8 +43,8 @@ import java.util.concurrent.ExecutorService;
 /**
  * Adds and removes addresses, many at a time, with their routes, rules and virtual MACs.
  *
- * <p>The results have a sentence for each address that failed. An {@link IOException} means that
- * the kernel's answer is missing: any of the changes may have happened. Not thread-safe.
+ * <p>The results have a sentence for each address that failed. An {@link IOException} means that the kernel's answer is
+ * missing: any of the changes may have happened. Not thread-safe.
  */
 public final class AddressManager implements AutoCloseable {
     private static final int MAX_REMOVAL_ATTEMPTS = 3;
@@ -67,10 +67,7 @@ public final class AddressManager implements AutoCloseable {
      * @param fallback the request to send if the first one cannot reach its gateway
      */
     private record RouteChange(
-            Assignment owner,
-            String subject,
-            NetlinkMessage request,
-            Optional<NetlinkMessage> fallback) {
+            Assignment owner, String subject, NetlinkMessage request, Optional<NetlinkMessage> fallback) {
         RouteChange(Assignment owner, String subject, NetlinkMessage request) {
             this(owner, subject, request, Optional.empty());
         }
@@ -89,16 +86,14 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /**
-     * Notes the ends of kernel leases, by system. Addresses with {@code kernel_lease} that are
-     * added afterwards expire some seconds after their lease. Does not block.
+     * Notes the ends of kernel leases, by system. Addresses with {@code kernel_lease} that are added afterwards expire
+     * some seconds after their lease. Does not block.
      */
     public void renew(Map<String, Moment> leaseEnds) {
         lifetimes.renew(leaseEnds);
     }
 
-    /**
-     * Puts each address on its interface, with one prefix. Repairs those that are there already.
-     */
+    /** Puts each address on its interface, with one prefix. Repairs those that are there already. */
     public Map<AddressKey, String> add(Collection<VirtualAddress> addresses) throws IOException {
         Map<AddressKey, String> failures = new HashMap<>();
         Set<AddressKey> formerUsers = macLinks.users();
@@ -113,25 +108,23 @@ public final class AddressManager implements AutoCloseable {
                 RouteChange route = routes.get(i);
                 failures.put(
                         route.owner().address().key(),
-                        "cannot add "
-                                + route.subject()
-                                + " of "
-                                + describe(route.owner(), "to", errors[i]));
+                        "cannot add " + route.subject() + " of " + describe(route.owner(), "to", errors[i]));
             }
         }
         return failures;
     }
 
     /**
-     * Removes each address, with whatever prefix it is there. Success means that the kernel, asked
-     * afterwards, does not list it any more.
+     * Removes each address, with whatever prefix it is there. Success means that the kernel, asked afterwards, does not
+     * list it any more.
      */
     public Map<AddressKey, String> remove(Collection<VirtualAddress> addresses) throws IOException {
         lifetimes.forget(addresses);
         List<InterfaceAddress> entries = new ArrayList<>();
         for (VirtualAddress address : addresses) {
-            int prefix =
-                    withoutSubnet.remove(address.key()) ? Integer.SIZE : address.spec().prefix();
+            int prefix = withoutSubnet.remove(address.key())
+                    ? Integer.SIZE
+                    : address.spec().prefix();
             entries.add(new InterfaceAddress(address.key(), prefix, 0));
             if (address.mac().isPresent()) {
                 entries.add(new InterfaceAddress(address.configuredKey(), prefix, 0));
@@ -158,35 +151,34 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /**
-     * Returns whether {@link #remove} would find anything. The link of a virtual MAC may outlast
-     * its addresses.
+     * Returns whether {@link #remove} would find anything. The link of a virtual MAC may outlast its addresses.
      *
      * @param present all addresses of this host
      */
     public boolean isOnHost(VirtualAddress address, Set<AddressKey> present) throws IOException {
-        return present.contains(address.configuredKey()) || macLinks.exists(address.key().index());
+        return present.contains(address.configuredKey())
+                || macLinks.exists(address.key().index());
     }
 
     /**
-     * Puts back, and logs, the routes and rules that are gone. The kernel deletes routes while
-     * their interface is down. If it refuses one now, the next {@link #add} says why.
+     * Puts back, and logs, the routes and rules that are gone. The kernel deletes routes while their interface is down.
+     * If it refuses one now, the next {@link #add} says why.
      */
     public void restoreRoutes(Collection<VirtualAddress> addresses) throws IOException {
-        List<VirtualAddress> routed = addresses.stream().filter(VirtualAddress::hasRoutes).toList();
+        List<VirtualAddress> routed =
+                addresses.stream().filter(VirtualAddress::hasRoutes).toList();
         // Only with a virtual MAC do the routes depend on the other addresses.
         boolean anyMac = routed.stream().anyMatch(it -> it.mac().isPresent());
-        List<RouteChange> routes =
-                routeAdditions(
-                        AddressPlan.of(routed, anyMac ? rtnetlink.addresses() : List.of()).add());
+        List<RouteChange> routes = routeAdditions(AddressPlan.of(routed, anyMac ? rtnetlink.addresses() : List.of())
+                .add());
         int[] errors = request(routes);
         for (int i = 0; i < errors.length; i++) {
             if (errors[i] == 0) {
                 RouteChange route = routes.get(i);
-                log.warn(
-                        route.subject()
-                                + " of "
-                                + InetAddresses.toAddrString(route.owner().address().address())
-                                + " was gone, and is back");
+                log.warn(route.subject()
+                        + " of "
+                        + InetAddresses.toAddrString(route.owner().address().address())
+                        + " was gone, and is back");
             }
         }
     }
@@ -198,8 +190,7 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /** Returns the addresses that have their link now, or need none. */
-    private List<VirtualAddress> acquireLinks(
-            Collection<VirtualAddress> addresses, Map<AddressKey, String> failures) {
+    private List<VirtualAddress> acquireLinks(Collection<VirtualAddress> addresses, Map<AddressKey, String> failures) {
         List<VirtualAddress> ready = new ArrayList<>();
         for (VirtualAddress address : addresses) {
             try {
@@ -221,8 +212,8 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /** Returns the addresses that the kernel took. */
-    private List<Assignment> assign(
-            List<VirtualAddress> addresses, Map<AddressKey, String> failures) throws IOException {
+    private List<Assignment> assign(List<VirtualAddress> addresses, Map<AddressKey, String> failures)
+            throws IOException {
         if (addresses.isEmpty()) {
             return List.of();
         }
@@ -258,8 +249,7 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /** Keeps the lifetimes of addresses from harming the other addresses of their subnets. */
-    private void protectSubnets(List<Lifetime> planned, List<InterfaceAddress> present)
-            throws IOException {
+    private void protectSubnets(List<Lifetime> planned, List<InterfaceAddress> present) throws IOException {
         Map<AddressKey, Lifetime> byKey = new HashMap<>();
         Set<Integer> promoted = new HashSet<>();
         for (Lifetime each : planned) {
@@ -283,8 +273,8 @@ public final class AddressManager implements AutoCloseable {
     }
 
     /**
-     * Puts the real name of the interface before the label. Programs take that part for an
-     * interface, and the kernel loads a module for a name that it does not know.
+     * Puts the real name of the interface before the label. Programs take that part for an interface, and the kernel
+     * loads a module for a name that it does not know.
      */
     private Optional<String> label(VirtualAddress address) throws IOException {
         Optional<String> suffix = address.spec().options().label();
@@ -292,19 +282,19 @@ public final class AddressManager implements AutoCloseable {
             return suffix;
         }
         String label = nameOf(address.key().index()) + ":" + suffix.get();
-        return Optional.of(
-                label.substring(0, Math.min(label.length(), AddressOptions.MAX_NAME_BYTES)));
+        return Optional.of(label.substring(0, Math.min(label.length(), AddressOptions.MAX_NAME_BYTES)));
     }
 
     /** Deletes before it lists, because the entries are usually right and a release is urgent. */
-    private Map<AddressKey, String> removeEntries(List<InterfaceAddress> expected)
-            throws IOException {
+    private Map<AddressKey, String> removeEntries(List<InterfaceAddress> expected) throws IOException {
         Set<AddressKey> keys = new HashSet<>(Lists.transform(expected, InterfaceAddress::key));
         List<InterfaceAddress> left = expected;
         Map<AddressKey, Integer> errors = Map.of();
         for (int attempt = 0; attempt < MAX_REMOVAL_ATTEMPTS && !left.isEmpty(); attempt++) {
             errors = delete(left);
-            left = rtnetlink.addresses().stream().filter(it -> keys.contains(it.key())).toList();
+            left = rtnetlink.addresses().stream()
+                    .filter(it -> keys.contains(it.key()))
+                    .toList();
         }
         Map<AddressKey, String> failures = releaseLinks(keys);
         for (InterfaceAddress entry : left) {
@@ -329,12 +319,7 @@ public final class AddressManager implements AutoCloseable {
         } catch (IOException e) {
             for (AddressKey key : keys) {
                 if (macLinks.exists(key.index())) {
-                    failures.put(
-                            key,
-                            "cannot remove the link "
-                                    + nameOf(key.index())
-                                    + ": "
-                                    + e.getMessage());
+                    failures.put(key, "cannot remove the link " + nameOf(key.index()) + ": " + e.getMessage());
                 }
             }
         }
@@ -364,9 +349,7 @@ public final class AddressManager implements AutoCloseable {
         return refused;
     }
 
-    /**
-     * Keeps the other addresses of a subnet. Otherwise the kernel removes them with the first one.
-     */
+    /** Keeps the other addresses of a subnet. Otherwise the kernel removes them with the first one. */
     private void promoteSecondaries(int index) throws IOException {
         Optional<String> name = rtnetlink.nameOf(index);
         if (name.isEmpty()) {
@@ -386,19 +369,14 @@ public final class AddressManager implements AutoCloseable {
         VirtualAddress address = owner.address();
         Optional<String> other =
                 route.device().filter(it -> !it.equals(address.spec().options().interfaceName()));
-        int index =
-                other.isPresent()
-                        ? rtnetlink.indexOf(other.get()).orElse(MISSING_INTERFACE)
-                        : owner.routeIndex();
+        int index = other.isPresent() ? rtnetlink.indexOf(other.get()).orElse(MISSING_INTERFACE) : owner.routeIndex();
         return new RouteChange(
                 owner,
                 subject("route", route.text()),
                 RouteRequests.add(route, address.address(), index),
                 route.device().isPresent()
                         ? Optional.empty()
-                        : Optional.of(
-                                RouteRequests.add(
-                                        route, address.address(), RouteRequests.ANY_INTERFACE)));
+                        : Optional.of(RouteRequests.add(route, address.address(), RouteRequests.ANY_INTERFACE)));
     }
 
     private List<RouteChange> routeAdditions(List<Assignment> assignments) throws IOException {
@@ -409,11 +387,8 @@ public final class AddressManager implements AutoCloseable {
                 changes.add(routeAddition(each, route));
             }
             for (Rule rule : address.spec().options().rules()) {
-                changes.add(
-                        new RouteChange(
-                                each,
-                                subject("rule", rule.text()),
-                                RouteRequests.add(rule, address.address())));
+                changes.add(new RouteChange(
+                        each, subject("rule", rule.text()), RouteRequests.add(rule, address.address())));
             }
         }
         return changes;
@@ -425,32 +400,23 @@ public final class AddressManager implements AutoCloseable {
         for (VirtualAddress address : addresses) {
             Assignment owner = new Assignment(address, address.spec().prefix());
             for (Route route : address.spec().options().routes()) {
-                changes.add(
-                        new RouteChange(
-                                owner,
-                                subject("route", route.text()),
-                                RouteRequests.delete(
-                                        route, address.address(), RouteRequests.ANY_INTERFACE)));
+                changes.add(new RouteChange(
+                        owner,
+                        subject("route", route.text()),
+                        RouteRequests.delete(route, address.address(), RouteRequests.ANY_INTERFACE)));
             }
             for (Rule rule : address.spec().options().rules()) {
-                changes.add(
-                        new RouteChange(
-                                owner,
-                                subject("rule", rule.text()),
-                                RouteRequests.delete(rule, address.address())));
+                changes.add(new RouteChange(
+                        owner, subject("rule", rule.text()), RouteRequests.delete(rule, address.address())));
             }
         }
         int[] errors = request(changes);
         for (int i = 0; i < errors.length; i++) {
-            if (errors[i] != 0
-                    && errors[i] != ESRCH
-                    && errors[i] != ENOENT
-                    && errors[i] != ENODEV) {
-                log.warn(
-                        "cannot remove "
-                                + changes.get(i).subject()
-                                + " of "
-                                + describe(changes.get(i).owner(), "from", errors[i]));
+            if (errors[i] != 0 && errors[i] != ESRCH && errors[i] != ENOENT && errors[i] != ENODEV) {
+                log.warn("cannot remove "
+                        + changes.get(i).subject()
+                        + " of "
+                        + describe(changes.get(i).owner(), "from", errors[i]));
             }
         }
     }

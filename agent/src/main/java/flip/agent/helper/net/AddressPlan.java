@@ -15,13 +15,10 @@ import java.util.Map;
  * The steps after which each of some addresses is on its interface once, with the right prefix.
  *
  * @param deleteFirst entries that the kernel cannot update
- * @param deleteLast IPv4 entries with another prefix, and entries beside a virtual MAC's link.
- *     These addresses are never away: the kernel has them twice for a moment
+ * @param deleteLast IPv4 entries with another prefix, and entries beside a virtual MAC's link. These addresses are
+ *     never away: the kernel has them twice for a moment
  */
-record AddressPlan(
-        List<InterfaceAddress> deleteFirst,
-        List<Assignment> add,
-        List<InterfaceAddress> deleteLast) {
+record AddressPlan(List<InterfaceAddress> deleteFirst, List<Assignment> add, List<InterfaceAddress> deleteLast) {
     /** An address with the prefix that it gets on this host. */
     record Assignment(VirtualAddress address, int prefix) {
         /** Returns the interface for its routes: the one that has the subnet. */
@@ -58,17 +55,15 @@ record AddressPlan(
             if (!entry.key().equals(wanted.address().key())) {
                 plan.deleteLast.add(entry);
             } else if (!entry.isUsable() || entry.prefix() != wanted.prefix()) {
-                (entry.key().address() instanceof Inet4Address ? plan.deleteLast : plan.deleteFirst)
-                        .add(entry);
+                (entry.key().address() instanceof Inet4Address ? plan.deleteLast : plan.deleteFirst).add(entry);
             }
         }
         return plan;
     }
 
     /**
-     * Leaves the subnet of an IPv4 address to a fixed address of this host, if there is one.
-     * Otherwise the host's own connections may come from the address that moves, after a restart of
-     * the network.
+     * Leaves the subnet of an IPv4 address to a fixed address of this host, if there is one. Otherwise the host's own
+     * connections may come from the address that moves, after a restart of the network.
      */
     private static int prefix(VirtualAddress address, List<InterfaceAddress> fixed) {
         AddressSpec spec = address.spec();
@@ -83,10 +78,9 @@ record AddressPlan(
             if (entry.key().equals(address.configuredKey())) {
                 return spec.prefix(); // Somebody set it by hand, and others may rely on its subnet.
             }
-            covered |=
-                    entry.key().index() == address.index()
-                            && entry.prefix() <= spec.prefix()
-                            && subnet.contains(entry.key().address());
+            covered |= entry.key().index() == address.index()
+                    && entry.prefix() <= spec.prefix()
+                    && subnet.contains(entry.key().address());
         }
         return covered ? Integer.SIZE : spec.prefix();
     }

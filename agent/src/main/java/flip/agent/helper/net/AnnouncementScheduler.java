@@ -24,22 +24,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Announces addresses in rounds, with a pause before each.
  *
- * <p>Except for those of {@link #start}, the announcements on an interface keep a distance, so that
- * many addresses do not flood a network. Each round has another order: a network may let only some
- * ARP packets a second through, and must not drop the same ones again. Not thread-safe.
+ * <p>Except for those of {@link #start}, the announcements on an interface keep a distance, so that many addresses do
+ * not flood a network. Each round has another order: a network may let only some ARP packets a second through, and must
+ * not drop the same ones again. Not thread-safe.
  */
 public final class AnnouncementScheduler implements AutoCloseable {
-    private static final List<Duration> TAKEOVER_PAUSES =
-            List.of(
-                    Duration.ZERO,
-                    Duration.ofMillis(300),
-                    Duration.ofMillis(600),
-                    Duration.ofMillis(1000),
-                    Duration.ofMillis(1100));
+    private static final List<Duration> TAKEOVER_PAUSES = List.of(
+            Duration.ZERO,
+            Duration.ofMillis(300),
+            Duration.ofMillis(600),
+            Duration.ofMillis(1000),
+            Duration.ofMillis(1100));
 
     /** Each later round comes after the {@code refresh} of its address. */
-    private static final List<Duration> REFRESH_PAUSES =
-            List.of(Duration.ZERO, Duration.ofSeconds(1));
+    private static final List<Duration> REFRESH_PAUSES = List.of(Duration.ZERO, Duration.ofSeconds(1));
 
     private static final Duration DEFAULT_REFRESH = Duration.ofSeconds(10);
 
@@ -68,8 +66,7 @@ public final class AnnouncementScheduler implements AutoCloseable {
     private long sequence;
 
     /** The next announcement of an address. */
-    private record Task(VirtualAddress address, int round, Moment due, long sequence)
-            implements Comparable<Task> {
+    private record Task(VirtualAddress address, int round, Moment due, long sequence) implements Comparable<Task> {
         @Override
         public int compareTo(Task other) {
             int byTime = due.compareTo(other.due);
@@ -77,8 +74,7 @@ public final class AnnouncementScheduler implements AutoCloseable {
         }
     }
 
-    private AnnouncementScheduler(
-            Kernel kernel, Log log, Predicate<VirtualAddress> allowed, boolean refreshing) {
+    private AnnouncementScheduler(Kernel kernel, Log log, Predicate<VirtualAddress> allowed, boolean refreshing) {
         this.announcer = new Announcer(kernel);
         this.log = log;
         this.allowed = allowed;
@@ -92,17 +88,12 @@ public final class AnnouncementScheduler implements AutoCloseable {
      *
      * @param allowed is asked right before each announcement
      */
-    public static AnnouncementScheduler forTakeover(
-            Kernel kernel, Log log, Predicate<VirtualAddress> allowed) {
+    public static AnnouncementScheduler forTakeover(Kernel kernel, Log log, Predicate<VirtualAddress> allowed) {
         return new AnnouncementScheduler(kernel, log, allowed, false);
     }
 
-    /**
-     * Makes a scheduler that announces until {@link #stop}, and asks each time who else has the
-     * address.
-     */
-    public static AnnouncementScheduler forRefresh(
-            Kernel kernel, Log log, Predicate<VirtualAddress> allowed) {
+    /** Makes a scheduler that announces until {@link #stop}, and asks each time who else has the address. */
+    public static AnnouncementScheduler forRefresh(Kernel kernel, Log log, Predicate<VirtualAddress> allowed) {
         return new AnnouncementScheduler(kernel, log, allowed, true);
     }
 
@@ -154,11 +145,8 @@ public final class AnnouncementScheduler implements AutoCloseable {
                 announceOnce(address);
             }
             int factor = refreshing || task.round() < FAST_ROUNDS ? 1 : SLOWDOWN_FACTOR;
-            queue.freeAt =
-                    new Moment(
-                            now.nanos()
-                                    + factor
-                                            * address.spec().options().announce().pace().toNanos());
+            queue.freeAt = new Moment(now.nanos()
+                    + factor * address.spec().options().announce().pace().toNanos());
             int next = Math.min(task.round() + 1, pauses.size());
             if (refreshing || next < pauses.size()) {
                 schedule(now, address, next);
@@ -168,10 +156,7 @@ public final class AnnouncementScheduler implements AutoCloseable {
         }
     }
 
-    /**
-     * Announces an address now, allowed or not. A failure is logged once for each interface, until
-     * it is over.
-     */
+    /** Announces an address now, allowed or not. A failure is logged once for each interface, until it is over. */
     public void announceOnce(VirtualAddress address) {
         String name = address.spec().options().interfaceName();
         try {
@@ -182,22 +167,20 @@ public final class AnnouncementScheduler implements AutoCloseable {
             failing.remove(name);
         } catch (IOException e) {
             if (failing.add(name)) {
-                log.warn(
-                        "cannot announce "
-                                + InetAddresses.toAddrString(address.address())
-                                + " on "
-                                + name
-                                + ": "
-                                + e.getMessage());
+                log.warn("cannot announce "
+                        + InetAddresses.toAddrString(address.address())
+                        + " on "
+                        + name
+                        + ": "
+                        + e.getMessage());
             }
         }
     }
 
     private void schedule(Moment now, VirtualAddress address, int round) {
-        Duration pause =
-                round < pauses.size()
-                        ? pauses.get(round)
-                        : address.spec().options().announce().refresh().orElse(DEFAULT_REFRESH);
+        Duration pause = round < pauses.size()
+                ? pauses.get(round)
+                : address.spec().options().announce().refresh().orElse(DEFAULT_REFRESH);
         Task task = new Task(address, round, now.plus(pause), sequence++);
         InterfaceQueue queue = queues.get(address.index());
         if (queue == null) {

@@ -13,8 +13,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /**
- * Tells neighbours where an address is, by ARP or NDP. Needs CAP_NET_RAW. It never waits for an
- * interface, and sends nothing on a loopback. Not thread-safe.
+ * Tells neighbours where an address is, by ARP or NDP. Needs CAP_NET_RAW. It never waits for an interface, and sends
+ * nothing on a loopback. Not thread-safe.
  */
 public final class Announcer implements AutoCloseable {
     // linux/in6.h
@@ -38,13 +38,14 @@ public final class Announcer implements AutoCloseable {
     }
 
     /**
-     * Opens the sockets and loads the code, because clients wait for the first announcement.
-     * Returns false if nothing can be sent. Each announcement then tries again, and says why not.
+     * Opens the sockets and loads the code, because clients wait for the first announcement. Returns false if nothing
+     * can be sent. Each announcement then tries again, and says why not.
      */
     public boolean prepare() {
         try {
             Link loopback = rtnetlink.link(LOOPBACK_IFINDEX);
-            ArpPacket.probe(loopback.mac(), Structs.addressAt(new byte[4], 0, 4)).encode();
+            ArpPacket.probe(loopback.mac(), Structs.addressAt(new byte[4], 0, 4))
+                    .encode();
             advertisement(loopback, NdpMessage.ALL_NODES).encode();
             packetSocket();
             return true;
@@ -62,16 +63,12 @@ public final class Announcer implements AutoCloseable {
         } else {
             // Some routers believe only one of the two.
             send(link, Ethernet.BROADCAST, ArpPacket.request(link.mac(), address, address));
-            send(
-                    link,
-                    Ethernet.BROADCAST,
-                    ArpPacket.reply(link.mac(), address, link.mac(), address));
+            send(link, Ethernet.BROADCAST, ArpPacket.reply(link.mac(), address, link.mac(), address));
         }
     }
 
     /**
-     * Announces an address to one neighbour. Even a host that ignores gratuitous ARP notes who asks
-     * for it.
+     * Announces an address to one neighbour. Even a host that ignores gratuitous ARP notes who asks for it.
      *
      * @param mac of the neighbour; empty if it is unknown
      */
@@ -93,10 +90,7 @@ public final class Announcer implements AutoCloseable {
         Link link = link(key);
         InetAddress address = key.address();
         if (address instanceof Inet6Address) {
-            send(
-                    link,
-                    NdpMessage.solicitedNodes(address),
-                    NdpMessage.solicitation(address, link.mac()));
+            send(link, NdpMessage.solicitedNodes(address), NdpMessage.solicitation(address, link.mac()));
         } else {
             send(link, Ethernet.BROADCAST, ArpPacket.probe(link.mac(), address));
         }
@@ -106,8 +100,7 @@ public final class Announcer implements AutoCloseable {
     private Link link(AddressKey key) throws IOException {
         Link link = rtnetlink.link(key.index());
         if (!link.isLoopback() && (link.type() != Ethernet.ARPHRD_ETHER || !link.hasArp())) {
-            throw new IOException(
-                    "it is no Ethernet interface with ARP: the other side needs a route to the address");
+            throw new IOException("it is no Ethernet interface with ARP: the other side needs a route to the address");
         }
         return link;
     }
@@ -130,8 +123,7 @@ public final class Announcer implements AutoCloseable {
         }
     }
 
-    private void send(Link link, InetAddress destination, NdpMessage message)
-            throws ErrnoException {
+    private void send(Link link, InetAddress destination, NdpMessage message) throws ErrnoException {
         if (link.isLoopback()) {
             return;
         }
@@ -146,8 +138,7 @@ public final class Announcer implements AutoCloseable {
                 // packet.
                 kernel.bind(socket, Structs.socketAddress(message.target(), 0, link.index()));
             }
-            kernel.sendto(
-                    socket, message.encode(), Structs.socketAddress(destination, 0, link.index()));
+            kernel.sendto(socket, message.encode(), Structs.socketAddress(destination, 0, link.index()));
         } catch (ErrnoException e) {
             // It is no failure if the address has just gone, or one neighbour is out of reach.
             if (e.errno() != ErrnoException.EADDRNOTAVAIL && destination.isMulticastAddress()) {
@@ -164,8 +155,7 @@ public final class Announcer implements AutoCloseable {
 
     /** Clients drop their routes through a router that does not say that it is one. */
     private static boolean isRouter(Link link) {
-        try (InputStream setting =
-                new FileInputStream("/proc/sys/net/ipv6/conf/" + link.name() + "/forwarding")) {
+        try (InputStream setting = new FileInputStream("/proc/sys/net/ipv6/conf/" + link.name() + "/forwarding")) {
             return setting.read() > '0';
         } catch (IOException e) {
             return false; // The interface has no IPv6.

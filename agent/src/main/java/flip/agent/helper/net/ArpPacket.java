@@ -6,8 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** An ARP request or reply for IPv4 over Ethernet (RFC 826). */
-record ArpPacket(
-        int operation, String senderMac, InetAddress sender, String targetMac, InetAddress target) {
+record ArpPacket(int operation, String senderMac, InetAddress sender, String targetMac, InetAddress target) {
     // linux/if_arp.h
     static final int ARPOP_REQUEST = 1;
     static final int ARPOP_REPLY = 2;
@@ -20,15 +19,13 @@ record ArpPacket(
         return new ArpPacket(ARPOP_REQUEST, senderMac, sender, Ethernet.UNSPECIFIED, target);
     }
 
-    static ArpPacket reply(
-            String senderMac, InetAddress sender, String targetMac, InetAddress target) {
+    static ArpPacket reply(String senderMac, InetAddress sender, String targetMac, InetAddress target) {
         return new ArpPacket(ARPOP_REPLY, senderMac, sender, targetMac, target);
     }
 
     /** Asks who has an address. A probe changes nobody's table of neighbours (RFC 5227). */
     static ArpPacket probe(String senderMac, InetAddress target) {
-        return request(
-                senderMac, Structs.addressAt(new byte[ADDRESS_SIZE], 0, ADDRESS_SIZE), target);
+        return request(senderMac, Structs.addressAt(new byte[ADDRESS_SIZE], 0, ADDRESS_SIZE), target);
     }
 
     /** Reads a packet. Returns nothing if it is malformed, or of another kind. */
@@ -50,13 +47,12 @@ record ArpPacket(
                 || (operation != ARPOP_REQUEST && operation != ARPOP_REPLY)) {
             return Optional.empty();
         }
-        return Optional.of(
-                new ArpPacket(
-                        operation,
-                        Ethernet.macAt(packet, header.position()),
-                        Structs.addressAt(packet, SENDER_OFFSET, ADDRESS_SIZE),
-                        Ethernet.macAt(packet, SENDER_OFFSET + ADDRESS_SIZE),
-                        Structs.addressAt(packet, SIZE - ADDRESS_SIZE, ADDRESS_SIZE)));
+        return Optional.of(new ArpPacket(
+                operation,
+                Ethernet.macAt(packet, header.position()),
+                Structs.addressAt(packet, SENDER_OFFSET, ADDRESS_SIZE),
+                Ethernet.macAt(packet, SENDER_OFFSET + ADDRESS_SIZE),
+                Structs.addressAt(packet, SIZE - ADDRESS_SIZE, ADDRESS_SIZE)));
     }
 
     byte[] encode() {

@@ -21,23 +21,19 @@ import java.util.concurrent.TimeUnit;
 /**
  * Clears what the kernel remembers of the time when an address was on another host.
  *
- * <p>A UDP flow that began then has missed the NAT rules for local addresses, and each packet keeps
- * it alive. TCP needs no help: this host resets such a connection, and the client makes a new one.
+ * <p>A UDP flow that began then has missed the NAT rules for local addresses, and each packet keeps it alive. TCP needs
+ * no help: this host resets such a connection, and the client makes a new one.
  *
- * <p>The former owner's MAC would be used again when the address moves on, if this host misses that
- * announcement.
+ * <p>The former owner's MAC would be used again when the address moves on, if this host misses that announcement.
  *
- * <p>The work is done on a thread of its own, so it delays no announcement. It spares what this
- * host serves, so it may be repeated. Thread-safe.
+ * <p>The work is done on a thread of its own, so it delays no announcement. It spares what this host serves, so it may
+ * be repeated. Thread-safe.
  */
 public final class ArrivalCleaner implements AutoCloseable {
     /** Leaves the processor to the announcement, and collects addresses that come together. */
     private static final Duration FIRST_DELAY = Duration.ofMillis(20);
 
-    /**
-     * Each address gets a second pass. A busy kernel begins to route an IPv6 address some time
-     * after it was added.
-     */
+    /** Each address gets a second pass. A busy kernel begins to route an IPv6 address some time after it was added. */
     private static final Duration SECOND_DELAY = Duration.ofSeconds(1);
 
     private final Kernel kernel;
@@ -57,15 +53,10 @@ public final class ArrivalCleaner implements AutoCloseable {
         schedule(secondPass, addresses, SECOND_DELAY);
     }
 
-    private synchronized void schedule(
-            Set<InetAddress> pending, Collection<InetAddress> addresses, Duration delay) {
+    private synchronized void schedule(Set<InetAddress> pending, Collection<InetAddress> addresses, Duration delay) {
         try {
             if (pending.isEmpty() && !addresses.isEmpty()) {
-                var unused =
-                        worker.schedule(
-                                () -> clearNow(drain(pending)),
-                                delay.toNanos(),
-                                TimeUnit.NANOSECONDS);
+                var unused = worker.schedule(() -> clearNow(drain(pending)), delay.toNanos(), TimeUnit.NANOSECONDS);
             }
             pending.addAll(addresses);
         } catch (OutOfMemoryError e) { // The host has no thread left.
@@ -96,10 +87,9 @@ public final class ArrivalCleaner implements AutoCloseable {
     }
 
     private void warn(Throwable cause) {
-        log.warn(
-                "what the kernel remembers of an address was not cleared: older UDP flows may get no answer ("
-                        + cause.getMessage()
-                        + ")");
+        log.warn("what the kernel remembers of an address was not cleared: older UDP flows may get no answer ("
+                + cause.getMessage()
+                + ")");
     }
 
     @Override
@@ -108,9 +98,8 @@ public final class ArrivalCleaner implements AutoCloseable {
     }
 
     /**
-     * The UDP flows to some addresses, except those from another host to a socket here. If such a
-     * flow were deleted, a firewall would take the next answer for a new flow, and might drop or
-     * masquerade it.
+     * The UDP flows to some addresses, except those from another host to a socket here. If such a flow were deleted, a
+     * firewall would take the next answer for a new flow, and might drop or masquerade it.
      */
     private final class StaleFlows implements Conntrack.Filter {
         private final Rtnetlink rtnetlink;
@@ -136,10 +125,9 @@ public final class ArrivalCleaner implements AutoCloseable {
                 readHost();
             }
             // A socket alone proves nothing: Docker reserves a published port with one.
-            boolean fromHere = flow.hasSourceNat() || local.contains(flow.source().getAddress());
-            return fromHere
-                    || !(bound.contains(destination)
-                            || wildcardPorts.contains(destination.getPort()));
+            boolean fromHere =
+                    flow.hasSourceNat() || local.contains(flow.source().getAddress());
+            return fromHere || !(bound.contains(destination) || wildcardPorts.contains(destination.getPort()));
         }
 
         private void readHost() throws IOException {

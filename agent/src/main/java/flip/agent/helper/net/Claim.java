@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What a packet says: the host with this MAC has this address. Anybody on the network can forge
- * one. Malformed packets claim nothing, nor do questions whether an address is free.
+ * What a packet says: the host with this MAC has this address. Anybody on the network can forge one. Malformed packets
+ * claim nothing, nor do questions whether an address is free.
  */
 public record Claim(InetAddress address, String mac) {
     // The header of IPv6 (RFC 8200, section 3)
@@ -43,16 +43,13 @@ public record Claim(InetAddress address, String mac) {
     }
 
     private static Optional<Claim> in(NdpMessage message, InetAddress source) {
-        InetAddress address =
-                message.type() == NdpMessage.ND_NEIGHBOR_ADVERT ? message.target() : source;
+        InetAddress address = message.type() == NdpMessage.ND_NEIGHBOR_ADVERT ? message.target() : source;
         // Java reads ::ffff:10.0.0.1 as 10.0.0.1, but no neighbour does.
         return address instanceof Inet6Address ? of(address, message.mac()) : Optional.empty();
     }
 
     private static Optional<Claim> of(InetAddress address, String mac) {
-        return address.isAnyLocalAddress()
-                        || address.isMulticastAddress()
-                        || !Ethernet.isUnicast(mac)
+        return address.isAnyLocalAddress() || address.isMulticastAddress() || !Ethernet.isUnicast(mac)
                 ? Optional.empty()
                 : Optional.of(new Claim(address, mac));
     }

@@ -25,21 +25,16 @@ public final class ClaimListener implements AutoCloseable {
     private static final int MAX_BATCH_SIZE = 256;
 
     private static final List<Bpf> ARP_WITH_SENDER =
-            List.of(
-                    Bpf.loadInt(ArpPacket.SENDER_OFFSET),
-                    Bpf.jumpIfEqual(0, 1, 0),
-                    Bpf.ACCEPT,
-                    Bpf.DROP);
+            List.of(Bpf.loadInt(ArpPacket.SENDER_OFFSET), Bpf.jumpIfEqual(0, 1, 0), Bpf.ACCEPT, Bpf.DROP);
 
-    private static final List<Bpf> NEIGHBOUR_DISCOVERY =
-            List.of(
-                    Bpf.loadByte(Claim.NEXT_HEADER_OFFSET),
-                    Bpf.jumpIfEqual(NdpMessage.IPPROTO_ICMPV6, 0, 4),
-                    Bpf.loadByte(Claim.IPV6_HEADER_SIZE),
-                    Bpf.jumpIfEqual(NdpMessage.ND_NEIGHBOR_SOLICIT, 1, 0),
-                    Bpf.jumpIfEqual(NdpMessage.ND_NEIGHBOR_ADVERT, 0, 1),
-                    Bpf.ACCEPT,
-                    Bpf.DROP);
+    private static final List<Bpf> NEIGHBOUR_DISCOVERY = List.of(
+            Bpf.loadByte(Claim.NEXT_HEADER_OFFSET),
+            Bpf.jumpIfEqual(NdpMessage.IPPROTO_ICMPV6, 0, 4),
+            Bpf.loadByte(Claim.IPV6_HEADER_SIZE),
+            Bpf.jumpIfEqual(NdpMessage.ND_NEIGHBOR_SOLICIT, 1, 0),
+            Bpf.jumpIfEqual(NdpMessage.ND_NEIGHBOR_ADVERT, 0, 1),
+            Bpf.ACCEPT,
+            Bpf.DROP);
 
     private final Kernel kernel;
 
@@ -50,10 +45,7 @@ public final class ClaimListener implements AutoCloseable {
         this.kernel = kernel;
     }
 
-    /**
-     * Listens for the IP version of an address, too. The interface must stay the same until {@link
-     * #close}.
-     */
+    /** Listens for the IP version of an address, too. The interface must stay the same until {@link #close}. */
     public void listenFor(AddressKey key) throws ErrnoException {
         boolean ipv6 = key.address() instanceof Inet6Address;
         int protocol = ipv6 ? Ethernet.ETH_P_IPV6 : Ethernet.ETH_P_ARP;
@@ -113,8 +105,7 @@ public final class ClaimListener implements AutoCloseable {
             return Claim.inArp(packet);
         }
         boolean ethernet = sender[SLL_HALEN_OFFSET] == Ethernet.ETH_ALEN;
-        return Claim.inIpv6(
-                packet, ethernet ? Ethernet.macAt(sender, SLL_ADDR_OFFSET) : Ethernet.UNSPECIFIED);
+        return Claim.inIpv6(packet, ethernet ? Ethernet.macAt(sender, SLL_ADDR_OFFSET) : Ethernet.UNSPECIFIED);
     }
 
     /** Stops listening. The kernel takes some 15 ms for each socket. */

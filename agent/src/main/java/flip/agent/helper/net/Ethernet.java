@@ -5,10 +5,7 @@ import flip.agent.kernel.Structs;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/**
- * Ethernet for packet sockets (linux/if_ether.h, packet(7)). A MAC is a text like
- * 02:00:00:00:00:01.
- */
+/** Ethernet for packet sockets (linux/if_ether.h, packet(7)). A MAC is a text like 02:00:00:00:00:01. */
 final class Ethernet {
     static final int ETH_ALEN = 6;
     static final int ETH_P_IP = 0x0800;

@@ -28,20 +28,13 @@ record InterfaceSettings(Kernel kernel, String family, String name) {
         } catch (ErrnoException e) {
             throw new IOException(
                     "net.%s.conf.%s.%s cannot be set to %s: %s"
-                                    .formatted(
-                                            family,
-                                            name,
-                                            key,
-                                            value,
-                                            ErrnoException.describe(e.errno()))
+                                    .formatted(family, name, key, value, ErrnoException.describe(e.errno()))
                             + "; /proc/sys/net must be writable",
                     e);
         }
     }
 
-    /**
-     * Sets a value, unless the interface or {@code all} has at least that. The higher one counts.
-     */
+    /** Sets a value, unless the interface or {@code all} has at least that. The higher one counts. */
     void raise(String key, int value) throws IOException {
         if (read("all", key) < value && read(name, key) < value) {
             set(key, value);
@@ -64,8 +57,7 @@ record InterfaceSettings(Kernel kernel, String family, String name) {
     private int read(String folder, String key) throws IOException {
         int fd = kernel.open(file(folder, key), Kernel.O_RDONLY);
         try {
-            return Integer.parseInt(
-                    new String(kernel.read(fd).orElse(new byte[0]), US_ASCII).strip());
+            return Integer.parseInt(new String(kernel.read(fd).orElse(new byte[0]), US_ASCII).strip());
         } catch (NumberFormatException e) {
             throw new IOException(file(folder, key) + " has no number", e);
         } finally {

@@ -27,8 +27,7 @@ record NdpMessage(int type, int flags, InetAddress target, String mac) {
 
     static final int ADDRESS_SIZE = 16;
     static final InetAddress ALL_NODES =
-            Structs.addressAt(
-                    HexFormat.of().parseHex("ff020000000000000000000000000001"), 0, ADDRESS_SIZE);
+            Structs.addressAt(HexFormat.of().parseHex("ff020000000000000000000000000001"), 0, ADDRESS_SIZE);
 
     private static final int FLAGS_OFFSET = 4;
     private static final int TARGET_OFFSET = 8;
@@ -41,11 +40,7 @@ record NdpMessage(int type, int flags, InetAddress target, String mac) {
     }
 
     static NdpMessage advertisement(InetAddress target, String mac, boolean router) {
-        return new NdpMessage(
-                ND_NEIGHBOR_ADVERT,
-                ND_NA_FLAG_OVERRIDE | (router ? ND_NA_FLAG_ROUTER : 0),
-                target,
-                mac);
+        return new NdpMessage(ND_NEIGHBOR_ADVERT, ND_NA_FLAG_OVERRIDE | (router ? ND_NA_FLAG_ROUTER : 0), target, mac);
     }
 
     /** Returns the multicast group of the hosts that may have an address (RFC 4291, 2.7.1). */
@@ -82,12 +77,11 @@ record NdpMessage(int type, int flags, InetAddress target, String mac) {
             }
             at += length;
         }
-        return Optional.of(
-                new NdpMessage(
-                        type,
-                        ByteBuffer.wrap(message).getInt(FLAGS_OFFSET),
-                        Structs.addressAt(message, TARGET_OFFSET, ADDRESS_SIZE),
-                        mac == null ? frameSource : mac));
+        return Optional.of(new NdpMessage(
+                type,
+                ByteBuffer.wrap(message).getInt(FLAGS_OFFSET),
+                Structs.addressAt(message, TARGET_OFFSET, ADDRESS_SIZE),
+                mac == null ? frameSource : mac));
     }
 
     /** Returns the ICMPv6 message. The kernel fills in the checksum. */
@@ -104,7 +98,6 @@ record NdpMessage(int type, int flags, InetAddress target, String mac) {
     }
 
     private static byte macOption(int type) {
-        return (byte)
-                (type == ND_NEIGHBOR_ADVERT ? ND_OPT_TARGET_LINKADDR : ND_OPT_SOURCE_LINKADDR);
+        return (byte) (type == ND_NEIGHBOR_ADVERT ? ND_OPT_TARGET_LINKADDR : ND_OPT_SOURCE_LINKADDR);
     }
 }

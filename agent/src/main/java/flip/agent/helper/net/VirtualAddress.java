@@ -12,13 +12,11 @@ import java.util.OptionalInt;
 /**
  * An address that moves between servers, with its interface on this host.
  *
- * @param index the kernel's index of the configured interface. Other hosts are heard and asked
- *     there
+ * @param index the kernel's index of the configured interface. Other hosts are heard and asked there
  */
 public record VirtualAddress(AddressSpec spec, int index) {
     /**
-     * Finds the interface. {@code lo0}, the loopback of BSD and illumos, is {@code lo} where there
-     * is no {@code lo0}.
+     * Finds the interface. {@code lo0}, the loopback of BSD and illumos, is {@code lo} where there is no {@code lo0}.
      *
      * @throws NoSuchInterfaceException if this host lacks the interface
      */
@@ -34,16 +32,12 @@ public record VirtualAddress(AddressSpec spec, int index) {
         return new VirtualAddress(spec, index.getAsInt());
     }
 
-    /**
-     * Returns where the address is held and announced. With a virtual MAC, that is the MAC's link.
-     */
+    /** Returns where the address is held and announced. With a virtual MAC, that is the MAC's link. */
     public AddressKey key() {
         return new AddressKey(mac().isPresent() ? mac().get().linkIndex() : index, address());
     }
 
-    /**
-     * Returns the address on its configured interface. Only a virtual MAC makes that another key.
-     */
+    /** Returns the address on its configured interface. Only a virtual MAC makes that another key. */
     public AddressKey configuredKey() {
         return new AddressKey(index, address());
     }

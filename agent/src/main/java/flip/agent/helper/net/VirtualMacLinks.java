@@ -22,13 +22,12 @@ import java.util.Set;
 /**
  * The macvlan links of virtual MACs. A link comes with its first address, and goes with its last.
  *
- * <p>The kernel lease knows a link by its group, which equals its index. So the rules name no
- * interface.
+ * <p>The kernel lease knows a link by its group, which equals its index. So the rules name no interface.
  */
 public final class VirtualMacLinks {
     /**
-     * The group of the links that are being deleted, "flip" in ASCII. The kernel takes some 30 ms
-     * to delete one link, and no longer for a whole group.
+     * The group of the links that are being deleted, "flip" in ASCII. The kernel takes some 30 ms to delete one link,
+     * and no longer for a whole group.
      */
     public static final int DELETION_GROUP = 0x666c_6970;
 
@@ -68,9 +67,7 @@ public final class VirtualMacLinks {
         }
     }
 
-    /**
-     * Sets the sysctls of an existing link, and of its parent. The parent keeps them afterwards.
-     */
+    /** Sets the sysctls of an existing link, and of its parent. The parent keeps them afterwards. */
     private void configure(VirtualAddress address, VirtualMac mac) throws IOException {
         InterfaceSettings ipv4 = new InterfaceSettings(kernel, "ipv4", mac.linkName());
         restrictArp(ipv4);
@@ -87,9 +84,7 @@ public final class VirtualMacLinks {
             ipv6.set("disable_ipv6", 0);
         } else {
             String parent =
-                    rtnetlink
-                            .nameOf(address.index())
-                            .orElseThrow(() -> new NoSuchInterfaceException(address.spec()));
+                    rtnetlink.nameOf(address.index()).orElseThrow(() -> new NoSuchInterfaceException(address.spec()));
             restrictArp(new InterfaceSettings(kernel, "ipv4", parent));
         }
     }
@@ -121,8 +116,7 @@ public final class VirtualMacLinks {
 
     /** Returns whether this host has the link of a virtual MAC with this index. */
     boolean exists(int index) throws IOException {
-        return VirtualMac.isLinkIndex(index)
-                && rtnetlink.nameOf(index).equals(Optional.of(VirtualMac.linkName(index)));
+        return VirtualMac.isLinkIndex(index) && rtnetlink.nameOf(index).equals(Optional.of(VirtualMac.linkName(index)));
     }
 
     /** By default, Linux answers and asks with any address of the host on any interface. */
@@ -157,7 +151,7 @@ public final class VirtualMacLinks {
             case ErrnoException.EOPNOTSUPP -> "; load the kernel module macvlan";
             case ErrnoException.EINVAL -> "; \"mac\" needs an Ethernet interface";
             case ErrnoException.EBUSY ->
-                    "; if the interface is part of a bridge or bond, name that one as \"interface\"";
+                "; if the interface is part of a bridge or bond, name that one as \"interface\"";
             case ErrnoException.EADDRINUSE -> "; another interface of this host has that MAC";
             default -> "";
         };

@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Finds other hosts that have an address. It says {@code rival} of a held address, {@code free} or
- * {@code used} of one that was asked about, and {@code deaf} or {@code hears} of an interface.
+ * Finds other hosts that have an address. It says {@code rival} of a held address, {@code free} or {@code used} of one
+ * that was asked about, and {@code deaf} or {@code hears} of an interface.
  */
 final class ConflictDetector implements AutoCloseable {
     /** The pause between two readings of packets. So a flood cannot fill a processor. */
@@ -47,11 +47,7 @@ final class ConflictDetector implements AutoCloseable {
     private Moment resumeAt = Moment.FOREVER;
 
     ConflictDetector(
-            Kernel kernel,
-            LineChannel channel,
-            Rtnetlink rtnetlink,
-            NetworkCache network,
-            Announcer announcer) {
+            Kernel kernel, LineChannel channel, Rtnetlink rtnetlink, NetworkCache network, Announcer announcer) {
         this.kernel = kernel;
         this.channel = channel;
         this.rtnetlink = rtnetlink;
@@ -64,7 +60,9 @@ final class ConflictDetector implements AutoCloseable {
     void watch(String name, VirtualAddress address) {
         specs.put(name, address.spec());
         Port port = port(address.spec());
-        port.names.computeIfAbsent(address.address(), unused -> new ArrayList<>(1)).add(name);
+        port.names
+                .computeIfAbsent(address.address(), unused -> new ArrayList<>(1))
+                .add(name);
         port.listen(address.index(), Set.of(address.address()));
     }
 
@@ -99,8 +97,8 @@ final class ConflictDetector implements AutoCloseable {
     }
 
     /**
-     * Listens anew where that is necessary. An interface may go, and come back with another index.
-     * Unused sockets are closed only here, because that is slow, and a takeover may follow a probe.
+     * Listens anew where that is necessary. An interface may go, and come back with another index. Unused sockets are
+     * closed only here, because that is slow, and a takeover may follow a probe.
      *
      * @return the index of each interface in use that exists, by its name in the config
      */
@@ -113,13 +111,9 @@ final class ConflictDetector implements AutoCloseable {
                 continue;
             }
             try {
-                int index =
-                        rtnetlink
-                                .indexOf(port.name)
-                                .orElseThrow(
-                                        () ->
-                                                new ErrnoException(
-                                                        "interface", ErrnoException.ENODEV));
+                int index = rtnetlink
+                        .indexOf(port.name)
+                        .orElseThrow(() -> new ErrnoException("interface", ErrnoException.ENODEV));
                 indexes.put(port.name, index);
                 port.listen(index, Set.of());
             } catch (IOException e) {

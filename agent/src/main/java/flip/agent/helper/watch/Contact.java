@@ -25,8 +25,7 @@ sealed interface Contact {
     }
 
     /** A TCP connection to a virtual address. */
-    record Client(InetAddress local, int localPort, InetAddress remote, int remotePort)
-            implements Contact {
+    record Client(InetAddress local, int localPort, InetAddress remote, int remotePort) implements Contact {
         @Override
         public String encode() {
             return InetAddresses.toAddrString(local)
@@ -52,13 +51,7 @@ sealed interface Contact {
         }
         return address(parts[2])
                 .filter(it -> Structs.family(it) == Structs.family(first.get()))
-                .map(
-                        it ->
-                                new Client(
-                                        first.get(),
-                                        Integer.parseInt(parts[1]),
-                                        it,
-                                        Integer.parseInt(parts[3])));
+                .map(it -> new Client(first.get(), Integer.parseInt(parts[1]), it, Integer.parseInt(parts[3])));
     }
 
     private static Optional<InetAddress> address(String text) {

@@ -28,9 +28,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Tells single neighbours and TCP clients that an address is here now. The addresses take turns.
- */
+/** Tells single neighbours and TCP clients that an address is here now. The addresses take turns. */
 final class ContactNotifier {
     /** Most addresses that take turns. Each has a list of up to some thousand contacts. */
     private static final int MAX_ACTIVE = 8;
@@ -52,8 +50,7 @@ final class ContactNotifier {
             Iterator<Contact.Neighbour> neighbours,
             Iterator<List<Contact.Client>> clients) {}
 
-    ContactNotifier(
-            Kernel kernel, Log log, NetworkCache network, Announcer announcer, ContactTable table) {
+    ContactNotifier(Kernel kernel, Log log, NetworkCache network, Announcer announcer, ContactTable table) {
         this.kernel = kernel;
         this.log = log;
         this.network = network;
@@ -83,10 +80,7 @@ final class ContactNotifier {
         if (nextDue().isAfter(now)) {
             return;
         }
-        Task task =
-                waiting.isEmpty() || active.size() == MAX_ACTIVE
-                        ? active.removeFirst()
-                        : activate(now);
+        Task task = waiting.isEmpty() || active.size() == MAX_ACTIVE ? active.removeFirst() : activate(now);
         AddressKey key = task.address().key();
         if (!network.isUsable(key)) {
             return;
@@ -104,11 +98,10 @@ final class ContactNotifier {
                 active.add(task);
             }
         } catch (IOException e) {
-            log.warn(
-                    "cannot tell the neighbours and clients of "
-                            + InetAddresses.toAddrString(key.address())
-                            + ": "
-                            + e.getMessage());
+            log.warn("cannot tell the neighbours and clients of "
+                    + InetAddresses.toAddrString(key.address())
+                    + ": "
+                    + e.getMessage());
         }
     }
 
@@ -116,9 +109,7 @@ final class ContactNotifier {
         String name = waiting.keySet().iterator().next();
         VirtualAddress address = Objects.requireNonNull(waiting.remove(name));
         List<Contact.Client> clients =
-                address.spec().options().tickle()
-                        ? table.clientsOf(now, address.address())
-                        : List.of();
+                address.spec().options().tickle() ? table.clientsOf(now, address.address()) : List.of();
         return new Task(
                 name,
                 address,
@@ -129,22 +120,16 @@ final class ContactNotifier {
     private List<Contact.Neighbour> neighbours(VirtualAddress address) {
         InetAddress own = address.address();
         return address.spec().options().announce().to().stream()
-                .flatMap(
-                        target ->
-                                target instanceof AnnounceOptions.Target.Hosts hosts
-                                        ? hostsOf(hosts.subnet())
-                                        : sharedNeighbours(address))
-                .filter(
-                        it ->
-                                Structs.family(it.address()) == Structs.family(own)
-                                        && !it.address().equals(own))
+                .flatMap(target -> target instanceof AnnounceOptions.Target.Hosts hosts
+                        ? hostsOf(hosts.subnet())
+                        : sharedNeighbours(address))
+                .filter(it -> Structs.family(it.address()) == Structs.family(own)
+                        && !it.address().equals(own))
                 .distinct()
                 .toList();
     }
 
-    /**
-     * Leaves out the network's own address and its broadcast address, if it has them (RFC 3021).
-     */
+    /** Leaves out the network's own address and its broadcast address, if it has them (RFC 3021). */
     private static Stream<Contact.Neighbour> hostsOf(Subnet subnet) {
         if (subnet.address() instanceof Inet6Address) {
             return Stream.of(new Contact.Neighbour(subnet.address(), ""));
@@ -153,8 +138,7 @@ final class ContactNotifier {
         int first = ByteBuffer.wrap(subnet.address().getAddress()).getInt() & -size;
         int reserved = size > 2 ? 1 : 0;
         return IntStream.range(reserved, size - reserved)
-                .mapToObj(
-                        host -> new Contact.Neighbour(InetAddresses.fromInteger(first + host), ""));
+                .mapToObj(host -> new Contact.Neighbour(InetAddresses.fromInteger(first + host), ""));
     }
 
     /** Leaves out the neighbours in a subnet that this host has on another interface only. */
@@ -168,13 +152,11 @@ final class ContactNotifier {
                     index == address.index() || index == address.key().index() ? here : elsewhere;
             // Thousands of addresses have only a few subnets with room for a neighbour.
             if (own.prefix() < Subnet.maxPrefix(local)
-                    && subnets.stream()
-                            .noneMatch(it -> it.prefix() <= own.prefix() && it.contains(local))) {
+                    && subnets.stream().noneMatch(it -> it.prefix() <= own.prefix() && it.contains(local))) {
                 subnets.add(new Subnet(local, own.prefix()));
             }
         }
-        return table.neighbours().stream()
-                .filter(it -> isIn(here, it.address()) || !isIn(elsewhere, it.address()));
+        return table.neighbours().stream().filter(it -> isIn(here, it.address()) || !isIn(elsewhere, it.address()));
     }
 
     private static boolean isIn(List<Subnet> subnets, InetAddress address) {

@@ -44,8 +44,7 @@ final class ContactPublisher implements AutoCloseable {
     private List<String> interfaces = List.of();
     private Moment listAt = Moment.NEVER;
 
-    ContactPublisher(
-            Kernel kernel, Log log, LineChannel channel, Rtnetlink rtnetlink, ContactTable table) {
+    ContactPublisher(Kernel kernel, Log log, LineChannel channel, Rtnetlink rtnetlink, ContactTable table) {
         this.log = log;
         this.channel = channel;
         this.rtnetlink = rtnetlink;
@@ -95,18 +94,14 @@ final class ContactPublisher implements AutoCloseable {
             table.learn(now, contact);
             publishAt.put(contact, before.getOrDefault(contact, Moment.NEVER));
         }
-        Deque<Contact> due =
-                publishAt.entrySet().stream()
-                        .filter(it -> !it.getValue().isAfter(now))
-                        .sorted(Map.Entry.comparingByValue())
-                        .map(Map.Entry::getKey)
-                        .collect(Collectors.toCollection(ArrayDeque::new));
-        for (int lines = 0;
-                lines < MAX_LINES_PER_PERIOD && !due.isEmpty() && !channel.isCongested();
-                lines++) {
+        Deque<Contact> due = publishAt.entrySet().stream()
+                .filter(it -> !it.getValue().isAfter(now))
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        for (int lines = 0; lines < MAX_LINES_PER_PERIOD && !due.isEmpty() && !channel.isCongested(); lines++) {
             StringBuilder words = new StringBuilder();
-            while (!due.isEmpty()
-                    && words.length() + due.getFirst().encode().length() < MAX_LINE_BYTES) {
+            while (!due.isEmpty() && words.length() + due.getFirst().encode().length() < MAX_LINE_BYTES) {
                 Contact contact = due.removeFirst();
                 words.append(' ').append(contact.encode());
                 publishAt.put(contact, now.plus(REPEAT_AFTER));
@@ -130,17 +125,14 @@ final class ContactPublisher implements AutoCloseable {
 
     private List<Contact.Client> clients() throws IOException {
         List<Contact.Client> clients = new ArrayList<>();
-        sockDiag.connections(
-                tickled.values(),
-                it -> {
-                    clients.add(
-                            new Contact.Client(
-                                    it.local().getAddress(),
-                                    it.local().getPort(),
-                                    it.remote().getAddress(),
-                                    it.remote().getPort()));
-                    return clients.size() < ContactTable.CAPACITY;
-                });
+        sockDiag.connections(tickled.values(), it -> {
+            clients.add(new Contact.Client(
+                    it.local().getAddress(),
+                    it.local().getPort(),
+                    it.remote().getAddress(),
+                    it.remote().getPort()));
+            return clients.size() < ContactTable.CAPACITY;
+        });
         return clients;
     }
 

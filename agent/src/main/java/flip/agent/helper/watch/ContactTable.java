@@ -39,7 +39,8 @@ final class ContactTable {
     List<Contact.Client> clientsOf(Moment now, InetAddress address) {
         Moment oldest = now.minus(CLIENT_LIFETIME);
         return clients.entrySet().stream()
-                .filter(it -> it.getKey().local().equals(address) && it.getValue().isAfter(oldest))
+                .filter(it ->
+                        it.getKey().local().equals(address) && it.getValue().isAfter(oldest))
                 .map(Map.Entry::getKey)
                 .toList();
     }

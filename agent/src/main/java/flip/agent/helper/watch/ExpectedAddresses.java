@@ -17,8 +17,8 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Announces the addresses that scripts add, as the driver does for its own. That needs no {@code
- * renew}: the agent has just decided on the takeover, and clients wait.
+ * Announces the addresses that scripts add, as the driver does for its own. That needs no {@code renew}: the agent has
+ * just decided on the takeover, and clients wait.
  */
 final class ExpectedAddresses implements AutoCloseable {
     private final Rtnetlink rtnetlink;
@@ -26,17 +26,13 @@ final class ExpectedAddresses implements AutoCloseable {
     private final AnnouncementScheduler scheduler;
     private final Map<String, Expectation> expected = new HashMap<>();
 
-    /**
-     * An address whose script runs, and the indexes of the interfaces where its announcements have
-     * begun.
-     */
+    /** An address whose script runs, and the indexes of the interfaces where its announcements have begun. */
     private record Expectation(AddressSpec spec, Set<Integer> announcedOn) {}
 
     ExpectedAddresses(Kernel kernel, Log log, Rtnetlink rtnetlink, NetworkCache network) {
         this.rtnetlink = rtnetlink;
         this.network = network;
-        this.scheduler =
-                AnnouncementScheduler.forTakeover(kernel, log, it -> network.isUsable(it.key()));
+        this.scheduler = AnnouncementScheduler.forTakeover(kernel, log, it -> network.isUsable(it.key()));
     }
 
     /** Notes that a script starts. Its address may be here already, or its interface not yet. */
@@ -44,15 +40,12 @@ final class ExpectedAddresses implements AutoCloseable {
         Expectation expectation = new Expectation(spec, new HashSet<>());
         expected.put(name, expectation);
         OptionalInt index = rtnetlink.indexOf(spec.options().interfaceName());
-        if (index.isPresent()
-                && network.isUsable(new AddressKey(index.getAsInt(), spec.address()))) {
+        if (index.isPresent() && network.isUsable(new AddressKey(index.getAsInt(), spec.address()))) {
             announce(now, expectation, index.getAsInt());
         }
     }
 
-    /**
-     * Takes a notification. Any interface counts, because a wrapper of ip_up may choose its own.
-     */
+    /** Takes a notification. Any interface counts, because a wrapper of ip_up may choose its own. */
     void onAssigned(Moment now, AddressKey key) {
         for (Expectation expectation : expected.values()) {
             if (expectation.spec().address().equals(key.address())) {
@@ -61,10 +54,7 @@ final class ExpectedAddresses implements AutoCloseable {
         }
     }
 
-    /**
-     * Notes that a script has succeeded. The notification may be lost, or the address still
-     * tentative.
-     */
+    /** Notes that a script has succeeded. The notification may be lost, or the address still tentative. */
     void complete(Moment now, String name, int index) {
         Expectation expectation = expected.remove(name);
         if (expectation != null) {

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The interfaces and addresses of this host. The kernel's notifications keep this copy current: to
- * list thousands of addresses again and again would fill a processor.
+ * The interfaces and addresses of this host. The kernel's notifications keep this copy current: to list thousands of
+ * addresses again and again would fill a processor.
  */
 final class NetworkCache implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -54,8 +54,7 @@ final class NetworkCache implements AutoCloseable {
         void onPathChanged(int index);
     }
 
-    NetworkCache(Kernel kernel, Log log, Rtnetlink rtnetlink, Listener listener)
-            throws IOException {
+    NetworkCache(Kernel kernel, Log log, Rtnetlink rtnetlink, Listener listener) throws IOException {
         this.kernel = kernel;
         this.log = log;
         this.rtnetlink = rtnetlink;
@@ -104,8 +103,7 @@ final class NetworkCache implements AutoCloseable {
     }
 
     boolean isOwnMac(String mac) {
-        return links.values().stream()
-                .anyMatch(it -> mac.equals(it.mac()) || mac.equals(it.permanentMac()));
+        return links.values().stream().anyMatch(it -> mac.equals(it.mac()) || mac.equals(it.permanentMac()));
     }
 
     Stream<InterfaceAddress> addresses() {
@@ -201,8 +199,7 @@ final class NetworkCache implements AutoCloseable {
             reloadAt = Moment.FOREVER;
         } catch (IOException e) {
             if (reloadAt.equals(Moment.NEVER)) {
-                log.warn(
-                        "cannot list interfaces and addresses, and tries again: " + e.getMessage());
+                log.warn("cannot list interfaces and addresses, and tries again: " + e.getMessage());
             }
             reloadAt = kernel.now().plus(RETRY_DELAY);
         }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Limits the reports of rivals, because each costs the agent a step. Beyond the limits, the latest
- * claim of each address waits. If it were dropped, the clients would stay with the rival.
+ * Limits the reports of rivals, because each costs the agent a step. Beyond the limits, the latest claim of each
+ * address waits. If it were dropped, the clients would stay with the rival.
  */
 final class RivalReporter {
     /** The limits count within this time. Each rival of an address is reported once in it. */

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A TCP acknowledgement with wrong numbers. A client answers with the right ones (RFC 5961). This
- * host does not know the connection, and so resets it.
+ * A TCP acknowledgement with wrong numbers. A client answers with the right ones (RFC 5961). This host does not know
+ * the connection, and so resets it.
  */
 final class TickleAck {
     private static final int IPPROTO_TCP = 6;
@@ -23,17 +23,13 @@ final class TickleAck {
     private TickleAck() {}
 
     /** Sends one to each of these clients of an address. */
-    static void send(Kernel kernel, AddressKey from, List<Contact.Client> clients)
-            throws ErrnoException {
+    static void send(Kernel kernel, AddressKey from, List<Contact.Client> clients) throws ErrnoException {
         int socket = kernel.socket(Structs.family(from.address()), Kernel.SOCK_RAW, IPPROTO_TCP);
         try {
             kernel.bind(socket, Structs.socketAddress(from.address(), 0, from.index()));
             for (Contact.Client client : clients) {
                 try {
-                    kernel.sendto(
-                            socket,
-                            encode(client),
-                            Structs.socketAddress(client.remote(), 0, from.index()));
+                    kernel.sendto(socket, encode(client), Structs.socketAddress(client.remote(), 0, from.index()));
                 } catch (ErrnoException e) {
                     // A client that cannot be reached times out, as it would anyway.
                 }
@@ -44,21 +40,19 @@ final class TickleAck {
     }
 
     private static byte[] encode(Contact.Client client) {
-        ByteBuffer header =
-                ByteBuffer.allocate(HEADER_SIZE)
-                        .putShort((short) client.localPort())
-                        .putShort((short) client.remotePort())
-                        .putInt(0) // sequence number
-                        .putInt(0) // acknowledgement number
-                        .put(DATA_OFFSET)
-                        .put(TH_ACK)
-                        .putShort(WINDOW);
-        int sum =
-                sum(client.local().getAddress())
-                        + sum(client.remote().getAddress())
-                        + IPPROTO_TCP
-                        + HEADER_SIZE
-                        + sum(header.array());
+        ByteBuffer header = ByteBuffer.allocate(HEADER_SIZE)
+                .putShort((short) client.localPort())
+                .putShort((short) client.remotePort())
+                .putInt(0) // sequence number
+                .putInt(0) // acknowledgement number
+                .put(DATA_OFFSET)
+                .put(TH_ACK)
+                .putShort(WINDOW);
+        int sum = sum(client.local().getAddress())
+                + sum(client.remote().getAddress())
+                + IPPROTO_TCP
+                + HEADER_SIZE
+                + sum(header.array());
         while (sum > 0xffff) {
             sum = (sum >> Short.SIZE) + (sum & 0xffff);
         }

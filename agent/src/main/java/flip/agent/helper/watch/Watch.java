@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 /**
  * The event loop and the protocol of the address watch (docs/reference/watch.md).
  *
- * <p>Each part says when it is due next. The loop sleeps until the earliest of those moments, or
- * until a line, a notification or a packet comes. In this package, the <em>name</em> of an address
- * is its system and its datum, as they stand in a line.
+ * <p>Each part says when it is due next. The loop sleeps until the earliest of those moments, or until a line, a
+ * notification or a packet comes. In this package, the <em>name</em> of an address is its system and its datum, as they
+ * stand in a line.
  */
 public final class Watch {
     private static final String VERSION = "1";
@@ -145,14 +145,13 @@ public final class Watch {
     }
 
     private Moment nextDue() {
-        return Collections.min(
-                List.of(
-                        checkAt,
-                        network.nextDue(),
-                        conflicts.nextDue(),
-                        expected.nextDue(),
-                        nextAnnouncement(),
-                        publisher.nextDue()));
+        return Collections.min(List.of(
+                checkAt,
+                network.nextDue(),
+                conflicts.nextDue(),
+                expected.nextDue(),
+                nextAnnouncement(),
+                publisher.nextDue()));
     }
 
     private void handle(String line) {
@@ -175,15 +174,12 @@ public final class Watch {
             case "unwatch" -> unwatch(name(words, 3));
             case "defend" -> defend(name(words, 3));
             case "renew" -> renew(now, words);
-            case "announce" ->
-                    held.values().forEach(it -> announcements.startPaced(now, it.address()));
+            case "announce" -> held.values().forEach(it -> announcements.startPaced(now, it.address()));
             case "neighbours" ->
-                    publisher.shareNeighboursOn(
-                            arguments(line).map(PercentEncoding::decode).toList());
+                publisher.shareNeighboursOn(
+                        arguments(line).map(PercentEncoding::decode).toList());
             case "contacts" ->
-                    arguments(line)
-                            .flatMap(it -> Contact.decode(it).stream())
-                            .forEach(it -> contacts.learn(now, it));
+                arguments(line).flatMap(it -> Contact.decode(it).stream()).forEach(it -> contacts.learn(now, it));
             case "echo" -> echo(now);
             default -> throw noSuchRequest();
         }
@@ -197,8 +193,7 @@ public final class Watch {
     }
 
     private AddressSpec spec(String[] words) {
-        return parser.parse(
-                PercentEncoding.decode(words[1]), PercentEncoding.decode(words[2]), words[3]);
+        return parser.parse(PercentEncoding.decode(words[1]), PercentEncoding.decode(words[2]), words[3]);
     }
 
     private VirtualAddress resolve(String[] words) throws IOException {
@@ -255,9 +250,7 @@ public final class Watch {
     }
 
     private void renew(Moment now, String[] words) {
-        if (words.length != 2
-                || !words[1].matches("\\d{1,9}")
-                || Long.parseLong(words[1]) > MAX_LEASE_MILLIS) {
+        if (words.length != 2 || !words[1].matches("\\d{1,9}") || Long.parseLong(words[1]) > MAX_LEASE_MILLIS) {
             throw noSuchRequest();
         }
         leaseEnd = now.plus(Duration.ofMillis(Long.parseLong(words[1])));
@@ -275,9 +268,7 @@ public final class Watch {
         if (awaitingLease) {
             return Moment.FOREVER;
         }
-        return urgent.isEmpty()
-                ? Moment.earlier(announcements.nextDue(), notifier.nextDue())
-                : Moment.NEVER;
+        return urgent.isEmpty() ? Moment.earlier(announcements.nextDue(), notifier.nextDue()) : Moment.NEVER;
     }
 
     /** Announces what is due. Without a lease that waits, and the agent is asked for one. */
@@ -337,11 +328,10 @@ public final class Watch {
     }
 
     private void restoreRoutes(Moment now) {
-        List<VirtualAddress> routed =
-                held.values().stream()
-                        .map(HeldAddress::address)
-                        .filter(it -> it.hasRoutes() && network.isPresent(it.key()))
-                        .toList();
+        List<VirtualAddress> routed = held.values().stream()
+                .map(HeldAddress::address)
+                .filter(it -> it.hasRoutes() && network.isPresent(it.key()))
+                .toList();
         if (routed.isEmpty()) {
             return;
         }
@@ -377,12 +367,11 @@ public final class Watch {
 
         @Override
         public void onPathChanged(int index) {
-            held.forEach(
-                    (name, it) -> {
-                        if (it.address().index() == index || it.address().key().index() == index) {
-                            urgent.add(name);
-                        }
-                    });
+            held.forEach((name, it) -> {
+                if (it.address().index() == index || it.address().key().index() == index) {
+                    urgent.add(name);
+                }
+            });
         }
     }
 }

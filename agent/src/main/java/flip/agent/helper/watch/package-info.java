@@ -1,9 +1,8 @@
 /**
- * The address watch (docs/reference/watch.md). Start with {@link flip.agent.helper.watch.Watch}.
- * All of it runs on one thread. Whatever other hosts can make it remember has a bound.
+ * The address watch (docs/reference/watch.md). Start with {@link flip.agent.helper.watch.Watch}. All of it runs on one
+ * thread. Whatever other hosts can make it remember has a bound.
  *
- * <p>May use the core, {@code os}, {@code kernel}, {@code helper.io}, {@code helper.net} and {@code
- * config.address}.
+ * <p>May use the core, {@code os}, {@code kernel}, {@code helper.io}, {@code helper.net} and {@code config.address}.
  */
 @NullMarked
 package flip.agent.helper.watch;

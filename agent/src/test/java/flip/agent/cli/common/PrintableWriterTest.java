@@ -23,18 +23,16 @@ class PrintableWriterTest {
     @Test
     void onlyFlipsOwnControlsStay() {
         TextColors colors = new TextColors(true);
-        String own =
-                Terminal.CLEAR
-                        + colors.good("a")
-                        + colors.warning("b")
-                        + colors.bad("c")
-                        + colors.faint("\t")
-                        + colors.strong("\n");
+        String own = Terminal.CLEAR
+                + colors.good("a")
+                + colors.warning("b")
+                + colors.bad("c")
+                + colors.faint("\t")
+                + colors.strong("\n");
 
         assertThat(written(own)).isEqualTo(own);
         assertThat(written("\u001b]52\u0007\u001b[8m\u009b\r" + (char) 0x202e))
                 .isEqualTo("\\u001b]52\\u0007\\u001b[8m\\u009b\\u000d\\u202e");
-        assertThat(written(new String(new char[] {0x061c, 0x200e, 0x200f})))
-                .isEqualTo("\\u061c\\u200e\\u200f");
+        assertThat(written(new String(new char[] {0x061c, 0x200e, 0x200f}))).isEqualTo("\\u061c\\u200e\\u200f");
     }
 }

@@ -25,8 +25,7 @@ class TableTest {
         Table table = new Table("A", "B");
         table.add(textColors.good("x"), "y");
 
-        assertThat(table.lines(textColors, Terminal.UNBOUNDED).get(1))
-                .isEqualTo("\u001b[32mx\u001b[0m  y");
+        assertThat(table.lines(textColors, Terminal.UNBOUNDED).get(1)).isEqualTo("\u001b[32mx\u001b[0m  y");
     }
 
     @ParameterizedTest
@@ -53,11 +52,10 @@ class TableTest {
                 textColors.warning("may still hold data, not reached for 9.1 s"));
         table.add("flip2", "up", "");
 
-        List<String> plain =
-                table.lines(textColors, 40).stream()
-                        .flatMap(String::lines)
-                        .map(line -> line.replaceAll("\u001b\\[[0-9]*m", ""))
-                        .toList();
+        List<String> plain = table.lines(textColors, 40).stream()
+                .flatMap(String::lines)
+                .map(line -> line.replaceAll("\u001b\\[[0-9]*m", ""))
+                .toList();
 
         assertThat(plain)
                 .containsExactly(

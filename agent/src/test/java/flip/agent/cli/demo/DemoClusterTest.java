@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The demo's servers and their network, without the agents. */
 class DemoClusterTest {
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -79,20 +80,14 @@ class DemoClusterTest {
     @ValueSource(booleans = {false, true})
     void anAgentEndsWithItsLeash(boolean isReal) throws Exception {
         Path launcher =
-                launcher(
-                        "cd \"${0%/*}\"",
-                        "echo \"$FLIP_JAVA_OPTIONS\" > options",
-                        "echo $$ > pid",
-                        "exec sleep 1000");
+                launcher("cd \"${0%/*}\"", "echo \"$FLIP_JAVA_OPTIONS\" > options", "echo $$ > pid", "exec sleep 1000");
         try (DemoCluster cluster = cluster(launcher, isReal)) {
             cluster.powerOn(0);
             await().until(() -> Files.exists(folder.resolve("pid")));
             await().until(() -> !Files.readString(folder.resolve("pid")).isBlank());
             long pid = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
             assertThat(ProcessHandle.of(pid)).isPresent();
-            assertThat(folder.resolve("options"))
-                    .content()
-                    .contains("-Djava.io.tmpdir=" + folder.resolve("demo"));
+            assertThat(folder.resolve("options")).content().contains("-Djava.io.tmpdir=" + folder.resolve("demo"));
 
             cluster.powerOff(0);
 
@@ -125,8 +120,7 @@ class DemoClusterTest {
         try (DemoCluster cluster = cluster(launcher, true)) {
             cluster.powerOn(0);
             await().until(() -> cluster.snapshot().holdings().containsKey("web1"));
-            assertThat(cluster.snapshot().holdings())
-                    .isEqualTo(Map.of("web1", List.of("10.0.0.50")));
+            assertThat(cluster.snapshot().holdings()).isEqualTo(Map.of("web1", List.of("10.0.0.50")));
 
             cluster.powerOff(0);
 
@@ -141,22 +135,16 @@ class DemoClusterTest {
         try (DemoCluster cluster = cluster(folder.resolve("flip"), false)) {
             DemoScenario tour = new DemoScenario(cluster, closed, new TextColors(false));
 
-            assertThatThrownBy(tour::run)
-                    .isInstanceOf(CliException.class)
-                    .hasMessageContaining("nobody reads");
+            assertThatThrownBy(tour::run).isInstanceOf(CliException.class).hasMessageContaining("nobody reads");
             assertThat(cluster.isOn(0)).isFalse();
         }
     }
 
     private static void awaitPageOf(String server, DemoCluster cluster) throws IOException {
         await().atMost(Duration.ofMinutes(1))
-                .until(
-                        () ->
-                                cluster.snapshot().servers().stream()
-                                        .allMatch(it -> it.isOn() == it.report().isPresent()));
-        String url =
-                cluster.invitation(new TextColors(false))
-                        .replaceFirst("(?s).*(http://\\S+).*", "$1");
+                .until(() -> cluster.snapshot().servers().stream()
+                        .allMatch(it -> it.isOn() == it.report().isPresent()));
+        String url = cluster.invitation(new TextColors(false)).replaceFirst("(?s).*(http://\\S+).*", "$1");
         try (InputStream page = URI.create(url).toURL().openStream()) {
             assertThat(page).asString(StandardCharsets.UTF_8).contains(server);
         }
@@ -182,23 +170,16 @@ class DemoClusterTest {
     }
 
     private static DatagramSocket server(DatagramRelay relay, int server) throws Exception {
-        DatagramSocket socket =
-                new DatagramSocket(
-                        new InetSocketAddress(
-                                InetAddresses.forString(DatagramRelay.AGENTS), relay.port(server)));
+        DatagramSocket socket = new DatagramSocket(
+                new InetSocketAddress(InetAddresses.forString(DatagramRelay.AGENTS), relay.port(server)));
         socket.setSoTimeout(5000);
         return socket;
     }
 
-    private static void send(DatagramSocket from, DatagramRelay relay, int to, String text)
-            throws Exception {
+    private static void send(DatagramSocket from, DatagramRelay relay, int to, String text) throws Exception {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
-        from.send(
-                new DatagramPacket(
-                        bytes,
-                        bytes.length,
-                        InetAddress.getByName(DatagramRelay.publicAddress(to)),
-                        relay.port(to)));
+        from.send(new DatagramPacket(
+                bytes, bytes.length, InetAddress.getByName(DatagramRelay.publicAddress(to)), relay.port(to)));
     }
 
     private static String received(DatagramSocket at) throws Exception {

@@ -18,13 +18,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * Program that answers each request with a status that has its name, on its socket and its HTTP
- * port.
- */
+/** Program that answers each request with a status that has its name, on its socket and its HTTP port. */
 final class FakeAgent {
-    private static final String STATUS =
-            """
+    private static final String STATUS = """
             {"server": "%s", "quorum": {}, "servers": {}, "systems": {}, "layers": {}}""";
 
     private FakeAgent() {}
@@ -33,32 +29,27 @@ final class FakeAgent {
     static String command() {
         return "exec %s -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp %s %s \"$3\" \"$5\""
                 .formatted(
-                        ShellQuoting.quoted(
-                                Path.of(System.getProperty("java.home"), "bin", "java")),
+                        ShellQuoting.quoted(Path.of(System.getProperty("java.home"), "bin", "java")),
                         ShellQuoting.quoted(System.getProperty("java.class.path")),
                         FakeAgent.class.getName());
     }
 
     public static void main(String[] arguments) throws IOException {
         String status = STATUS.formatted(arguments[0]);
-        JsonObject admin =
-                JsonParser.parseString(Files.readString(Path.of(arguments[1])))
-                        .getAsJsonObject()
-                        .getAsJsonObject("admin");
+        JsonObject admin = JsonParser.parseString(Files.readString(Path.of(arguments[1])))
+                .getAsJsonObject()
+                .getAsJsonObject("admin");
         int port = admin.getAsJsonObject("http").get("port").getAsInt();
         ServerSocketChannel http =
-                ServerSocketChannel.open()
-                        .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        ServerSocketChannel socket =
-                ServerSocketChannel.open(StandardProtocolFamily.UNIX)
-                        .bind(UnixDomainSocketAddress.of(admin.get("socket").getAsString()));
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(admin.get("socket").getAsString()));
         new Thread(() -> serve(http, status)).start();
         serve(socket, status);
     }
 
     private static void serve(ServerSocketChannel server, String status) {
-        String answer =
-                "HTTP/1.1 200 OK\r\nContent-Length: " + status.length() + "\r\n\r\n" + status;
+        String answer = "HTTP/1.1 200 OK\r\nContent-Length: " + status.length() + "\r\n\r\n" + status;
         while (true) {
             try (SocketChannel client = server.accept()) {
                 BufferedReader request = new BufferedReader(Channels.newReader(client, UTF_8));

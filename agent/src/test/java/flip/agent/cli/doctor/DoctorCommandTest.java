@@ -41,7 +41,9 @@ class DoctorCommandTest {
     private static final String SCRIPTS = "\"alive\": \"up\", \"down\": \"down\"";
     private static final String DRIVER = "\"driver\": \"ip_driver\"";
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private int port;
 
     private record Ended(int code, List<Finding> findings) {
@@ -85,8 +87,7 @@ class DoctorCommandTest {
         Files.writeString(folder.resolve("data"), "a file");
 
         Ended ended;
-        try (DatagramSocket other =
-                new DatagramSocket(port, InetAddresses.forString("127.0.0.1"))) {
+        try (DatagramSocket other = new DatagramSocket(port, InetAddresses.forString("127.0.0.1"))) {
             assertThat(other.isBound()).isTrue();
             ended = doctor(file(DRIVER, "{\"interface\": \"nope9\"}"));
         }
@@ -108,8 +109,7 @@ class DoctorCommandTest {
         "fd00::1, 2200, false",
         "::, 2200, false"
     })
-    void aPortThatUsersCanTakeFromARunningAgentIsNamed(String bind, int number, boolean named)
-            throws IOException {
+    void aPortThatUsersCanTakeFromARunningAgentIsNamed(String bind, int number, boolean named) throws IOException {
         port = number;
         Path file = file(SCRIPTS, "{}");
         Files.writeString(
@@ -131,8 +131,7 @@ class DoctorCommandTest {
         "127.0.0.2, 127.0.0.2, false",
         "127.0.0.1, 0.0.0.0, false"
     })
-    void packetsThatLeaveFromAnotherAddressAreNamed(String ip, String bind, boolean named)
-            throws IOException {
+    void packetsThatLeaveFromAnotherAddressAreNamed(String ip, String bind, boolean named) throws IOException {
         Path file = file(SCRIPTS, "{}");
         String rest = Files.readString(file).substring(1).replaceFirst("127.0.0.1", ip);
         Files.writeString(file, "{\"bind\": \"" + bind + "\"," + rest);
@@ -170,11 +169,10 @@ class DoctorCommandTest {
         assertThat(ended.about("agent").found()).contains("runs, as process");
         assertThat(ended.about("server flip2").found()).contains("is not reached for 9.1 s");
         assertThat(ended.about("system ip"))
-                .isEqualTo(
-                        Finding.fail(
-                                "system ip",
-                                "driver ip_driver is gone: driver ip_driver has ended, with exit code 1",
-                                "read the log of the agent"));
+                .isEqualTo(Finding.fail(
+                        "system ip",
+                        "driver ip_driver is gone: driver ip_driver has ended, with exit code 1",
+                        "read the log of the agent"));
     }
 
     @Test
@@ -207,11 +205,7 @@ class DoctorCommandTest {
 
     @Test
     void withoutAKernelLeaseAMissingNftIsAWarning() throws Exception {
-        assertThat(
-                        new HostCheck(
-                                        systems(DRIVER + ", \"kernel_lease\": false"),
-                                        List.of(folder))
-                                .findings())
+        assertThat(new HostCheck(systems(DRIVER + ", \"kernel_lease\": false"), List.of(folder)).findings())
                 .filteredOn(each -> each.check().equals("nft"))
                 .extracting(Finding::level)
                 .containsExactly(Level.WARN);
@@ -244,58 +238,47 @@ class DoctorCommandTest {
     private Ended doctor(Path file) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int code =
-                Commands.run(
-                        new String[] {"doctor", "-c", file.toString(), "-n", "flip1", "--json"},
-                        (config, named) -> 0,
-                        new PrintWriter(out),
-                        new PrintWriter(err));
+        int code = Commands.run(
+                new String[] {"doctor", "-c", file.toString(), "-n", "flip1", "--json"},
+                (config, named) -> 0,
+                new PrintWriter(out),
+                new PrintWriter(err));
         assertThat(err.toString()).isEmpty();
         List<Finding> findings = new ArrayList<>();
         JsonObject all = JsonParser.parseString(out.toString()).getAsJsonObject();
         for (JsonElement each : all.getAsJsonArray("findings")) {
             JsonObject finding = each.getAsJsonObject();
-            findings.add(
-                    new Finding(
-                            Level.valueOf(
-                                    finding.get("level")
-                                            .getAsString()
-                                            .toUpperCase(java.util.Locale.ROOT)),
-                            finding.get("check").getAsString(),
-                            finding.get("found").getAsString(),
-                            finding.get("remedy").getAsString()));
+            findings.add(new Finding(
+                    Level.valueOf(finding.get("level").getAsString().toUpperCase(java.util.Locale.ROOT)),
+                    finding.get("check").getAsString(),
+                    finding.get("found").getAsString(),
+                    finding.get("remedy").getAsString()));
         }
         return new Ended(code, findings);
     }
 
     private List<SystemSpec> systems(String resourceAgent) throws IOException {
         Path file = file(resourceAgent, "{\"interface\": \"lo\"}");
-        ReadResult readResult =
-                ConfigurationFile.read(file, new LocalIdSource.Named("flip1"), true);
+        ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Named("flip1"), true);
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
-        return List.copyOf(
-                ((ReadResult.Accepted) readResult).settings().clusterSpec().systems().values());
+        return List.copyOf(((ReadResult.Accepted) readResult)
+                .settings()
+                .clusterSpec()
+                .systems()
+                .values());
     }
 
     private Path file(String resourceAgent, String config) throws IOException {
         Path file = folder.resolve("flip.json");
-        Files.writeString(
-                file,
-                """
+        Files.writeString(file, """
                 {"key": "a key of sixteen or more", "quorum": 2,
                  "data_dir": "%s", "scripts_dir": "%s", "admin": {"socket": "%s"},
                  "servers": {
                    "flip1": {"ip": "127.0.0.1", "port": %d, "systems": ["ip"]},
                    "flip2": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
                  "cluster": {"system": {"ip": {%s, "config": %s, "data": ["192.0.2.1"]}}}}
-                """
-                        .formatted(
-                                folder.resolve("data"),
-                                folder.resolve("scripts"),
-                                folder.resolve("s"),
-                                port,
-                                resourceAgent,
-                                config));
+                """.formatted(
+                folder.resolve("data"), folder.resolve("scripts"), folder.resolve("s"), port, resourceAgent, config));
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
@@ -311,17 +294,15 @@ class DoctorCommandTest {
 
     @Test
     void theRemedyIsBelowItsFindingWithin80Columns() {
-        List<Finding> findings =
-                List.of(
-                        Finding.ok("script /usr/local/bin/up", "is there"),
-                        Finding.warn(
-                                "port",
-                                "word ".repeat(12).strip(),
-                                "find out which program has it, and then run `flip validate`"));
+        List<Finding> findings = List.of(
+                Finding.ok("script /usr/local/bin/up", "is there"),
+                Finding.warn(
+                        "port",
+                        "word ".repeat(12).strip(),
+                        "find out which program has it, and then run `flip validate`"));
 
         assertThat(String.join("\n", DoctorCommand.lines(findings, new TextColors(false), 80)))
-                .isEqualTo(
-                        """
+                .isEqualTo("""
                         ok    script /usr/local/bin/up
                                                 is there
                         warn  port              word word word word word word word word word word word

@@ -28,12 +28,10 @@ class HelperCheckTest {
 
     @Test
     void whatOnlyTheAgentLacksFailsWithARemedy() {
-        List<Finding> findings =
-                HelperCheck.ofAgent(
-                        List.of(
-                                Problem.of(ProblemCode.PRIVILEGE_MISSING, "no privilege"),
-                                Problem.of(ProblemCode.NO_CARRIER, "no carrier"),
-                                Problem.of(ProblemCode.KERNEL_LEASE_MISSING, "no lease")));
+        List<Finding> findings = HelperCheck.ofAgent(List.of(
+                Problem.of(ProblemCode.PRIVILEGE_MISSING, "no privilege"),
+                Problem.of(ProblemCode.NO_CARRIER, "no carrier"),
+                Problem.of(ProblemCode.KERNEL_LEASE_MISSING, "no lease")));
 
         assertThat(findings).extracting(Finding::found).containsExactly("no privilege", "no lease");
         assertThat(findings)

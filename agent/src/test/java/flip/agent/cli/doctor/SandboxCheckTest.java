@@ -9,15 +9,13 @@ import org.junit.jupiter.api.Test;
 /** Warnings about scripts and folders that do not fit the sandbox of the unit. */
 class SandboxCheckTest {
     private static final String UNIT = "flip.service";
-    private static final String SANDBOX =
-            "ProtectSystem=strict\nStateDirectory=flip\nRuntimeDirectory=flip\n";
+    private static final String SANDBOX = "ProtectSystem=strict\nStateDirectory=flip\nRuntimeDirectory=flip\n";
 
     @Test
     void shippedScriptsAndDefaultFoldersFit() {
-        SandboxCheck check =
-                new SandboxCheck(
-                        List.of("ip_up", "ip_down.sh", "ip_driver"),
-                        List.of(Path.of("/var/lib/flip/web1"), Path.of("/run/flip")));
+        SandboxCheck check = new SandboxCheck(
+                List.of("ip_up", "ip_down.sh", "ip_driver"),
+                List.of(Path.of("/var/lib/flip/web1"), Path.of("/run/flip")));
 
         assertThat(check.findings(UNIT, SANDBOX)).isEmpty();
     }
@@ -31,7 +29,8 @@ class SandboxCheckTest {
                 .singleElement()
                 .asString()
                 .endsWith("runs vip_down");
-        assertThat(check.findings(UNIT, SANDBOX + "DropInPaths=/etc/own-scripts.conf")).isEmpty();
+        assertThat(check.findings(UNIT, SANDBOX + "DropInPaths=/etc/own-scripts.conf"))
+                .isEmpty();
     }
 
     @Test

@@ -31,7 +31,8 @@ class InitCommandTest {
     private static final String SERVERS = "web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3";
     private static final String REST = " --address 10.0.0.50 --interface eth0";
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private record Ended(int code, String out, String failure) {}
 
@@ -51,18 +52,14 @@ class InitCommandTest {
         List<String> arguments = new ArrayList<>(List.of("-o", file().toString()));
         arguments.addAll(List.of(line.split(" ")));
         arguments.removeIf(String::isEmpty);
-        int code =
-                new CommandLine(
-                                new InitCommand(
-                                        new ByteArrayInputStream(typed), answers::isPresent))
-                        .setOverwrittenOptionsAllowed(true)
-                        .setOut(new PrintWriter(out))
-                        .setExecutionExceptionHandler(
-                                (thrown, command, all) -> {
-                                    failure.write(String.valueOf(thrown.getMessage()));
-                                    return ((CliException) thrown).exitCode();
-                                })
-                        .execute(arguments.toArray(String[]::new));
+        int code = new CommandLine(new InitCommand(new ByteArrayInputStream(typed), answers::isPresent))
+                .setOverwrittenOptionsAllowed(true)
+                .setOut(new PrintWriter(out))
+                .setExecutionExceptionHandler((thrown, command, all) -> {
+                    failure.write(String.valueOf(thrown.getMessage()));
+                    return ((CliException) thrown).exitCode();
+                })
+                .execute(arguments.toArray(String[]::new));
         return new Ended(code, out.toString(), failure.toString());
     }
 
@@ -83,13 +80,8 @@ class InitCommandTest {
         Ended ended = init(SERVERS + REST);
 
         assertThat(ended.code()).isZero();
-        assertThat(
-                        JsonParser.parseString(
-                                written()
-                                        .replaceFirst("\"key\": \"[\\w-]{43}\"", "\"key\": \"K\"")))
-                .isEqualTo(
-                        JsonParser.parseString(
-                                """
+        assertThat(JsonParser.parseString(written().replaceFirst("\"key\": \"[\\w-]{43}\"", "\"key\": \"K\"")))
+                .isEqualTo(JsonParser.parseString("""
                                 {"key": "K", "admin": {"http": {"ip": "127.0.0.1", "port": 2280}},
                                  "servers": {
                                    "web1": {"ip": "10.0.0.1", "port": 2200, "systems": ["ip"]},
@@ -112,8 +104,7 @@ class InitCommandTest {
                 SERVERS + REST,
                 SERVERS + " --elections-only",
                 "a=a.example b=b.example c=c.example --no-arbiter --port 1" + REST,
-                "a=fd00::1 b=fd00::2 c=fd00::3 d=fd00::4 --address fd00::50/64,10.0.0.9/24"
-                        + " --interface bond0.7",
+                "a=fd00::1 b=fd00::2 c=fd00::3 d=fd00::4 --address fd00::50/64,10.0.0.9/24" + " --interface bond0.7",
                 "\"=10.0.0.1 \\=10.0.0.2 \u00e9=10.0.0.3" + REST
             })
     void validateFindsNothingToSay(String line) {
@@ -178,13 +169,8 @@ class InitCommandTest {
 
     @Test
     void aTerminalIsAskedForWhatIsMissingUntilItFits() throws IOException {
-        Ended ended =
-                init(
-                        "--interface eth0",
-                        Optional.of(
-                                "web1=10.0.0.1\n"
-                                        + SERVERS
-                                        + "\n10.0.0.1\n10.0.0.50, 10.0.0.51\n"));
+        Ended ended = init(
+                "--interface eth0", Optional.of("web1=10.0.0.1\n" + SERVERS + "\n10.0.0.1\n10.0.0.50, 10.0.0.51\n"));
 
         assertThat(ended.code()).isZero();
         assertThat(ended.out())
@@ -213,13 +199,11 @@ class InitCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "a=10.0.0.1 b=10.0.0.2 --address 10.0.0.50 | cannot tell a dead neighbour from a"
-                        + " cut cable",
+                "a=10.0.0.1 b=10.0.0.2 --address 10.0.0.50 | cannot tell a dead neighbour from a" + " cut cable",
                 "a=10.0.0.1 b c=10.0.0.3 --address 10.0.0.50 | \"b\" is no server: write NAME=IP",
                 "a=10.0.0.1 =10.0.0.2 c=10.0.0.3 --address 10.0.0.50 | id has 1 to 64 bytes",
                 "a=10.0.0.1 b= c=10.0.0.3 --address 10.0.0.50 | ip must be a string",
-                "a=10.0.0.1 b=10.0.0.300 c=10.0.0.3 --address 10.0.0.50 | \"10.0.0.300\" is not an"
-                        + " address",
+                "a=10.0.0.1 b=10.0.0.300 c=10.0.0.3 --address 10.0.0.50 | \"10.0.0.300\" is not an" + " address",
                 "a=10.0.0.1 b=10.0.0.2:99 c=10.0.0.3 --address 10.0.0.50 | is not an address",
                 "a=10.0.0.1 a=10.0.0.2 c=10.0.0.3 --address 10.0.0.50 | have the name a",
                 "a=10.0.0.1 b=10.0.0.1 c=10.0.0.3 --address 10.0.0.50 | has the same ip and port",
@@ -260,12 +244,10 @@ class InitCommandTest {
 
     @Test
     void aServerMayHaveSeveralAddresses() throws IOException {
-        Ended ended =
-                init(REST, Optional.of("a=10.0.0.1,10.1.0.1,b=10.0.0.2,10.1.0.2, c=10.0.0.3\n"));
+        Ended ended = init(REST, Optional.of("a=10.0.0.1,10.1.0.1,b=10.0.0.2,10.1.0.2, c=10.0.0.3\n"));
 
         assertThat(ended.failure()).isEmpty();
-        assertThat(written())
-                .contains("\"ip\": [\"10.0.0.2\", \"10.1.0.2\"]", "\"ip\": \"10.0.0.3\"");
+        assertThat(written()).contains("\"ip\": [\"10.0.0.2\", \"10.1.0.2\"]", "\"ip\": \"10.0.0.3\"");
         assertThat(ended.out()).contains("root@10.0.0.2:");
     }
 

@@ -10,28 +10,22 @@ import org.junit.jupiter.api.Test;
 
 /** The commands that an operator copies after {@code flip init}. */
 class NextStepsTest {
-    private static final NewCluster CLUSTER =
-            new NewCluster(
-                    ImmutableMap.of("web1", "10.0.0.1", "web2", "10.0.0.2", "arbiter", "fd00::3"),
-                    true,
-                    2200,
-                    ImmutableList.of("10.0.0.50"),
-                    "eth0");
+    private static final NewCluster CLUSTER = new NewCluster(
+            ImmutableMap.of("web1", "10.0.0.1", "web2", "10.0.0.2", "arbiter", "fd00::3"),
+            true,
+            2200,
+            ImmutableList.of("10.0.0.50"),
+            "eth0");
 
     @Test
     void theOperatorLearnsWhoHoldsWhatAndWhatMayFail() {
         assertThat(CLUSTER.summary())
-                .isEqualTo(
-                        "web1 and web2 hold 10.0.0.50 on eth0. arbiter only votes. Any one server may fail.");
+                .isEqualTo("web1 and web2 hold 10.0.0.50 on eth0. arbiter only votes. Any one server may fail.");
     }
 
     @Test
     void anInstalledServerCopiesItsFileToTheOthers() {
-        NextSteps steps =
-                new NextSteps(
-                        Path.of("/etc/flip/flip.json"),
-                        Optional.empty(),
-                        ip -> ip.equals("10.0.0.1"));
+        NextSteps steps = new NextSteps(Path.of("/etc/flip/flip.json"), Optional.empty(), ip -> ip.equals("10.0.0.1"));
 
         assertThat(steps.lines(CLUSTER))
                 .contains(
@@ -43,11 +37,7 @@ class NextStepsTest {
 
     @Test
     void aSourceTreeMakesAPackageFirst() {
-        NextSteps steps =
-                new NextSteps(
-                        Path.of("/tmp/my file.json"),
-                        Optional.of(Path.of("/opt/flip")),
-                        ip -> false);
+        NextSteps steps = new NextSteps(Path.of("/tmp/my file.json"), Optional.of(Path.of("/opt/flip")), ip -> false);
 
         assertThat(steps.lines(CLUSTER))
                 .contains(

@@ -19,8 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ImportCommandTest {
-    private static final String ROUTER =
-            """
+    private static final String ROUTER = """
         global_defs { smtp_server 192.0.2.9 }
         vrrp_script proxy {
             script "killall -0 haproxy"  # A comment.
@@ -39,28 +38,23 @@ class ImportCommandTest {
         }
         """;
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
 
     private Path result() {
         return folder.resolve("flip.json");
     }
 
     private String said(String program, String text, String... more) throws IOException {
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                "import",
-                                program,
-                                Files.writeString(folder.resolve("old"), text).toString(),
-                                "-o",
-                                result().toString()));
+        List<String> words = new ArrayList<>(List.of(
+                "import",
+                program,
+                Files.writeString(folder.resolve("old"), text).toString(),
+                "-o",
+                result().toString()));
         words.addAll(List.of(more));
         StringWriter said = new StringWriter();
-        Commands.run(
-                words.toArray(String[]::new),
-                (config, id) -> 0,
-                new PrintWriter(said),
-                new PrintWriter(said));
+        Commands.run(words.toArray(String[]::new), (config, id) -> 0, new PrintWriter(said), new PrintWriter(said));
         return said.toString().replace(folder.resolve("old") + ":", "line ");
     }
 
@@ -77,11 +71,7 @@ class ImportCommandTest {
     void eachLineIsCarriedOverOrNamed() throws IOException {
         String said = said("keepalived", ROUTER, "--arbiter", "c=192.0.2.3");
 
-        assertThat(said)
-                .contains(
-                        "smtp_server (line 1): send mail",
-                        "brand_new (line 10)",
-                        "\"brd +\" is left out");
+        assertThat(said).contains("smtp_server (line 1): send mail", "brand_new (line 10)", "\"brd +\" is left out");
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains(
                         "process: haproxy",
@@ -94,16 +84,13 @@ class ImportCommandTest {
 
     @Test
     void eachKeyOfVippyIsCarriedOverOrNamed() throws IOException {
-        String documented =
-                Resources.toString(
-                        Resources.getResource("fuzz/import/vippy"), StandardCharsets.UTF_8);
+        String documented = Resources.toString(Resources.getResource("fuzz/import/vippy"), StandardCharsets.UTF_8);
 
-        String said =
-                said(
-                        "vippy",
-                        documented.replace("node1", "192.0.2.1").replace("node2", "192.0.2.2"),
-                        "--arbiter",
-                        "c=192.0.2.3");
+        String said = said(
+                "vippy",
+                documented.replace("node1", "192.0.2.1").replace("node2", "192.0.2.2"),
+                "--arbiter",
+                "c=192.0.2.3");
 
         assertThat(said)
                 .contains(
@@ -112,7 +99,9 @@ class ImportCommandTest {
                         "arp-cache: nothing to set",
                         "management: run `flip status`",
                         "logging.mask: it hides warnings");
-        assertThat(JsonParser.parseString(Files.readString(result())).getAsJsonObject().get("log"))
+        assertThat(JsonParser.parseString(Files.readString(result()))
+                        .getAsJsonObject()
+                        .get("log"))
                 .isEqualTo(JsonParser.parseString(documented).getAsJsonObject().get("logging"));
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains(
@@ -128,27 +117,20 @@ class ImportCommandTest {
 
     @Test
     void routersWithIpv6KeepTheirAddressesTogether() throws IOException {
-        String routers =
-                ROUTER.replace(
-                                "192.0.2.50/24 dev eth1 label eth1:web brd +",
-                                "fe80::50/64 dev eth1\n 2001:db8::50/64 dev eth1")
-                        .replace(
-                                "198.51.100.0/24 via 192.0.2.254",
-                                "2001:db8:1::/48 via 2001:db8::fe")
-                        .replace("192.0.2.", "2001:db8::");
+        String routers = ROUTER.replace(
+                        "192.0.2.50/24 dev eth1 label eth1:web brd +",
+                        "fe80::50/64 dev eth1\n 2001:db8::50/64 dev eth1")
+                .replace("198.51.100.0/24 via 192.0.2.254", "2001:db8:1::/48 via 2001:db8::fe")
+                .replace("192.0.2.", "2001:db8::");
 
         assertThat(said("keepalived", routers, "--arbiter", "c=2001:db8::3"))
                 .contains("is written", "2001:db8:1::/48 (line 16): \"routes\" cannot say this");
         assertThat(Files.readString(result()).replace("\"", ""))
-                .containsSubsequence(
-                        "ip: 2001:db8::1,", "group:", "fe80::50/64", "2001:db8::50/64");
+                .containsSubsequence("ip: 2001:db8::1,", "group:", "fe80::50/64", "2001:db8::50/64");
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         keepalived | {                         | line 1 has a { too many
         keepalived | virtual_server ::1 80 {}  | it has no vrrp_instance
         keepalived | vrrp_instance a {}        | does not name the routers
@@ -178,18 +160,12 @@ class ImportCommandTest {
 
     @Test
     void theSecretOfVippyIsNeitherKeptNorShown() throws IOException {
-        String old =
-                """
+        String old = """
             {"secret": "a long secret of vippy", "nodes": ["a", "b", "c"], "vips": []}
             """;
 
         assertThat(said("vippy", "[" + old + "]")).contains("lacks").doesNotContain("long secret");
-        assertThat(
-                        said(
-                                "vippy",
-                                old.replace(
-                                        "[]",
-                                        "[[{\"ip\": \"192.0.2.50\", \"interface\": \"eth0\"}]]")))
+        assertThat(said("vippy", old.replace("[]", "[[{\"ip\": \"192.0.2.50\", \"interface\": \"eth0\"}]]")))
                 .contains("has a new");
         assertThat(result()).content().doesNotContain("long secret");
     }
@@ -197,13 +173,10 @@ class ImportCommandTest {
     @Test
     void theNameOfAnInstanceIsNoSyntaxOfTheShell() throws IOException {
         String odd =
-                ROUTER.replace("vrrp_instance web", "vrrp_instance \"x;id\"")
-                        .replace("nopreempt", "notify /bin/true");
+                ROUTER.replace("vrrp_instance web", "vrrp_instance \"x;id\"").replace("nopreempt", "notify /bin/true");
 
         said("keepalived", odd, "--unsafe");
 
-        assertThat(folder.resolve("scripts/flip_notify.sh"))
-                .content()
-                .contains("/bin/true INSTANCE 'x;id' MASTER");
+        assertThat(folder.resolve("scripts/flip_notify.sh")).content().contains("/bin/true INSTANCE 'x;id' MASTER");
     }
 }

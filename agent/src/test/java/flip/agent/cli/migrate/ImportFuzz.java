@@ -34,20 +34,11 @@ public final class ImportFuzz {
         Limits.hold(
                 input,
                 BYTES_EACH,
-                () ->
-                        translate(
-                                text,
-                                (file, into) -> {
-                                    into.servers().putAll(Map.of("a", "10.0.0.1", "b", "10.0.0.2"));
-                                    new KeepalivedFile(
-                                                    List.of(Path.of("old")),
-                                                    new OneFile(file),
-                                                    into)
-                                            .translate(
-                                                    new PriorityOptions(
-                                                            InputStream.nullInputStream(),
-                                                            () -> false));
-                                }));
+                () -> translate(text, (file, into) -> {
+                    into.servers().putAll(Map.of("a", "10.0.0.1", "b", "10.0.0.2"));
+                    new KeepalivedFile(List.of(Path.of("old")), new OneFile(file), into)
+                            .translate(new PriorityOptions(InputStream.nullInputStream(), () -> false));
+                }));
     }
 
     private static void translate(String text, BiConsumer<String, Translation> reader) {

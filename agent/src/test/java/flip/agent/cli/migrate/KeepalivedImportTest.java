@@ -25,8 +25,7 @@ import picocli.CommandLine;
 
 /** The meaning of keepalived's directives. The expected values are those of keepalived 2.2.7. */
 class KeepalivedImportTest {
-    private static final String BASE =
-            """
+    private static final String BASE = """
         vrrp_instance web {
             state MASTER
             priority 150
@@ -37,7 +36,9 @@ class KeepalivedImportTest {
         }
         """;
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private String typed = "";
 
     /** The result of an import. The JSON has no quotes, and no blanks between its values. */
@@ -52,10 +53,7 @@ class KeepalivedImportTest {
     }
 
     private static String tracking(String... lines) {
-        return "vrrp_script check {\n"
-                + String.join("\n", lines)
-                + "\n}\n"
-                + base("track_script { check }");
+        return "vrrp_script check {\n" + String.join("\n", lines) + "\n}\n" + base("track_script { check }");
     }
 
     private String write(String name, String text) throws IOException {
@@ -65,33 +63,28 @@ class KeepalivedImportTest {
     private Result run(String text, String... more) throws IOException {
         Path target = folder.resolve("flip.json");
         Files.deleteIfExists(target);
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                "KEEPALIVED",
-                                write("h1.conf", text),
-                                "h1=192.0.2.1",
-                                "h2=192.0.2.2",
-                                "--arbiter=h3=192.0.2.3",
-                                "--output=" + target));
+        List<String> words = new ArrayList<>(List.of(
+                "KEEPALIVED",
+                write("h1.conf", text),
+                "h1=192.0.2.1",
+                "h2=192.0.2.2",
+                "--arbiter=h3=192.0.2.3",
+                "--output=" + target));
         words.addAll(List.of(more));
         StringWriter output = new StringWriter();
         InputStream in = new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8));
-        int exitCode =
-                new CommandLine(new ImportCommand(in, () -> !typed.isEmpty()))
-                        .setOut(new PrintWriter(output))
-                        .setErr(new PrintWriter(output))
-                        .execute(words.toArray(String[]::new));
-        String json =
-                Files.exists(target)
-                        ? JsonParser.parseString(Files.readString(target)).toString()
-                        : "";
+        int exitCode = new CommandLine(new ImportCommand(in, () -> !typed.isEmpty()))
+                .setOut(new PrintWriter(output))
+                .setErr(new PrintWriter(output))
+                .execute(words.toArray(String[]::new));
+        String json = Files.exists(target)
+                ? JsonParser.parseString(Files.readString(target)).toString()
+                : "";
         return new Result(exitCode, output.toString(), json.replace("\"", ""));
     }
 
     /** Runs the written script as the agent would, for two data. */
-    private List<String> notify(String server, String event, String reason)
-            throws IOException, InterruptedException {
+    private List<String> notify(String server, String event, String reason) throws IOException, InterruptedException {
         return notify(server, event, reason, List.of("a/24", "b/24"));
     }
 
@@ -103,44 +96,38 @@ class KeepalivedImportTest {
             ProcessBuilder script =
                     new ProcessBuilder(folder.resolve("scripts/flip_notify.sh").toString());
             script.environment()
-                    .putAll(
-                            Map.of(
-                                    "FLIP_SERVER",
-                                    server,
-                                    "FLIP_EVENT",
-                                    event,
-                                    "FLIP_REASON",
-                                    reason,
-                                    "FLIP_DATUM",
-                                    datum,
-                                    "FLIP_CONFIG_notify",
-                                    "web",
-                                    "RUNTIME_DIRECTORY",
-                                    folder.toString()));
+                    .putAll(Map.of(
+                            "FLIP_SERVER",
+                            server,
+                            "FLIP_EVENT",
+                            event,
+                            "FLIP_REASON",
+                            reason,
+                            "FLIP_DATUM",
+                            datum,
+                            "FLIP_CONFIG_notify",
+                            "web",
+                            "RUNTIME_DIRECTORY",
+                            folder.toString()));
             runs.add(script.start());
         }
         List<String> states = new ArrayList<>();
         for (Process run : runs) {
             assertThat(run.waitFor()).isZero();
-            run.errorReader()
-                    .lines()
-                    .forEach(it -> states.add(it.replaceFirst(": starting.*", "")));
+            run.errorReader().lines().forEach(it -> states.add(it.replaceFirst(": starting.*", "")));
         }
         return states;
     }
 
     /** Returns a command that runs some code, logs its arguments, and fails. */
     private String logger(String code) throws IOException {
-        return "/bin/sh "
-                + write("logger", code + "\necho \"$*\" >>" + write("log", "") + "\nexit 1\n");
+        return "/bin/sh " + write("logger", code + "\necho \"$*\" >>" + write("log", "") + "\nexit 1\n");
     }
 
     private void awaitLog(String... lines) {
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () ->
-                                assertThat(Files.readAllLines(folder.resolve("log")))
-                                        .containsExactlyInAnyOrder(lines));
+                .untilAsserted(() ->
+                        assertThat(Files.readAllLines(folder.resolve("log"))).containsExactlyInAnyOrder(lines));
     }
 
     @Test
@@ -154,10 +141,7 @@ class KeepalivedImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         brand_new 1                                  | brand_new
         advert_int 1 surplus                         | "surplus" is left out
         virtual_ipaddress { 192.0.2.51 no_track }    | "no_track" is left out
@@ -177,10 +161,7 @@ class KeepalivedImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
         use_vmac                                               | mac:00:00:5e:00:01:33
         use_vmac v0 02:00:00:00:07                             | mac:02:00:00:00:07:33
         garp_master_refresh 60                                 | announce:{refresh:60000}
@@ -190,18 +171,13 @@ class KeepalivedImportTest {
         track_process { proxy }                                | process:haproxy,interval:500,rise:3,fall:3}
         """)
     void aDirectiveIsTranslated(String line, String json) throws IOException {
-        assertThat(
-                        run("vrrp_track_process proxy { process haproxy\n delay 1 }\n" + base(line))
-                                .json())
+        assertThat(run("vrrp_track_process proxy { process haproxy\n delay 1 }\n" + base(line))
+                        .json())
                 .contains(json);
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         '/opt/check web'                 | /opt/check,web
         "/opt/check c?a=1&b=2"           | /opt/check,c?a=1&b=2
         "/opt/check 'a b' \\"c d\\" #!"  | /opt/check,a b,c d,#!
@@ -224,9 +200,7 @@ class KeepalivedImportTest {
         assertThat(run(global + tracking("script /bin/true", "user daemon adm")).json())
                 .contains("user:daemon:adm,");
         run(global + base("notify_master /opt/promote"));
-        assertThat(folder.resolve("scripts/flip_notify.sh"))
-                .content()
-                .contains("start_as nobody /opt/promote");
+        assertThat(folder.resolve("scripts/flip_notify.sh")).content().contains("start_as nobody /opt/promote");
     }
 
     @ParameterizedTest
@@ -238,16 +212,12 @@ class KeepalivedImportTest {
         "/etc/keepalived/nginx.sh stop, 0"
     })
     void aCheckThatStopsKeepalivedIsAChange(String script, int exitCode) throws IOException {
-        assertThat(run(tracking("script " + write("check", script))).exitCode())
-                .isEqualTo(exitCode);
+        assertThat(run(tracking("script " + write("check", script))).exitCode()).isEqualTo(exitCode);
     }
 
     @Test
     void aReversedScriptCostsWhileItSucceeds() throws IOException {
-        Result result =
-                run(
-                        tracking("script /bin/true", "fall 4", "weight -80 reverse"),
-                        "--priority=h2=100");
+        Result result = run(tracking("script /bin/true", "fall 4", "weight -80 reverse"), "--priority=h2=100");
 
         assertThat(result.json()).contains("[/bin/sh,-c,! ", "fall:1,rise:4,penalty:80");
         assertThat(result.exitCode()).isZero();
@@ -258,8 +228,7 @@ class KeepalivedImportTest {
         String file = tracking("script /bin/true", "weight 2");
 
         assertThat(run(file, "--priority=h2=149").exitCode()).isZero();
-        assertThat(run(file, "--priority=h2=100").changes())
-                .contains("flip chooses h2, unlike keepalived");
+        assertThat(run(file, "--priority=h2=100").changes()).contains("flip chooses h2, unlike keepalived");
     }
 
     @Test
@@ -281,11 +250,10 @@ class KeepalivedImportTest {
 
     @Test
     void eachRouterKeepsItsPriorityInterfaceAndCommands() throws IOException {
-        String second =
-                tracking("script '/opt/check two'")
-                        .replace("150", "200")
-                        .replace("eth0", "ens3")
-                        .replace("web", "www");
+        String second = tracking("script '/opt/check two'")
+                .replace("150", "200")
+                .replace("eth0", "ens3")
+                .replace("web", "www");
 
         Result result = run(tracking("script '/opt/check one'"), write("h2.conf", second));
 
@@ -299,11 +267,7 @@ class KeepalivedImportTest {
 
     @Test
     void otherDifferencesBetweenRoutersAreChanges() throws IOException {
-        String second =
-                base(
-                        "priority 100",
-                        "track_interface { eth1 }",
-                        "virtual_ipaddress { 192.0.2.51 }");
+        String second = base("priority 100", "track_interface { eth1 }", "virtual_ipaddress { 192.0.2.51 }");
 
         assertThat(run(base(), write("h2.conf", second)).changes())
                 .contains("h2 has other checks, [eth1]", "192.0.2.51");
@@ -311,12 +275,10 @@ class KeepalivedImportTest {
 
     @Test
     void aSyncGroupMayHaveTheNameOfAnotherInstance() throws IOException {
-        String group =
-                "vrrp_sync_group web { group { db } }\n"
-                        + base().replace("web", "db").replace(".50", ".51");
+        String group = "vrrp_sync_group web { group { db } }\n"
+                + base().replace("web", "db").replace(".50", ".51");
 
-        assertThat(run(base() + group).json())
-                .contains("[web,web-2]", "192.0.2.50/24", "192.0.2.51/24");
+        assertThat(run(base() + group).json()).contains("[web,web-2]", "192.0.2.50/24", "192.0.2.51/24");
     }
 
     @Test
@@ -339,9 +301,7 @@ class KeepalivedImportTest {
     void includesConditionsAndVariablesAreExpanded() throws IOException {
         write("web.inc", base("$LINES", "@^h1 priority ${HIGH}0"));
 
-        Result result =
-                run(
-                        "$HIGH=20\n$LINES= \\\n state BACKUP \\\n preempt_delay $HIGH\ninclude *.inc\n");
+        Result result = run("$HIGH=20\n$LINES= \\\n state BACKUP \\\n preempt_delay $HIGH\ninclude *.inc\n");
 
         assertThat(result.exitCode()).isZero();
         assertThat(result.json()).contains("prefer:[h2,h1]", "failback:20000 ms");
@@ -365,8 +325,7 @@ class KeepalivedImportTest {
 
     @Test
     void anInstanceMayHaveOnlyNotifyScripts() throws IOException {
-        Result result =
-                run(base("notify_master /opt/promote").replaceFirst("virtual_ipaddress.*", ""));
+        Result result = run(base("notify_master /opt/promote").replaceFirst("virtual_ipaddress.*", ""));
 
         assertThat(result.json())
                 .contains("no_quorum_policy:stop,alive:flip_notify,down:flip_notify")
@@ -394,13 +353,12 @@ class KeepalivedImportTest {
     void notifyScriptsRunOnceAndMayFail(String event, String reason, String state)
             throws IOException, InterruptedException {
         String logger = logger("");
-        Result result =
-                run(
-                        base(
-                                "virtual_ipaddress { 192.0.2.51 }",
-                                "notify_%s '%s $(id)'".formatted(state, logger),
-                                "notify '" + logger + " any'"),
-                        "--priority=h2=90");
+        Result result = run(
+                base(
+                        "virtual_ipaddress { 192.0.2.51 }",
+                        "notify_%s '%s $(id)'".formatted(state, logger),
+                        "notify '" + logger + " any'"),
+                "--priority=h2=90");
 
         notify("h1", event, reason);
 
@@ -465,8 +423,7 @@ class KeepalivedImportTest {
         "/bin/ps -ef|grep nginx, need a shell",
         "/bin/true>/dev/null, need a shell"
     })
-    void neitherAWrapperNorAMissingBlankHidesAProblem(String command, String note)
-            throws IOException {
+    void neitherAWrapperNorAMissingBlankHidesAProblem(String command, String note) throws IOException {
         String script = command.replace("%s", write("check", "killall keepalived"));
 
         assertThat(run(tracking("script \"" + script + "\"")).changes()).contains(note);
@@ -493,8 +450,8 @@ class KeepalivedImportTest {
         "rise 3, rise 0, :3): it counts as 1, rise:1",
         "/24, /255.255.255.0, no valid prefix, 192.0.2.50/32"
     })
-    void aMistakeThatKeepalivedToleratesGetsANote(
-            String right, String wrong, String note, String json) throws IOException {
+    void aMistakeThatKeepalivedToleratesGetsANote(String right, String wrong, String note, String json)
+            throws IOException {
         Result result = run(tracking("script /bin/true", "rise 3").replace(right, wrong));
 
         assertThat(result.output()).contains(note);
@@ -517,11 +474,7 @@ class KeepalivedImportTest {
     @Test
     void aSlowNotifyScriptOutlivesItsStep() throws IOException, InterruptedException {
         Path gate = Path.of(write("gate", ""));
-        run(
-                base(
-                        "notify_master '"
-                                + logger("while [ -e " + gate + " ]; do sleep 0.1; done")
-                                + " done'"));
+        run(base("notify_master '" + logger("while [ -e " + gate + " ]; do sleep 0.1; done") + " done'"));
 
         notify("h2", "alive", "");
         Files.delete(gate);

@@ -14,8 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressSpecTest {
-    private static final String EVERYTHING =
-            """
+    private static final String EVERYTHING = """
             {'interface': 'eth0', 'prefix': 24, 'mac': '02:00:00:00:00:5A', 'label': 'dummy:w/eb',
              'routes': 'default via 10.0.0.1 table 7 onlink, 10.8.0.0/16 metric 4294967295',
              'rules': 'table 7, to 10.8.0.0/16 table 300 priority 50', 'other': [null, {}],
@@ -64,9 +63,7 @@ class AddressSpecTest {
         assertThat(options.announce().pace()).hasMillis(5);
         assertThat(options.announce().refresh()).contains(Duration.ofMillis(1500));
         assertThat(options.announce().to())
-                .containsExactly(
-                        new Target.ArpCache(),
-                        new Target.Hosts(new Subnet(forString("10.0.0.0"), 29)));
+                .containsExactly(new Target.ArpCache(), new Target.Hosts(new Subnet(forString("10.0.0.0"), 29)));
     }
 
     @Test
@@ -78,11 +75,7 @@ class AddressSpecTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             web             | {'interface': 'e'}                  | is not an IPv4 or IPv6 address
             ::ffff:10.0.0.1 | {'interface': 'e'}                  | is not an IPv4 or IPv6 address
             10.0.0.1/       | {'interface': 'e'}                  | must be 1 to 32
@@ -123,8 +116,7 @@ class AddressSpecTest {
 
     @Test
     void deepNestingIsRefused() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> parse("10.0.0.1", "{'a':".repeat(100_000)));
+        assertThatIllegalArgumentException().isThrownBy(() -> parse("10.0.0.1", "{'a':".repeat(100_000)));
     }
 
     @Test

@@ -21,11 +21,12 @@ class AddressDriverTranscriptTest {
     private static final String WILL = "1 will 192.0.2.9 2200 00";
     private static final String ALIVE = "2 alive ip 192.0.2.1" + ON_LO;
     private static final String DOWN = "3 down ip 192.0.2.1" + ON_LO;
-    private static final String BUSY =
-            "cannot remove 192.0.2.1/32 from lo: Device or resource busy";
-    private static final String NO_ANSWER =
-            "the kernel does not answer: Resource temporarily unavailable";
-    @TempDir private Path folder;
+    private static final String BUSY = "cannot remove 192.0.2.1/32 from lo: Device or resource busy";
+    private static final String NO_ANSWER = "the kernel does not answer: Resource temporarily unavailable";
+
+    @TempDir
+    private Path folder;
+
     private final SimulatedHost host = new SimulatedHost();
     private final List<String> warnings = new CopyOnWriteArrayList<>();
 
@@ -33,8 +34,7 @@ class AddressDriverTranscriptTest {
 
     private int runUntil(long millis) throws IOException {
         host.closeInputAt(millis);
-        LineChannel agent =
-                new LineChannel(host, warnings::add, SimulatedHost.INPUT, SimulatedHost.OUTPUT);
+        LineChannel agent = new LineChannel(host, warnings::add, SimulatedHost.INPUT, SimulatedHost.OUTPUT);
         try (DriverLock lock = DriverLock.open(host, folder.resolve("lock"))) {
             int exitCode = new AddressDriver(host, warnings::add, agent, lock).run();
             assertThat(warnings).noneMatch(it -> it.startsWith("the driver has failed"));
@@ -186,8 +186,7 @@ class AddressDriverTranscriptTest {
 
         assertThat(runUntil(3000)).isEqualTo(1);
 
-        assertThat(host.transcript)
-                .containsExactly("0: 1 ok", "0: adds 192.0.2.1", "2000: 2 failed " + NO_ANSWER);
+        assertThat(host.transcript).containsExactly("0: 1 ok", "0: adds 192.0.2.1", "2000: 2 failed " + NO_ANSWER);
     }
 
     @Test
@@ -199,11 +198,7 @@ class AddressDriverTranscriptTest {
         assertThat(runUntil(3000)).isEqualTo(0);
 
         assertThat(host.transcript)
-                .containsExactly(
-                        "0: adds 192.0.2.1",
-                        "0: 2 ok",
-                        "1150: lost ip 192.0.2.1",
-                        "3000: removes 192.0.2.1");
+                .containsExactly("0: adds 192.0.2.1", "0: 2 ok", "1150: lost ip 192.0.2.1", "3000: removes 192.0.2.1");
     }
 
     @Test
@@ -215,11 +210,7 @@ class AddressDriverTranscriptTest {
         assertThat(runUntil(3000)).isEqualTo(0);
 
         assertThat(host.transcript)
-                .containsExactly(
-                        "0: adds 192.0.2.1",
-                        "0: 2 ok",
-                        "150: lost ip 192.0.2.1",
-                        "3000: removes 192.0.2.1");
+                .containsExactly("0: adds 192.0.2.1", "0: 2 ok", "150: lost ip 192.0.2.1", "3000: removes 192.0.2.1");
     }
 
     @Test
@@ -268,17 +259,13 @@ class AddressDriverTranscriptTest {
     @Test
     void damagedLinesNeverEndTheDriver() throws IOException {
         Random random = new Random(60);
-        List<String> lines =
-                List.of(WILL, ALIVE, DOWN, "4 clock", "5 nowill", "renew ip 99999999.5");
+        List<String> lines = List.of(WILL, ALIVE, DOWN, "4 clock", "5 nowill", "renew ip 99999999.5");
         for (int millis = 0; millis < 2000; millis++) {
             StringBuilder line = new StringBuilder(lines.get(millis % lines.size()));
             int at = random.nextInt(line.length());
             host.at(
                     millis,
-                    line.replace(
-                                    at,
-                                    at + random.nextInt(3),
-                                    Character.toString(random.nextInt(160)))
+                    line.replace(at, at + random.nextInt(3), Character.toString(random.nextInt(160)))
                             .toString(),
                     "5 nowill");
         }
@@ -286,8 +273,6 @@ class AddressDriverTranscriptTest {
 
         assertThat(runUntil(3001)).isZero();
 
-        assertThat(host.transcript)
-                .contains("3000: 9 ok 3000.000")
-                .noneMatch(it -> it.contains("Exception"));
+        assertThat(host.transcript).contains("3000: 9 ok 3000.000").noneMatch(it -> it.contains("Exception"));
     }
 }

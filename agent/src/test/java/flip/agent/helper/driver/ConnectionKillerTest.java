@@ -38,13 +38,14 @@ class ConnectionKillerTest {
     private static final Set<InetAddress> ADDRESSES = Set.of(InetAddresses.forString("fd00::50"));
     private static final int REQUEST_SIZE = 72;
 
-    @TempDir private Path folder;
+    @TempDir
+    private Path folder;
+
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final FakeSockets kernel = new FakeSockets();
 
     @AutoClose
-    private final ConnectionKiller killer =
-            new ConnectionKiller(kernel, log::add, Duration.ofMinutes(1));
+    private final ConnectionKiller killer = new ConnectionKiller(kernel, log::add, Duration.ofMinutes(1));
 
     ConnectionKillerTest() throws IOException {}
 
@@ -80,10 +81,7 @@ class ConnectionKillerTest {
 
         kernel.refusal = ErrnoException.EPERM;
         killer.endRemaining(ADDRESSES);
-        assertThat(log)
-                .singleElement()
-                .asString()
-                .contains("they may go on sending", "Operation not permitted");
+        assertThat(log).singleElement().asString().contains("they may go on sending", "Operation not permitted");
     }
 
     @Test
@@ -92,10 +90,7 @@ class ConnectionKillerTest {
 
         killer.endRemaining(ADDRESSES);
 
-        assertThat(log)
-                .singleElement()
-                .asString()
-                .contains("they may go on sending", "does not list");
+        assertThat(log).singleElement().asString().contains("they may go on sending", "does not list");
     }
 
     @Test
@@ -153,39 +148,34 @@ class ConnectionKillerTest {
 
         @Override
         public void sendto(int fd, byte[] datagram, byte[] address) {
-            NetlinkMessage entry =
-                    NetlinkMessage.builder(/* type= */ 20, 0)
-                            .u8(AF_INET6)
-                            .zeros(7)
-                            .bytes(ADDRESSES.iterator().next().getAddress())
-                            .zeros(48)
-                            .build();
+            NetlinkMessage entry = NetlinkMessage.builder(/* type= */ 20, 0)
+                    .u8(AF_INET6)
+                    .zeros(7)
+                    .bytes(ADDRESSES.iterator().next().getAddress())
+                    .zeros(48)
+                    .build();
             queue(fd).addAll(Collections.nCopies(connections, entry));
             queue(fd)
-                    .add(
-                            NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0)
-                                    .u32(-listError)
-                                    .build());
+                    .add(NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0)
+                            .u32(-listError)
+                            .build());
         }
 
         @Override
         public Optional<byte[]> recvfrom(int fd, byte[] sender) {
             now = now.plus(timePerEntry);
-            return Optional.ofNullable(queue(fd).poll())
-                    .map(it -> NetlinkMessage.encode(List.of(it.numbered(1, 0))));
+            return Optional.ofNullable(queue(fd).poll()).map(it -> NetlinkMessage.encode(List.of(it.numbered(1, 0))));
         }
 
         @Override
-        public int spawn(
-                List<String> command, Map<String, String> environment, List<Integer> descriptors)
+        public int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
                 throws ErrnoException {
             disk.acquireUninterruptibly();
             if (refusal != 0) {
                 queue(descriptors.get(1))
-                        .add(
-                                NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0)
-                                        .u32(-refusal)
-                                        .build());
+                        .add(NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0)
+                                .u32(-refusal)
+                                .build());
             }
             List<String> toFile = new ArrayList<>(command);
             toFile.add("of=" + requests());

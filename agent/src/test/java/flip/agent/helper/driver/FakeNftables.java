@@ -70,17 +70,13 @@ final class FakeNftables implements Nftables, Nft {
             expiries.keySet()
                     .removeIf(it -> it.table().equals(table) && it.set().equals(flush.set()));
         } else if (change instanceof AddElements add) {
-            Moment expiry =
-                    add.timeout().toMillis() < TICK_MILLIS
-                            ? Moment.FOREVER
-                            : now.plus(add.timeout());
+            Moment expiry = add.timeout().toMillis() < TICK_MILLIS ? Moment.FOREVER : now.plus(add.timeout());
             for (byte[] key : add.keys()) {
                 expiries.putIfAbsent(new Element(table, add.set(), ByteBuffer.wrap(key)), expiry);
             }
         } else if (change instanceof DeleteElements delete) {
             for (byte[] key : delete.keys()) {
-                if (expiries.remove(new Element(table, delete.set(), ByteBuffer.wrap(key)))
-                        == null) {
+                if (expiries.remove(new Element(table, delete.set(), ByteBuffer.wrap(key))) == null) {
                     return false;
                 }
             }

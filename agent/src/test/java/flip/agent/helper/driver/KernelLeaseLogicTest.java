@@ -89,19 +89,17 @@ class KernelLeaseLogicTest {
     private Map<String, Refusal> renewWith(Set<Integer> steps, FakeNftables.Step fault) {
         Moment end = at(2000);
         AtomicInteger count = new AtomicInteger();
-        kernel.step =
-                () -> {
-                    assertThat(
-                                    List.of(
-                                            kernel.servedUntil(ONE.address()),
-                                            kernel.servedUntil(Family.ARP, ONE.address()),
-                                            kernel.servedUntil(SIX.address())))
-                            .as("at step %s, with faults at %s", count, steps)
-                            .noneMatch(until -> until.isAfter(end));
-                    if (steps.contains(count.getAndIncrement())) {
-                        fault.run();
-                    }
-                };
+        kernel.step = () -> {
+            assertThat(List.of(
+                            kernel.servedUntil(ONE.address()),
+                            kernel.servedUntil(Family.ARP, ONE.address()),
+                            kernel.servedUntil(SIX.address())))
+                    .as("at step %s, with faults at %s", count, steps)
+                    .noneMatch(until -> until.isAfter(end));
+            if (steps.contains(count.getAndIncrement())) {
+                fault.run();
+            }
+        };
         Map<String, Refusal> refusals = lease.renew(Map.of("ip", end), Map.of());
         assertThat(count).hasValueLessThan(STEPS);
         return refusals;
@@ -139,9 +137,7 @@ class KernelLeaseLogicTest {
     @Test
     void aLeaseThatIsMissingOrNearlyOverIsRefusedAlone() {
         Map<String, Refusal> refusals =
-                lease.renew(
-                        Map.of("long", at(1000), "short", at(10)),
-                        Map.of(ONE, "long", TWO, "short", SIX, "none"));
+                lease.renew(Map.of("long", at(1000), "short", at(10)), Map.of(ONE, "long", TWO, "short", SIX, "none"));
 
         assertThat(refusals).isEqualTo(Map.of("short", EXPIRED, "none", EXPIRED));
         assertServedUntil(ONE, 1000);
@@ -227,8 +223,7 @@ class KernelLeaseLogicTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anAddressThatASuccessorCannotRemoveStaysSilent(boolean underTheSecondName)
-            throws IOException {
+    void anAddressThatASuccessorCannotRemoveStaysSilent(boolean underTheSecondName) throws IOException {
         startOwner(underTheSecondName);
         acquire();
         kernel.step = () -> assertThat(kernel.servedUntil(ONE.address())).isLessThan(at(1000));

@@ -28,7 +28,10 @@ class NftRunnerTest {
     private static final String HANG = "sleep 60 & echo hangs; wait";
 
     private final SteppedKernel kernel = new SteppedKernel(NativeKernel.load());
-    @AutoClose private final DriverLock lock;
+
+    @AutoClose
+    private final DriverLock lock;
+
     private final NftRunner runner;
 
     /** Lets the timeout pass as soon as a child says that it hangs. */

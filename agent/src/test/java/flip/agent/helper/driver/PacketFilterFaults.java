@@ -23,8 +23,8 @@ final class PacketFilterFaults {
     private PacketFilterFaults() {}
 
     /**
-     * Counts transactions once the file "stop" exists, and pauses before the one whose number is
-     * the argument. Then it dies in place of removing an address.
+     * Counts transactions once the file "stop" exists, and pauses before the one whose number is the argument. Then it
+     * dies in place of removing an address.
      */
     static class PausedRenewal extends ForwardingKernel {
         private int transactions;
@@ -152,8 +152,7 @@ final class PacketFilterFaults {
     }
 
     private static boolean isTransaction(byte[] datagram) {
-        return type(datagram) == NFNL_MSG_BATCH_BEGIN
-                && Structs.wrap(datagram).getInt(0) == BATCH_BEGIN_SIZE;
+        return type(datagram) == NFNL_MSG_BATCH_BEGIN && Structs.wrap(datagram).getInt(0) == BATCH_BEGIN_SIZE;
     }
 
     private static int type(byte[] datagram) {

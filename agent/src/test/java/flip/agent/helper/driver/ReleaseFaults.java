@@ -30,14 +30,12 @@ final class ReleaseFaults extends ForwardingKernel {
     @Override
     public Moment now() {
         boolean late =
-                fault.equals("no-time")
-                        && Thread.currentThread().getName().equals("flip-connections");
+                fault.equals("no-time") && Thread.currentThread().getName().equals("flip-connections");
         return super.now().plus(Duration.ofSeconds(late ? 1 : 0));
     }
 
     @Override
-    public int spawn(
-            List<String> command, Map<String, String> environment, List<Integer> descriptors)
+    public int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
             throws ErrnoException {
         return switch (command.get(0).endsWith("/dd") ? fault : "") {
             case "hung-child" -> super.spawn(List.of("/bin/sleep", "60"), environment, descriptors);

@@ -28,8 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * A kernel with virtual time, a table of addresses, no nftables, and an agent that follows a
- * script. It changes nothing on the real host.
+ * A kernel with virtual time, a table of addresses, no nftables, and an agent that follows a script. It changes nothing
+ * on the real host.
  */
 final class SimulatedHost extends ForwardingKernel {
     static final int INPUT = -10;
@@ -150,10 +150,7 @@ final class SimulatedHost extends ForwardingKernel {
         try {
             for (NetlinkMessage request : NetlinkMessage.decode(datagram)) {
                 for (NetlinkMessage answer : answer(request)) {
-                    queue(fd)
-                            .add(
-                                    NetlinkMessage.encode(
-                                            List.of(answer.numbered(request.sequence(), 0))));
+                    queue(fd).add(NetlinkMessage.encode(List.of(answer.numbered(request.sequence(), 0))));
                 }
             }
         } catch (IOException e) {
@@ -165,13 +162,13 @@ final class SimulatedHost extends ForwardingKernel {
         if (request.type() == Rtnetlink.RTM_GETADDR) {
             dumps++;
             List<NetlinkMessage> entries = new ArrayList<>(addresses.values());
-            entries.add(NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0).u32(0).build());
+            entries.add(
+                    NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0).u32(0).build());
             return failingDumps-- > 0 ? ack(ErrnoException.ENOBUFS) : entries;
         }
-        Optional<AddressKey> key =
-                InterfaceAddress.decode(request)
-                        .map(InterfaceAddress::key)
-                        .filter(it -> it.index() == Link.LOOPBACK_IFINDEX);
+        Optional<AddressKey> key = InterfaceAddress.decode(request)
+                .map(InterfaceAddress::key)
+                .filter(it -> it.index() == Link.LOOPBACK_IFINDEX);
         if (key.isEmpty()) {
             return ack(ErrnoException.ENODEV);
         }
@@ -190,7 +187,9 @@ final class SimulatedHost extends ForwardingKernel {
     }
 
     private static List<NetlinkMessage> ack(int errno) {
-        return List.of(NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0).u32(-errno).build());
+        return List.of(NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0)
+                .u32(-errno)
+                .build());
     }
 
     @Override
@@ -215,13 +214,10 @@ final class SimulatedHost extends ForwardingKernel {
     }
 
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
         while (true) {
             Set<Integer> ready =
-                    readable.stream()
-                            .filter(fd -> !queue(fd).isEmpty())
-                            .collect(Collectors.toSet());
+                    readable.stream().filter(fd -> !queue(fd).isEmpty()).collect(Collectors.toSet());
             if (!ready.isEmpty() || !deadline.isAfter(now)) {
                 return ready;
             }

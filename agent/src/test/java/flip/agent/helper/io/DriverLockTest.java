@@ -70,16 +70,15 @@ class DriverLockTest {
 
     @Test
     void aFileOnAReadOnlyDiskIsLocked() throws IOException {
-        Kernel readOnly =
-                new ForwardingKernel(kernel) {
-                    @Override
-                    public int open(Path path, int flags) throws ErrnoException {
-                        if (flags != O_RDONLY) {
-                            throw new ErrnoException("open", ErrnoException.EROFS);
-                        }
-                        return super.open(path, flags);
-                    }
-                };
+        Kernel readOnly = new ForwardingKernel(kernel) {
+            @Override
+            public int open(Path path, int flags) throws ErrnoException {
+                if (flags != O_RDONLY) {
+                    throw new ErrnoException("open", ErrnoException.EROFS);
+                }
+                return super.open(path, flags);
+            }
+        };
 
         try (DriverLock lock = DriverLock.open(readOnly, Files.createFile(file))) {
             assertThat(lock.acquire(agent.channel())).isTrue();

@@ -26,17 +26,13 @@ class LogTest {
 
     @Test
     void nothingIsWrittenToAFullPipe() {
-        Kernel full =
-                new ForwardingKernel(agent) {
-                    @Override
-                    public Set<Integer> poll(
-                            Collection<Integer> readable,
-                            Collection<Integer> writable,
-                            Moment deadline) {
-                        assertThat(deadline).isLessThanOrEqualTo(now());
-                        return Set.of();
-                    }
-                };
+        Kernel full = new ForwardingKernel(agent) {
+            @Override
+            public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
+                assertThat(deadline).isLessThanOrEqualTo(now());
+                return Set.of();
+            }
+        };
 
         Log.toStandardError(full, "ip_driver").warn("lost");
 

@@ -58,8 +58,7 @@ final class ScriptedAgent extends ForwardingKernel {
     }
 
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
         return Set.copyOf(writable);
     }
 }

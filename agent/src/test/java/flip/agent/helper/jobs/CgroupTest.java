@@ -12,7 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CgroupTest {
-    @TempDir Path folder;
+    @TempDir
+    Path folder;
 
     @ParameterizedTest
     @CsvSource({
@@ -24,12 +25,11 @@ class CgroupTest {
         "0::/a, /, cgroup,",
         "1:cpu:/a, /, cgroup2,"
     })
-    void aCgroupIsFoundOnlyBelowTheRootOfItsMount(
-            String line, String root, String type, Path expected) throws IOException {
+    void aCgroupIsFoundOnlyBelowTheRootOfItsMount(String line, String root, String type, Path expected)
+            throws IOException {
         Files.writeString(folder.resolve("cgroup"), "2:pids:/other\n" + line + "\n");
         Files.writeString(
-                folder.resolve("mountinfo"),
-                "30 20 0:26 " + root + " /mnt rw shared:4 - " + type + " none rw\n");
+                folder.resolve("mountinfo"), "30 20 0:26 " + root + " /mnt rw shared:4 - " + type + " none rw\n");
 
         assertThat(Cgroup.locate(folder)).isEqualTo(Optional.ofNullable(expected));
     }

@@ -10,11 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class JobSpecTest {
     private static final JobSpec SPEC =
-            new JobSpec(
-                    List.of("a", "", "\n\"é\u007f"),
-                    Map.of("a.b", "c"),
-                    "on-failure",
-                    Duration.ofSeconds(1));
+            new JobSpec(List.of("a", "", "\n\"é\u007f"), Map.of("a.b", "c"), "on-failure", Duration.ofSeconds(1));
 
     @Test
     void aJobSurvivesALineWithoutControlCharacters() {

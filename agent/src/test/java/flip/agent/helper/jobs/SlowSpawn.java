@@ -16,11 +16,9 @@ final class SlowSpawn extends ForwardingKernel {
     }
 
     @Override
-    public int spawn(
-            List<String> command, Map<String, String> environment, List<Integer> descriptors)
+    public int spawn(List<String> command, Map<String, String> environment, List<Integer> descriptors)
             throws ErrnoException {
-        while (command.toString().contains("slow")
-                && !Files.exists(Path.of(System.getenv("FAULT_FOLDER"), "go"))) {
+        while (command.toString().contains("slow") && !Files.exists(Path.of(System.getenv("FAULT_FOLDER"), "go"))) {
             sleep(Duration.ofMillis(10));
         }
         return super.spawn(command, environment, descriptors);

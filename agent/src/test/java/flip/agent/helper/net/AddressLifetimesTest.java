@@ -38,7 +38,10 @@ class AddressLifetimesTest {
     private final List<String> log = new CopyOnWriteArrayList<>();
     private final FakeAddresses kernel = new FakeAddresses();
     private final ExecutorService worker = Executors.newSingleThreadExecutor();
-    @AutoClose private final AddressManager manager = new AddressManager(kernel, log::add, worker);
+
+    @AutoClose
+    private final AddressManager manager = new AddressManager(kernel, log::add, worker);
+
     private final List<VirtualAddress> guarded = List.of(address("10.0.0.50", true));
 
     AddressLifetimesTest() throws IOException {}
@@ -68,10 +71,9 @@ class AddressLifetimesTest {
 
     @Test
     void manyAddressesAreRefreshedLessOften() throws Exception {
-        manager.add(
-                IntStream.range(0, 999)
-                        .mapToObj(it -> address("10.1." + it / 100 + "." + (1 + it % 100), true))
-                        .toList());
+        manager.add(IntStream.range(0, 999)
+                .mapToObj(it -> address("10.1." + it / 100 + "." + (1 + it % 100), true))
+                .toList());
         kernel.changes.clear();
 
         renewAndWait(5, 2);
@@ -158,17 +160,11 @@ class AddressLifetimesTest {
     private static VirtualAddress address(String datum, boolean kernelLease) {
         return new VirtualAddress(
                 new AddressSpec.Parser()
-                        .parse(
-                                "ip",
-                                datum,
-                                "{\"interface\": \"eth0\", \"kernel_lease\": " + kernelLease + "}"),
+                        .parse("ip", datum, "{\"interface\": \"eth0\", \"kernel_lease\": " + kernelLease + "}"),
                 2);
     }
 
-    /**
-     * A table of addresses. One request can be made to wait: a list after it is read, a change
-     * before it is made.
-     */
+    /** A table of addresses. One request can be made to wait: a list after it is read, a change before it is made. */
     private static final class FakeAddresses extends ForwardingKernel {
         final Map<AddressKey, NetlinkMessage> present = new ConcurrentHashMap<>();
         final List<String> changes = new CopyOnWriteArrayList<>();
@@ -208,23 +204,25 @@ class AddressLifetimesTest {
                 rtnl.acquireUninterruptibly();
             }
             if (request.type() == Rtnetlink.RTM_GETADDR) {
-                entries.add(NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0).u32(0).build());
+                entries.add(NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0)
+                        .u32(0)
+                        .build());
                 return entries;
             }
             AddressKey key = InterfaceAddress.decode(request).orElseThrow().key();
             if (request.type() == Rtnetlink.RTM_NEWADDR) {
                 present.put(key, request);
-                changes.add(
-                        second
-                                + ": valid "
-                                + Structs.wrap(request.attributes(8).require(IFA_CACHEINFO))
-                                        .getInt(4));
+                changes.add(second
+                        + ": valid "
+                        + Structs.wrap(request.attributes(8).require(IFA_CACHEINFO))
+                                .getInt(4));
             } else {
                 present.remove(key);
                 changes.add(second + ": delete");
             }
-            return List.of(
-                    NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0).u32(-refusal).build());
+            return List.of(NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0)
+                    .u32(-refusal)
+                    .build());
         }
 
         @Override

@@ -17,14 +17,11 @@ class AddressPlanTest {
     private static final InterfaceAddress FIXED = entry(ETH0, "10.0.0.2", 24, 0);
 
     private static InterfaceAddress entry(int index, String address, int prefix, int flags) {
-        return new InterfaceAddress(
-                new AddressKey(index, InetAddresses.forString(address)), prefix, flags);
+        return new InterfaceAddress(new AddressKey(index, InetAddresses.forString(address)), prefix, flags);
     }
 
     private static AddressPlan plan(String datum, String options, InterfaceAddress... present) {
-        AddressSpec spec =
-                new AddressSpec.Parser()
-                        .parse("ip", datum, "{\"interface\": \"eth0\"" + options + "}");
+        AddressSpec spec = new AddressSpec.Parser().parse("ip", datum, "{\"interface\": \"eth0\"" + options + "}");
         return AddressPlan.of(List.of(new VirtualAddress(spec, ETH0)), List.of(present));
     }
 
@@ -59,11 +56,12 @@ class AddressPlanTest {
 
     @Test
     void anIpv6AddressIsReplacedOnlyIfItIsWrong() {
-        assertThat(plan("fd00::5/64", "", entry(ETH0, "fd00::5", 64, 0)).deleteFirst()).isEmpty();
-        assertThat(plan("fd00::5/64", "", entry(ETH0, "fd00::5", 48, 0)).deleteFirst()).hasSize(1);
-        assertThat(
-                        plan("fd00::5/64", "", entry(ETH0, "fd00::5", 64, IFA_F_DADFAILED))
-                                .deleteFirst())
+        assertThat(plan("fd00::5/64", "", entry(ETH0, "fd00::5", 64, 0)).deleteFirst())
+                .isEmpty();
+        assertThat(plan("fd00::5/64", "", entry(ETH0, "fd00::5", 48, 0)).deleteFirst())
+                .hasSize(1);
+        assertThat(plan("fd00::5/64", "", entry(ETH0, "fd00::5", 64, IFA_F_DADFAILED))
+                        .deleteFirst())
                 .hasSize(1);
     }
 

@@ -20,16 +20,13 @@ class ClaimTest {
 
     private static final String SOURCE = "20010db8000000000000000000000003";
     private static final String TARGET = "20010db8000000000000000000000009";
-    private static final String HEADER =
-            "60000000LLLL3aff" + SOURCE + "ff020000000000000000000000000001";
+    private static final String HEADER = "60000000LLLL3aff" + SOURCE + "ff020000000000000000000000000001";
     private static final String FROM = "020000000005";
 
     private static String shown(Optional<Claim> claim) {
-        return claim.map(
-                        it ->
-                                HEX.formatHex(it.address().getAddress())
-                                        + " "
-                                        + it.mac().replace(":", ""))
+        return claim.map(it -> HEX.formatHex(it.address().getAddress())
+                        + " "
+                        + it.mac().replace(":", ""))
                 .orElse(NOTHING);
     }
 
@@ -63,9 +60,7 @@ class ClaimTest {
         assertThat(rivalInArp(ARP.replace("06040001", "06040002")))
                 .as("a reply")
                 .isEqualTo(ADDRESS + " " + MAC);
-        assertThat(rivalInArp(ARP.replaceFirst("^0001", "0006")))
-                .as("IEEE 802")
-                .isEqualTo(ADDRESS + " " + MAC);
+        assertThat(rivalInArp(ARP.replaceFirst("^0001", "0006"))).as("IEEE 802").isEqualTo(ADDRESS + " " + MAC);
         assertThat(rivalInArp(ARP + "00".repeat(18))).as("padded").isEqualTo(ADDRESS + " " + MAC);
         assertThat(rivalInArp(ARP.replace(MAC, "00005e000105")))
                 .as("a virtual router")
@@ -74,20 +69,19 @@ class ClaimTest {
 
     @Test
     void anythingElseInArpSaysNothing() {
-        List<String> packets =
-                List.of(
-                        "",
-                        ARP.substring(0, ARP.length() - 2),
-                        ARP.replaceFirst("^0001", "0020"),
-                        ARP.replace("0800", "86dd"),
-                        ARP.replace("0604", "0804"),
-                        ARP.replace("0604", "0610"),
-                        ARP.replace("06040001", "06040003"),
-                        ARP.replace("06040001", "06040008"),
-                        ARP.replaceFirst(ADDRESS, "00000000"),
-                        ARP.replace(MAC, "000000000000"),
-                        ARP.replace(MAC, "ffffffffffff"),
-                        ARP.replace(MAC, "01005e000001"));
+        List<String> packets = List.of(
+                "",
+                ARP.substring(0, ARP.length() - 2),
+                ARP.replaceFirst("^0001", "0020"),
+                ARP.replace("0800", "86dd"),
+                ARP.replace("0604", "0804"),
+                ARP.replace("0604", "0610"),
+                ARP.replace("06040001", "06040003"),
+                ARP.replace("06040001", "06040008"),
+                ARP.replaceFirst(ADDRESS, "00000000"),
+                ARP.replace(MAC, "000000000000"),
+                ARP.replace(MAC, "ffffffffffff"),
+                ARP.replace(MAC, "01005e000001"));
 
         assertThat(packets.stream().map(ClaimTest::rivalInArp))
                 .hasSameSizeAs(packets)
@@ -97,8 +91,7 @@ class ClaimTest {
     @Test
     void anAdvertisementSaysWhoseItsTargetIs() {
         assertThat(rivalInIcmp(advertisement("0201" + MAC))).isEqualTo(TARGET + " " + MAC);
-        assertThat(rivalInIcmp(advertisement("0101" + FROM + "0201" + MAC)))
-                .isEqualTo(TARGET + " " + MAC);
+        assertThat(rivalInIcmp(advertisement("0101" + FROM + "0201" + MAC))).isEqualTo(TARGET + " " + MAC);
         assertThat(rivalInIcmp(advertisement(""))).as("unsaid").isEqualTo(TARGET + " " + FROM);
         assertThat(rivalInIcmp(advertisement("0e01000000000000")))
                 .as("another option")
@@ -114,28 +107,26 @@ class ClaimTest {
     @Test
     void anythingElseInIpv6SaysNothing() {
         String good = packet(advertisement("0201" + MAC));
-        List<String> packets =
-                List.of(
-                        "",
-                        good.replaceFirst("^60", "40"),
-                        good.replace("3aff", "11ff"),
-                        good.replace("3aff", "3afe"),
-                        good.replaceFirst("^600000000020", "600000000021"),
-                        good.replaceFirst("^600000000020", "600000000010"),
-                        packet("8600000020000000" + TARGET),
-                        packet("8801000020000000" + TARGET),
-                        packet("88000000200000" + TARGET.substring(2)),
-                        packet(advertisement("").replace(TARGET, "0".repeat(32))),
-                        packet(advertisement("").replace(TARGET, "ff02" + "0".repeat(28))),
-                        packet(advertisement("0200" + MAC)),
-                        packet(advertisement("0202" + MAC)),
-                        packet(advertisement("02")),
-                        packet(advertisement("0201ffffffffffff")),
-                        packet(advertisement("0201000000000000")),
-                        packet(advertisement("0e01000000000000".repeat(17))),
-                        packet(solicitation("0101" + MAC)).replace(SOURCE, "0".repeat(32)),
-                        packet(advertisement(""))
-                                .replace(TARGET, "0".repeat(20) + "ffff" + ADDRESS));
+        List<String> packets = List.of(
+                "",
+                good.replaceFirst("^60", "40"),
+                good.replace("3aff", "11ff"),
+                good.replace("3aff", "3afe"),
+                good.replaceFirst("^600000000020", "600000000021"),
+                good.replaceFirst("^600000000020", "600000000010"),
+                packet("8600000020000000" + TARGET),
+                packet("8801000020000000" + TARGET),
+                packet("88000000200000" + TARGET.substring(2)),
+                packet(advertisement("").replace(TARGET, "0".repeat(32))),
+                packet(advertisement("").replace(TARGET, "ff02" + "0".repeat(28))),
+                packet(advertisement("0200" + MAC)),
+                packet(advertisement("0202" + MAC)),
+                packet(advertisement("02")),
+                packet(advertisement("0201ffffffffffff")),
+                packet(advertisement("0201000000000000")),
+                packet(advertisement("0e01000000000000".repeat(17))),
+                packet(solicitation("0101" + MAC)).replace(SOURCE, "0".repeat(32)),
+                packet(advertisement("")).replace(TARGET, "0".repeat(20) + "ffff" + ADDRESS));
 
         assertThat(packets.stream().map(ClaimTest::rivalInIpv6)).containsOnly(NOTHING);
         assertThat(Claim.inIpv6(HEX.parseHex(packet(advertisement(""))), Ethernet.UNSPECIFIED))
@@ -155,16 +146,12 @@ class ClaimTest {
             rivals.add(rivalInIpv6(HEX.formatHex(mutated(advertisement, random))));
         }
 
-        assertThat(rivals)
-                .allMatch(line -> line.matches("-|([0-9a-f]{8}|[0-9a-f]{32}) [0-9a-f]{12}"));
+        assertThat(rivals).allMatch(line -> line.matches("-|([0-9a-f]{8}|[0-9a-f]{32}) [0-9a-f]{12}"));
         assertThat(rivals).as("some are good still").anyMatch(line -> line.endsWith(MAC));
     }
 
     private static byte[] mutated(byte[] good, Random random) {
-        byte[] changed =
-                random.nextInt(4) == 0
-                        ? Arrays.copyOf(good, random.nextInt(2 * good.length))
-                        : good.clone();
+        byte[] changed = random.nextInt(4) == 0 ? Arrays.copyOf(good, random.nextInt(2 * good.length)) : good.clone();
         for (int times = random.nextInt(4); times > 0 && changed.length > 0; times--) {
             changed[random.nextInt(changed.length)] = (byte) random.nextInt(256);
         }

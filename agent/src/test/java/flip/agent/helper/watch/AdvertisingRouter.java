@@ -6,10 +6,7 @@ import flip.agent.kernel.Kernel;
 import java.io.IOException;
 import java.util.Optional;
 
-/**
- * Renews an autoconfigured address after each part of a list of addresses. That interrupts the
- * list.
- */
+/** Renews an autoconfigured address after each part of a list of addresses. That interrupts the list. */
 final class AdvertisingRouter extends ForwardingKernel {
     AdvertisingRouter(Kernel real) {
         super(real);

@@ -34,10 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * A kernel with virtual time and the Ethernet interfaces sim2 and sim3, on which a watch runs. IPv4
- * only.
- */
+/** A kernel with virtual time and the Ethernet interfaces sim2 and sim3, on which a watch runs. IPv4 only. */
 final class SimulatedNetwork extends ForwardingKernel {
     static final String OWN_MAC = "02:00:00:00:00:01";
     static final int IFF_RUNNING = 0x40;
@@ -62,8 +59,7 @@ final class SimulatedNetwork extends ForwardingKernel {
     int neighbours;
     Consumer<byte[]> damage = datagram -> {};
 
-    private final Map<Integer, Queue<byte[]>> queues =
-            new HashMap<>(Map.of(INPUT, new ArrayDeque<>()));
+    private final Map<Integer, Queue<byte[]>> queues = new HashMap<>(Map.of(INPUT, new ArrayDeque<>()));
     private final Map<String, NetlinkMessage> addresses = new LinkedHashMap<>();
     private final Set<Integer> fullSockets = new HashSet<>();
     private final TreeMap<Long, Runnable> script = new TreeMap<>();
@@ -139,12 +135,11 @@ final class SimulatedNetwork extends ForwardingKernel {
     void claim(String address, String by) {
         byte[] header = HexFormat.of().parseHex("0001080006040002");
         queue(arpListener)
-                .add(
-                        ByteBuffer.allocate(28)
-                                .put(header)
-                                .put(MAC.parseHex(by))
-                                .put(bytes(address))
-                                .array());
+                .add(ByteBuffer.allocate(28)
+                        .put(header)
+                        .put(MAC.parseHex(by))
+                        .put(bytes(address))
+                        .array());
     }
 
     private void report(NetlinkMessage message) {
@@ -238,8 +233,7 @@ final class SimulatedNetwork extends ForwardingKernel {
         switch (request) {
             case SIOCGIFNAME -> ifreq.put(Structs.cString("sim" + ifreq.getInt(16)));
             case SIOCGIFINDEX ->
-                    ifreq.putInt(
-                            16, List.of("", "lo", "sim2", "sim3").indexOf(Structs.text(argument)));
+                ifreq.putInt(16, List.of("", "lo", "sim2", "sim3").indexOf(Structs.text(argument)));
             case SIOCGIFHWADDR -> ifreq.putShort(16, (short) 1).put(18, MAC.parseHex(mac));
             default -> ifreq.putShort(16, (short) interfaceFlags);
         }
@@ -248,7 +242,10 @@ final class SimulatedNetwork extends ForwardingKernel {
     @Override
     public void sendto(int fd, byte[] datagram, byte[] address) throws ErrnoException {
         if (address.length == 0) {
-            answer(fd, Structs.wrap(datagram).getShort(4), Structs.wrap(datagram).getInt(8));
+            answer(
+                    fd,
+                    Structs.wrap(datagram).getShort(4),
+                    Structs.wrap(datagram).getInt(8));
             return;
         }
         int index = Structs.wrap(address).getInt(4);
@@ -259,25 +256,21 @@ final class SimulatedNetwork extends ForwardingKernel {
         if (datagram[21] == ARPOP_REQUEST) {
             InetAddress sender = Structs.addressAt(datagram, 28, 4);
             InetAddress target = Structs.addressAt(datagram, 38, 4);
-            String verb =
-                    sender.isAnyLocalAddress()
-                            ? "probes "
-                            : sender.equals(target) ? "announces " : "tells ";
+            String verb = sender.isAnyLocalAddress() ? "probes " : sender.equals(target) ? "announces " : "tells ";
             record(verb + target.getHostAddress() + " on sim" + index);
         }
     }
 
     private void answer(int fd, int type, int sequence) {
-        List<NetlinkMessage> answers =
-                new ArrayList<>(
-                        switch (type) {
-                            case Rtnetlink.RTM_GETLINK -> List.of(link(IFF_RUNNING).build());
-                            case RTM_GETNEIGH ->
-                                    IntStream.range(0, neighbours)
-                                            .mapToObj(SimulatedNetwork::neighbour)
-                                            .toList();
-                            default -> addresses.values();
-                        });
+        List<NetlinkMessage> answers = new ArrayList<>(
+                switch (type) {
+                    case Rtnetlink.RTM_GETLINK -> List.of(link(IFF_RUNNING).build());
+                    case RTM_GETNEIGH ->
+                        IntStream.range(0, neighbours)
+                                .mapToObj(SimulatedNetwork::neighbour)
+                                .toList();
+                    default -> addresses.values();
+                });
         // A dump ends at the first of these, and any other request at the second.
         answers.add(NetlinkMessage.builder(NetlinkMessage.NLMSG_DONE, 0).u32(0).build());
         answers.add(NetlinkMessage.builder(NetlinkMessage.NLMSG_ERROR, 0).u32(0).build());
@@ -307,8 +300,7 @@ final class SimulatedNetwork extends ForwardingKernel {
     }
 
     @Override
-    public Set<Integer> poll(
-            Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
+    public Set<Integer> poll(Collection<Integer> readable, Collection<Integer> writable, Moment deadline) {
         while (true) {
             Set<Integer> ready = new HashSet<>(readable);
             ready.removeIf(fd -> queue(fd).isEmpty());

@@ -30,8 +30,7 @@ class WatchTranscriptTest {
     }
 
     private static String line(String verb, String address, String announce) {
-        return "%s ip %s {\"interface\": \"sim2\", \"announce\": %s}"
-                .formatted(verb, address, announce);
+        return "%s ip %s {\"interface\": \"sim2\", \"announce\": %s}".formatted(verb, address, announce);
     }
 
     private void holdsAndHears(String... lines) {
@@ -40,10 +39,9 @@ class WatchTranscriptTest {
     }
 
     private List<String> holdsMany(int count, String verb, String announce) {
-        List<String> all =
-                IntStream.range(0, count)
-                        .mapToObj(it -> "10.8." + it / 256 + "." + it % 256)
-                        .toList();
+        List<String> all = IntStream.range(0, count)
+                .mapToObj(it -> "10.8." + it / 256 + "." + it % 256)
+                .toList();
         for (String address : all) {
             host.add(2, address);
             host.say(line(verb, address, announce));
@@ -67,8 +65,7 @@ class WatchTranscriptTest {
 
     @ParameterizedTest
     @CsvSource({"null, 10000", "1000, 1000", "\"2 s\", 2000", "\"0.02min\", 1200"})
-    void refreshSetsThePauseUntilTheAddressIsUnwatched(String refresh, long pause)
-            throws IOException {
+    void refreshSetsThePauseUntilTheAddressIsUnwatched(String refresh, long pause) throws IOException {
         holdsAndHears(RENEW, line("watch", ADDRESS, "{\"refresh\": " + refresh + "}"));
         host.at(1001 + 2 * pause, "unwatch ip " + ADDRESS);
 
@@ -144,8 +141,7 @@ class WatchTranscriptTest {
         assertThat(host.times("announces " + ADDRESS)).hasSize(5);
         assertThat(host.times("announces 10.3.0.1")).containsExactly(3000L);
         assertThat(host.texts("cannot"))
-                .containsExactly(
-                        "cannot announce 10.3.0.1 on sim3: send: Resource temporarily unavailable");
+                .containsExactly("cannot announce 10.3.0.1 on sim3: send: Resource temporarily unavailable");
     }
 
     @Test
@@ -169,8 +165,7 @@ class WatchTranscriptTest {
         "IFLA_EVENT_NOTIFY_PEERS, " + OWN_MAC + ", true, 4, 3",
         "IFLA_EVENT_FEATURES, " + OWN_MAC + ", true, 2, 0"
     })
-    void aNewWayToTheInterfaceIsAnnouncedAtOnce(
-            String change, String mac, boolean wasRunning, int event, int count)
+    void aNewWayToTheInterfaceIsAnnouncedAtOnce(String change, String mac, boolean wasRunning, int event, int count)
             throws IOException {
         holdsMany(3, "watch", "{}");
         host.say(RENEW);
@@ -243,11 +238,7 @@ class WatchTranscriptTest {
         host.runUntil(5000);
 
         assertThat(host.texts(""))
-                .containsExactly(
-                        "hello 1",
-                        "deaf sim2 packet socket: Operation not permitted",
-                        "echo",
-                        "hears sim2");
+                .containsExactly("hello 1", "deaf sim2 packet socket: Operation not permitted", "echo", "hears sim2");
     }
 
     @Test
@@ -264,11 +255,7 @@ class WatchTranscriptTest {
     @Test
     void ofManyRivalsEightAreReportedAndLaterTheLast() throws IOException {
         host.say(WATCH);
-        host.at(
-                100,
-                () ->
-                        IntStream.range(10, 60)
-                                .forEach(it -> host.claim(ADDRESS, "02:00:00:00:00:" + it)));
+        host.at(100, () -> IntStream.range(10, 60).forEach(it -> host.claim(ADDRESS, "02:00:00:00:00:" + it)));
 
         host.runUntil(5000);
 
@@ -296,18 +283,12 @@ class WatchTranscriptTest {
         holdsAndHears(
                 RENEW,
                 "contacts 10.0.0.8,020000000008 10.3.0.8,020000000008 10.9.0.8,020000000008",
-                line(
-                        "watch",
-                        ADDRESS,
-                        "{\"to\": [\"10.0.0.0/30\", \"fd00::1\", \"arp-cache\", \"10.0.0.2\"]}"));
+                line("watch", ADDRESS, "{\"to\": [\"10.0.0.0/30\", \"fd00::1\", \"arp-cache\", \"10.0.0.2\"]}"));
 
         host.runUntil(5000);
 
         assertThat(host.texts("tells"))
-                .containsExactly(
-                        "tells 10.0.0.2 on sim2",
-                        "tells 10.9.0.8 on sim2",
-                        "tells 10.0.0.8 on sim2");
+                .containsExactly("tells 10.0.0.2 on sim2", "tells 10.9.0.8 on sim2", "tells 10.0.0.8 on sim2");
     }
 
     @Test
@@ -329,12 +310,7 @@ class WatchTranscriptTest {
     void damagedAnswersAndLinesNeverEndTheWatch() throws IOException {
         Random random = new Random(1);
         List<String> lines =
-                List.of(
-                        WATCH,
-                        EXPECT,
-                        ASK,
-                        RENEW,
-                        "contacts 10.0.0.8,020000000008 fd00::1,80,fd00::2,65535");
+                List.of(WATCH, EXPECT, ASK, RENEW, "contacts 10.0.0.8,020000000008 fd00::1,80,fd00::2,65535");
         host.neighbours = 2;
         host.say("neighbours sim2");
         host.damage = bytes -> bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
