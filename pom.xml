@@ -88,6 +88,16 @@
         <version>${project.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.flip</groupId>
+        <artifactId>flip-linux</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.flip</groupId>
+        <artifactId>flip-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>33.8.0-jre</version>

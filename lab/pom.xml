@@ -32,7 +32,33 @@
     <!-- For the build order and the coverage report: the end-to-end tests run the agent's jar and see none of its classes. -->
     <dependency>
       <groupId>io.flip</groupId>
-      <artifactId>flip-agent</artifactId>
+      <artifactId>flip-linux</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.flip</groupId>
+      <artifactId>flip-daemon</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.flip</groupId>
+      <artifactId>flip-cli</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>provided</scope>

@@ -101,7 +101,7 @@ class CorePurityTest {
 
     @Test
     void theLabCannotSeeTheAgent() {
-        assertThat(getClass().getClassLoader().getResource("flip/agent/Main.class"))
+        assertThat(getClass().getClassLoader().getResource("flip/agent/cli/Main.class"))
                 .isNull();
     }
 }

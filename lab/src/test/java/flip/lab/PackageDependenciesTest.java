@@ -32,45 +32,53 @@ class PackageDependenciesTest {
             systems             -> systems.election
             """;
 
+    /** Each may also use {@code os}, and {@code membership.protocol} for its {@code Moment}. */
+    private static final String LINUX_TABLE = """
+            os            ->
+            address       ->
+            kernel        -> address
+            helper.io     -> kernel
+            helper.jobs   -> kernel helper.io
+            helper.net    -> kernel helper.io address
+            helper.driver -> kernel helper.io helper.net address
+            helper.watch  -> kernel helper.io helper.net address
+            helper        -> kernel helper.io helper.driver helper.watch helper.jobs
+            """;
+
     /** Each may also use the core and {@code os}. The root package may use them all. */
-    private static final String AGENT_TABLE = """
-            os          ->
+    private static final String DAEMON_TABLE = """
             api         ->
-            config      -> api config.json config.address
-            config.address ->
+            config      -> api config.json address
             config.json ->
             net         ->
             disk        ->
             script      -> config disk
             dump        ->
-            kernel      -> config.address
-            helper.jobs -> kernel helper.io
-            helper.io   -> kernel
-            helper.net  -> kernel helper.io config.address
-            helper.driver -> kernel helper.io helper.net config.address
-            helper.watch -> kernel helper.io helper.net config.address
-            helper      -> kernel helper.io helper.driver helper.watch helper.jobs
             driver      -> script disk api telemetry kernel helper.io helper.driver helper.jobs
             plugins     -> script api telemetry
-            address     -> api driver script config telemetry
+            host        -> api driver script config telemetry
             hooks       -> script plugins config api telemetry
             health      -> hooks
             telemetry   -> api config
             election    -> api config telemetry
             runtime     -> election helper.jobs
-            runtime     -> address api config disk driver dump health hooks net plugins script telemetry
+            runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
             control     -> metrics runtime api config config.json disk driver dump net script telemetry
             http        -> api config telemetry
+            """;
+
+    /** Each may also use the core and {@code os}. Only {@code cli} may use the root package, to start the daemon. */
+    private static final String CLI_TABLE = """
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
             cli.doctor  -> cli.common api config config.json net script kernel helper.jobs
             cli.elect   -> cli.common api config driver kernel helper.io helper.jobs
             cli.init    -> cli.common config config.json
-            cli.migrate -> cli.common config config.address config.json dump
+            cli.migrate -> cli.common config address config.json dump
             cli.cluster -> cli.common api config config.json script
             cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster
-            cli         -> api config config.json disk driver dump net plugins script
+            cli         -> api config config.json disk driver dump net plugins script telemetry
             """;
 
     /** Each may also use the core. */
@@ -91,12 +99,21 @@ class PackageDependenciesTest {
 
     PackageDependenciesTest() {
         List<String> core = addTable("flip.", CORE_TABLE);
-        for (String name : addTable("flip.agent.", AGENT_TABLE)) {
+        for (String name : addTable("flip.agent.", LINUX_TABLE)) {
+            allow(name, List.of("flip.agent.os", "flip.membership.protocol"));
+        }
+        for (String name : addTable("flip.agent.", CLI_TABLE)) {
+            allow(name, core);
+            allow(name, List.of("flip.agent.os"));
+        }
+        for (String name : addTable("flip.agent.", DAEMON_TABLE)) {
             allow(name, core);
             allow(name, List.of("flip.agent.os"));
             allow("flip.agent", List.of(name));
         }
         allow("flip.agent", core);
+        allow("flip.agent", List.of("flip.agent.os"));
+        allow("flip.agent.cli", List.of("flip.agent"));
         allow("flip.agent.cli.elect", List.of("flip.client"));
         allow("flip.agent", List.of("flip.plugin"));
         allow("flip.agent.plugins", List.of("flip.plugin"));
@@ -174,7 +191,8 @@ class PackageDependenciesTest {
 
     private static List<Source> sources() throws IOException {
         List<Source> sources = new ArrayList<>();
-        for (String module : List.of("membership", "systems", "clients/java", "agent", "lab")) {
+        for (String module :
+                List.of("membership", "systems", "clients/java", "agent/linux", "agent/daemon", "agent/cli", "lab")) {
             Path root = Repository.root().resolve(module + "/src/main/java");
             try (Stream<Path> files = Files.walk(root)) {
                 for (Path file :

@@ -88,7 +88,7 @@ final class DriverSession implements AutoCloseable {
                 "-XX:-UsePerfData",
                 "--enable-native-access=ALL-UNNAMED",
                 "-cp",
-                target.resolve("flip.jar") + ":" + target.resolve("test-classes"),
+                target.resolve("flip.jar") + ":" + target.resolveSibling("linux/target/test-classes"),
                 "flip.agent.helper.FaultyHelper",
                 role);
     }

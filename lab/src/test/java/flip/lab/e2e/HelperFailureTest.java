@@ -79,7 +79,7 @@ class HelperFailureTest {
     @ValueSource(strings = {"fails", "hangs"})
     @Tag("long")
     void aBrokenWatchGetsAProcessOfItsOwnAndTheDriverGoesOn(String fault) throws IOException {
-        Path target = Repository.root().resolve("agent/target");
+        Path target = Repository.root().resolve("agent/linux/target");
         ProcessHandle helper = start(
                 "FAULT=helper.BrokenWatch exec \"$FLIP_JAVA\" -cp \"$FLIP_JAR\":"
                         + target

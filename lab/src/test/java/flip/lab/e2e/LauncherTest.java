@@ -202,7 +202,7 @@ class LauncherTest {
         Files.copy(LAUNCHER.resolveSibling("class-archive"), flip.resolveSibling("class-archive"));
         Path lib = Files.createDirectory(folder.resolve("lib"));
         Files.copy(LAUNCHER.resolveSibling("../agent/target/flip.jar"), lib.resolve("flip.jar"));
-        Files.writeString(lib.resolve("flip.classlist"), "flip/agent/Main\nflip/lab/e2e/Netns\n");
+        Files.writeString(lib.resolve("flip.classlist"), "flip/agent/cli/Main\nflip/lab/e2e/Netns\n");
         Path current = LAUNCHER.resolveSibling("../lab/target/classes");
         assertThat(current.resolve("flip/lab/e2e/Netns.class")).exists();
         Path loaded = folder.resolve("loaded");
@@ -214,7 +214,7 @@ class LauncherTest {
         assertThat(outcome.code()).as(outcome.said()).isZero();
         // The second Java process renames the log of the first.
         assertThat(folder.resolve("loaded.0")).content().doesNotContain("flip.lab.e2e.Netns");
-        assertThat(loaded).content().contains("flip.agent.Main source: shared objects file");
+        assertThat(loaded).content().contains("flip.agent.cli.Main source: shared objects file");
     }
 
     /** A user could otherwise exchange the archive, and root would run its code. */

@@ -1,0 +1,5 @@
+/** Checks of a host, before and while an agent runs there. */
+@NullMarked
+package flip.agent.cli.doctor;
+
+import org.jspecify.annotations.NullMarked;

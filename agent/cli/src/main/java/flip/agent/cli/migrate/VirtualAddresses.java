@@ -1,0 +1,251 @@
+package flip.agent.cli.migrate;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import flip.agent.address.AddressOptions;
+import flip.agent.address.Route;
+import flip.agent.address.Rule;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Translates the addresses, routes and rules of instances that move together on one router. */
+final class VirtualAddresses {
+    private static final String INTERFACE = "interface";
+    private static final ImmutableMap<String, String> SYNONYMS =
+            ImmutableMap.of("gw", "via", "lookup", "table", "preference", "priority", "pref", "priority");
+
+    private final Map<String, Map<String, Object>> configs = new LinkedHashMap<>();
+
+    /** The real interface below each link that keepalived makes for a virtual MAC. */
+    private final Map<String, String> parents = new HashMap<>();
+
+    private final Directive file;
+    private final Translation to;
+
+    /**
+     * Reads the instances.
+     *
+     * @param usedMacs the virtual MACs of this router so far; new ones are added
+     */
+    VirtualAddresses(Directive file, List<Directive> instances, Set<String> usedMacs, Translation to) {
+        this.file = file;
+        this.to = to;
+        instances.forEach(it -> readAddresses(it, usedMacs));
+        for (Directive instance : instances) {
+            instance.items("virtual_routes").forEach(this::route);
+            instance.items("virtual_rules").forEach(this::rule);
+        }
+    }
+
+    /** The interfaces, in the order of their addresses. */
+    Set<String> interfaces() {
+        return configs.values().stream()
+                .map(it -> String.valueOf(it.get(INTERFACE)))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** The interface for the config of the system, where a server can override it. */
+    Optional<String> mainInterface() {
+        return interfaces().stream().findFirst();
+    }
+
+    /** The config of each address, without the main interface. */
+    Map<String, Map<String, Object>> configs() {
+        Map<String, Map<String, Object>> result = new LinkedHashMap<>();
+        configs.forEach((id, config) -> result.put(id, new LinkedHashMap<>(config)));
+        mainInterface().ifPresent(name -> result.values().forEach(it -> it.remove(INTERFACE, name)));
+        return result;
+    }
+
+    /** The addresses without their prefixes. */
+    Set<String> addresses() {
+        return configs.keySet().stream().map(VirtualAddresses::withoutPrefix).collect(ImmutableSet.toImmutableSet());
+    }
+
+    static String withoutPrefix(String address) {
+        return address.replaceFirst("/.*", "");
+    }
+
+    private void readAddresses(Directive instance, Set<String> usedMacs) {
+        List<Directive> lines = new ArrayList<>(instance.items("virtual_ipaddress"));
+        lines.addAll(instance.items("virtual_ipaddress_excluded"));
+        if (lines.isEmpty()) {
+            return;
+        }
+        Optional<String> primary = instance.get(INTERFACE);
+        Optional<String> mac = instance.last("use_vmac")
+                .map(it -> mac(it, instance, lines.get(0).name().contains(":")));
+        if (mac.isPresent() && !usedMacs.add(mac.get())) {
+            to.note(
+                    Rank.CHANGED,
+                    instance,
+                    "use_vmac is left out, because another instance has "
+                            + mac.get()
+                            + "; write another \"mac\" for its addresses");
+            mac = Optional.empty();
+        }
+        Map<String, Object> announce = announce(instance);
+        for (Directive line : lines) {
+            String device = device(line)
+                    .or(() -> primary)
+                    .orElseThrow(
+                            () -> new IllegalArgumentException(line + " has no interface: add \"dev NAME\" to it"));
+            Map<String, Object> config = configs.computeIfAbsent(address(line), it -> new LinkedHashMap<>());
+            config.put(INTERFACE, device);
+            if (primary.equals(Optional.of(device))) {
+                mac.ifPresent(it -> config.put("mac", it));
+            }
+            if (!announce.isEmpty()) {
+                config.put("announce", announce);
+            }
+            options(line, config);
+        }
+    }
+
+    private String address(Directive line) {
+        if (!line.name().matches("[\\d.]+/(?!([012]?\\d|3[012])$).*")) {
+            return line.name();
+        }
+        to.note(Rank.REVIEW, line, "it has no valid prefix length, so it gets /32, as in keepalived");
+        return withoutPrefix(line.name()) + "/32";
+    }
+
+    private Optional<String> device(Directive line) {
+        return line.after("dev").map(it -> parents.getOrDefault(it, it));
+    }
+
+    private void options(Directive line, Map<String, Object> config) {
+        line.after("scope").ifPresent(it -> config.put("scope", it));
+        if (line.flag("noprefixroute")) {
+            config.put("noprefixroute", true);
+        }
+        Optional<String> label = line.after("label");
+        if (label.filter(AddressOptions::isLabel).isPresent() && !config.containsKey("mac")) {
+            config.put("label", label.orElseThrow());
+        } else if (label.isPresent()) {
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "its label is left out; a \"label\" looks like eth0:web, and cannot stand beside a \"mac\"");
+        }
+        line.after("brd")
+                .ifPresent(it -> to.note(
+                        Rank.REVIEW,
+                        line,
+                        "\"brd " + it + "\" is left out; the usual broadcast address of a subnet works without it"));
+    }
+
+    /** RFC 5798, section 7.3, unless the line has a MAC of its own. */
+    private String mac(Directive line, Directive instance, boolean ipv6) {
+        int router = instance.last("virtual_router_id")
+                .orElseThrow(() -> new IllegalArgumentException(line + " needs a virtual_router_id"))
+                .number();
+        String mac = ipv6 ? "00:00:5e:00:02" : "00:00:5e:00:01";
+        String link = "vrrp." + router;
+        for (String word : Iterables.concat(
+                line.word(1).stream().toList(), line.word(2).stream().toList())) {
+            if (word.contains(":")) {
+                mac = word;
+            } else {
+                link = word;
+            }
+        }
+        parents.put(link, instance.get(INTERFACE).orElse(link));
+        to.note(
+                Rank.REVIEW,
+                line,
+                "the link of a virtual MAC has a name that begins with flip; replace "
+                        + link
+                        + " in firewall rules and scripts");
+        return mac.split(":", -1).length == 5 ? "%s:%02x".formatted(mac, router) : mac;
+    }
+
+    private Map<String, Object> announce(Directive instance) {
+        Map<String, Object> announce = new LinkedHashMap<>();
+        Optional<Long> usual = file.global("vrrp_garp_master_refresh").map(Directive::millis);
+        instance.last("garp_master_refresh")
+                .map(Directive::millis)
+                .or(() -> usual)
+                .filter(it -> it > 0)
+                .ifPresent(it -> announce.put("refresh", it));
+        Stream.of("vrrp_garp_interval", "vrrp_gna_interval")
+                .flatMap(it -> file.global(it).stream())
+                .map(Directive::millis)
+                .filter(it -> it > 0)
+                .max(Comparator.naturalOrder())
+                .ifPresent(it -> announce.put("per_second", Math.max(1, 1000 / it)));
+        return announce;
+    }
+
+    /** A route comes with its source, or else with an address of its interface, or else with the first. */
+    private void route(Directive line) {
+        Optional<String> source = line.after("src");
+        Optional<String> device = device(line);
+        Optional<String> address = source.isPresent()
+                ? ipv4().keySet().stream()
+                        .filter(it -> withoutPrefix(it).equals(source.get()))
+                        .findFirst()
+                : ipv4().entrySet().stream()
+                        .filter(it -> device.orElse("").equals(it.getValue().get(INTERFACE)))
+                        .map(Map.Entry::getKey)
+                        .findFirst()
+                        .or(this::firstIpv4);
+        String text = text(line)
+                        .replaceAll("\\b(src \\S+|dev \\S+|(to|add|prepend)\\b) ?", "")
+                        .strip()
+                + device.map(it -> " dev " + it).orElse("");
+        if (attach(line, "routes", text, address.filter(it -> Route.isList(text))) && source.isEmpty()) {
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "the host's own connections over this route now come from "
+                            + withoutPrefix(address.orElseThrow())
+                            + "; make sure that answers find their way back");
+        }
+    }
+
+    private void rule(Directive line) {
+        String text = text(line).replace("from all", "from 0.0.0.0/0");
+        // In flip, a rule without a selector is only for packets from its address.
+        String rule = text.startsWith("table") ? "from 0.0.0.0/0 " + text : text;
+        if (attach(line, "rules", rule, firstIpv4().filter(it -> Rule.isList(rule))) && !rule.contains("priority")) {
+            to.note(Rank.REVIEW, line, "the rule gets the priority 1000; write another if its order matters");
+        }
+    }
+
+    private static String text(Directive line) {
+        return line.words().stream().map(it -> SYNONYMS.getOrDefault(it, it)).collect(Collectors.joining(" "));
+    }
+
+    /** Adds a route or rule to an address. Without one, notes that it is left out, and returns false. */
+    private boolean attach(Directive line, String key, String text, Optional<String> address) {
+        address.map(configs::get)
+                .ifPresentOrElse(
+                        it -> it.merge(key, text, (before, next) -> before + ", " + next),
+                        () -> to.note(
+                                Rank.CHANGED,
+                                line,
+                                "\""
+                                        + key
+                                        + "\" cannot say this; add it in an \"alive\" script, and remove it in \"down\""));
+        return address.isPresent();
+    }
+
+    private Map<String, Map<String, Object>> ipv4() {
+        return Maps.filterKeys(configs, it -> !it.contains(":"));
+    }
+
+    private Optional<String> firstIpv4() {
+        return ipv4().keySet().stream().findFirst();
+    }
+}

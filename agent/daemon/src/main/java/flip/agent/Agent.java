@@ -1,0 +1,366 @@
+package flip.agent;
+
+import flip.agent.api.EventCode;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.Tokens;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.DefaultPaths;
+import flip.agent.config.Guarantees;
+import flip.agent.config.Settings;
+import flip.agent.control.ClusterKeys;
+import flip.agent.control.CommandExecutor;
+import flip.agent.control.ConfigReconciler;
+import flip.agent.control.ConfigReloader;
+import flip.agent.control.DefaultAdminService;
+import flip.agent.control.HostValidator;
+import flip.agent.control.LastValidFile;
+import flip.agent.disk.AgentPaths;
+import flip.agent.disk.StateFile;
+import flip.agent.disk.StateFileContent;
+import flip.agent.driver.DriverRegistry;
+import flip.agent.dump.PrivateFile;
+import flip.agent.dump.StepRecorder;
+import flip.agent.election.ElectionService;
+import flip.agent.hooks.ProgramRunner;
+import flip.agent.host.AddressWatch;
+import flip.agent.http.AdminServer;
+import flip.agent.http.HttpListener;
+import flip.agent.os.FileAccess;
+import flip.agent.os.FlipVersion;
+import flip.agent.os.ShellQuoting;
+import flip.agent.os.Threads;
+import flip.agent.plugins.Plugins;
+import flip.agent.runtime.AgentClock;
+import flip.agent.runtime.NodeGateway;
+import flip.agent.runtime.NodeServices;
+import flip.agent.runtime.RunningNode;
+import flip.agent.runtime.ScriptAdapter;
+import flip.agent.runtime.WarmUpCluster;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptRunner;
+import flip.agent.telemetry.EventJournal;
+import flip.agent.telemetry.Events;
+import flip.agent.telemetry.Logging;
+import flip.membership.protocol.PersistentState;
+import flip.membership.wire.Wire;
+import flip.systems.NodeExit;
+import flip.systems.catalog.ClusterSpecCache;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The agent's process. Puts the parts together, runs one node after another, and ends. */
+final class Agent {
+    /** Exit code: the agent left, as it was asked to. */
+    static final int LEFT = 0;
+
+    /** Exit code: the agent could not start. */
+    static final int CANNOT_START = 1;
+
+    /** Exit code: an operator must act first, for instance because two hosts have one id. */
+    static final int HALTED = 2;
+
+    /** Exit code: the agent left before everything was handed over. */
+    static final int LEFT_AT_ONCE = 3;
+
+    /** Exit code: an invariant is broken (EX_SOFTWARE of sysexits.h). */
+    static final int BROKEN = 70;
+
+    /** Extra time for the end of scripts and drivers, which have limits of their own. */
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final String ANOTHER_CLUSTER = "this server starts anew in another cluster";
+    private static final Logger log = LoggerFactory.getLogger("flip.agent");
+
+    private final Path config;
+    private final Settings settings;
+    private final ProgramAllowlist programs;
+    private final AgentShutdown agentShutdown;
+    private final ProgramRunner hooks;
+    private final ClusterKeys keys;
+    private final CommandExecutor commandExecutor;
+    private final ConfigReloader configReloader;
+    private final ClusterSpecCache clusterSpecs;
+    private final DefaultAdminService adminService;
+    private final StepRecorder stepRecorder = new StepRecorder();
+    private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
+    private final FatalErrorHandler broken;
+    private final ElectionService elections;
+    private volatile Optional<AdminServer> admin = Optional.empty();
+    private volatile Optional<HttpListener> http = Optional.empty();
+
+    Agent(Path config, Settings settings) {
+        this.settings = settings;
+        this.agentShutdown = new AgentShutdown(settings.self(), settings.clusterSpec());
+        this.clusterSpecs = new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
+        this.config = config;
+        this.programs =
+                ProgramAllowlist.of(settings.scriptsDirs(), settings.specOfFile(), settings.dataDir(), clusterSpecs);
+        this.hooks = new ProgramRunner(programs.folders(), settings, config);
+        NodeGateway link = new NodeGateway();
+        this.keys = new ClusterKeys(settings, link);
+        this.commandExecutor = new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
+        this.configReloader = commandExecutor.configReloader();
+        List<Problem> warnings = Stream.concat(
+                        settings.warnings().stream()
+                                .filter(it -> !it.isUnsafe())
+                                .map(it -> Problem.of(ProblemCode.CONFIG_WARNING, it.line())),
+                        programs.leftOver(settings.clusterSpec()).stream()
+                                .map(it -> Problem.of(ProblemCode.PROGRAM_UNLISTED, it)))
+                .toList();
+        this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder, warnings, this::localProblems);
+        adminService.addProblemSource(Logging::problems);
+        this.broken = new FatalErrorHandler(
+                settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
+        this.elections = new ElectionService(settings.self(), commandExecutor.configReconciler()::requestView, broken);
+        adminService.setElectionSource(elections::report);
+        adminService.addProblemSource(this::electionProblems);
+        agentShutdown.orElse(EXIT_TIMEOUT, () -> {
+            Events.of(EventCode.AGENT_FAILED)
+                    .publish(
+                            "the agent did not end within {} s, perhaps because a disk hangs: {}",
+                            EXIT_TIMEOUT.toSeconds(),
+                            AgentShutdown.HELD);
+            halt(LEFT_AT_ONCE);
+        });
+        log.info(
+                "flip {} is server {}, process {}",
+                FlipVersion.ofJar(),
+                settings.self(),
+                ProcessHandle.current().pid());
+        log.info("data_dir is {}", settings.dataDir());
+        Guarantees.of(settings.clusterSpec()).sentences().forEach(line -> log.info("{}", line));
+        warnings.forEach(it -> log.warn("{}", it.message()));
+        configReloader.problems().forEach(it -> log.error("{}", it.message()));
+    }
+
+    /** Runs the agent to its end, and returns the exit code. */
+    int run() {
+        // The state file is closed last. Drivers have their locks beside it, and a script may still
+        // acquire data. Until both have ended, no other agent may take this server's place, and
+        // nobody may release the data.
+        try (StateFile file = openDataDir();
+                DriverRegistry drivers = new DriverRegistry(programs.folders(), settings.dataDir());
+                AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir(), drivers);
+                hooks;
+                ConfigReconciler configReconciler = commandExecutor.configReconciler();
+                EventJournal events = new EventJournal(settings.dataDir());
+                ScriptRunner runner = new ScriptRunner(programs.folders())) {
+            Events.recordIn(events);
+            Events.of(EventCode.AGENT_STARTED)
+                    .with("server", settings.self())
+                    .with("version", FlipVersion.ofJar())
+                    .with("pid", ProcessHandle.current().pid())
+                    .publish("the agent starts: flip {}", FlipVersion.ofJar());
+            adminService.attach(events);
+
+            keys.load();
+            Plugins plugins = Plugins.load(settings.pluginsDir());
+            file.storePrograms(programs.toLines());
+            notePaths();
+            LastValidFile.update(config, settings);
+            CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);
+            EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
+            ScriptAdapter scripts = new ScriptAdapter(runner, plugins, settings.dataDir());
+            NodeServices nodeServices = new NodeServices(
+                    clusterSpecs,
+                    scripts,
+                    drivers,
+                    watch,
+                    hooks,
+                    plugins,
+                    keys,
+                    commandExecutor.validator()::received,
+                    stepRecorder,
+                    events,
+                    elections.bridge(),
+                    broken,
+                    clusterSpec -> {
+                        agentShutdown.uses(clusterSpec);
+                        configReconciler.scheduleReconcile();
+                    });
+            warm.join();
+            plugins.start(new PluginContext(adminService));
+            try {
+                return live(file, group, nodeServices);
+            } finally {
+                elections.close();
+                http.ifPresent(HttpListener::close);
+                admin.ifPresent(AdminServer::close);
+                if (!agentShutdown.atOnce().isDone()) {
+                    plugins.stop();
+                }
+            }
+        } catch (IOException e) {
+            Events.of(EventCode.AGENT_FAILED).publish("{}", e.getMessage());
+            return CANNOT_START;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return LEFT_AT_ONCE;
+        } finally {
+            agentShutdown.over();
+        }
+    }
+
+    private void notePaths() {
+        Path folder = DefaultPaths.notesDir(config);
+        try {
+            new AgentPaths(config, settings.self().value(), settings.dataDir(), settings.pluginsDir()).store(folder);
+        } catch (IOException e) {
+            Events.of(EventCode.FILE_FAILED)
+                    .publish(
+                            "`flip release` may need a valid file, because data_dir cannot be noted in {}: {}",
+                            folder,
+                            e.toString());
+        }
+    }
+
+    /** Opens data_dir. Only a server that has run before may go on with an unsafe one. */
+    private StateFile openDataDir() throws IOException {
+        requirePrivateDataDir();
+        StateFile file = StateFile.open(settings.dataDir());
+        try {
+            requirePrivateDataDir(); // Below /tmp, a user may have made it a moment before.
+            return file;
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    private void requirePrivateDataDir() throws IOException {
+        Optional<FileAccess> open = FileAccess.openPart(settings.dataDir(), config);
+        if (open.isPresent()
+                && !settings.isTrial()
+                && StateFile.peek(settings.dataDir()) instanceof StateFileContent.Absent) {
+            throw new IOException("cannot use data_dir: other users can change "
+                    + open.get()
+                    + "; run `"
+                    + open.get().remedy()
+                    + "`");
+        }
+    }
+
+    private int live(StateFile file, EventLoopGroup group, NodeServices nodeServices)
+            throws IOException, InterruptedException {
+        AgentClock clock = new AgentClock();
+        while (true) {
+            Optional<PersistentState> begun = Optional.empty();
+            try (RunningNode running = new RunningNode(settings, file, group, clock, nodeServices)) {
+                adminService.attach(running, nodeServices.drivers()::reports);
+                commandExecutor.configReconciler().nodeStarted();
+                agentShutdown.attach(running::submit);
+                if (admin.isEmpty()) {
+                    elections.listen(settings.elections(), settings.dataDir());
+                    admin = Optional.of(AdminServer.bind(adminSockets(), adminService, this::tokens));
+                    http = settings.http().map(it -> HttpListener.start(it, settings.dataDir(), adminService));
+                    systemd.linkSocket(admin.get().socket());
+                    systemd.ready(group, adminService::status);
+                    WarmUpCluster.begin();
+                }
+                log.info(
+                        "ready; `flip status -s {}`",
+                        ShellQuoting.quoted(admin.get().socket()));
+                Optional<NodeExit> nodeExit = endingOf(running);
+                if (nodeExit.isEmpty()) {
+                    return LEFT_AT_ONCE;
+                }
+                if (nodeExit.get() instanceof NodeExit.Left) {
+                    Events.of(EventCode.AGENT_STOPPED).publish("left: flip holds nothing here any more");
+                    return LEFT;
+                }
+                if (nodeExit.get() instanceof NodeExit.Halted halted) {
+                    Events.of(EventCode.AGENT_FAILED).publish("halted: {}", halted.reason());
+                    return HALTED;
+                }
+                if (nodeExit.get() instanceof NodeExit.StartAnew anew) {
+                    begun = Optional.of(anew.with());
+                }
+                if (!running.stopAndFinishDisk()) {
+                    // A write that ends late would overwrite the state of the next node.
+                    Events.of(EventCode.AGENT_FAILED)
+                            .publish("the disk does not answer: this agent ends, and has to be started" + " again");
+                    return CANNOT_START;
+                }
+            }
+            // The node has left its cluster, so its state is of no use in the next one.
+            file.setAside(ANOTHER_CLUSTER, begun.map(Wire::encodeState));
+        }
+    }
+
+    /** Waits for the node's end. Returns empty when the agent has to end before the node. */
+    private Optional<NodeExit> endingOf(RunningNode running) throws InterruptedException {
+        try {
+            CompletableFuture.anyOf(running.nodeExit(), agentShutdown.atOnce()).get();
+            return Optional.ofNullable(running.nodeExit().getNow(null));
+        } catch (ExecutionException e) {
+            throw new AssertionError("these futures never fail", e);
+        }
+    }
+
+    /**
+     * Asks the agent to hand everything over and leave. A second call makes it end at once. Any thread may call this.
+     */
+    void leave() {
+        agentShutdown.asked();
+    }
+
+    /** Reads the configuration file again. Any thread may call this. */
+    void reload() {
+        configReloader.run();
+    }
+
+    /** Paths for the management socket: the configured one, else one in data_dir, which is the agent's own. */
+    private List<Path> adminSockets() {
+        return List.of(
+                settings.adminSocket(), settings.dataDir().resolve("flip.sock").toAbsolutePath());
+    }
+
+    private List<Problem> localProblems() {
+        return Stream.concat(configReloader.problems().stream(), http.stream().flatMap(it -> it.problems().stream()))
+                .toList();
+    }
+
+    private List<Problem> electionProblems() {
+        return elections.socketFailure().stream()
+                .map(it -> Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it))
+                .toList();
+    }
+
+    private Tokens tokens() {
+        return http.map(HttpListener::tokens).orElse(Tokens.NONE);
+    }
+
+    private void dump(Path file, String cause) throws IOException {
+        try (OutputStream out = PrivateFile.create(file)) {
+            stepRecorder.write(out, FlipVersion.ofJar(), cause);
+        }
+    }
+
+    /** Ends the process at once, after the last lines of the log. */
+    private static void halt(int code) {
+        try {
+            Logging.stop();
+        } finally { // No class can be loaded from a jar that was overwritten.
+            Runtime.getRuntime().halt(code);
+        }
+    }
+
+    private Thread thread(Runnable task) {
+        Thread thread = Threads.create("flip-node", task);
+        thread.setUncaughtExceptionHandler((where, cause) -> broken.accept(cause));
+        return thread;
+    }
+}

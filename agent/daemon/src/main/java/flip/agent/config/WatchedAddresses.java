@@ -1,0 +1,170 @@
+package flip.agent.config;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import flip.agent.address.VirtualMac;
+import flip.agent.os.IpAddress;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Datum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects the data that the address watch observes: addresses on an interface with other hosts, which only one server
+ * may hold at a time.
+ */
+public final class WatchedAddresses {
+    private static final String INTERFACE = ScriptConfigs.PREFIX + "interface";
+    private static final String MAC = ScriptConfigs.PREFIX + "mac";
+    private static final String ROUTES = ScriptConfigs.PREFIX + "routes";
+
+    /** Interfaces without other hosts. */
+    private static final ImmutableSet<String> LOOPBACKS = ImmutableSet.of("lo", "lo0");
+
+    private WatchedAddresses() {}
+
+    /** Tells whether a datum is such an address. */
+    public static boolean isWatched(SystemSpec.Kind kind, String datum, Map<String, String> environment) {
+        @Nullable String place = environment.get(INTERFACE);
+        return kind != SystemSpec.Kind.REPLICATE
+                && place != null
+                && !isLoopback(place)
+                && IpAddress.ofDatum(datum).isPresent();
+    }
+
+    /**
+     * Address on an interface.
+     *
+     * @param name the datum
+     * @param place name of the interface
+     * @param ours whether this server may get it
+     * @param routed whether routes come with it
+     * @param mac the virtual MAC, on whose link the address is held
+     */
+    public record Watched(
+            DatumName name, String place, InetAddress address, boolean ours, boolean routed, Optional<VirtualMac> mac) {
+        /** Returns the name of the link of its virtual MAC. */
+        public Optional<String> macLink() {
+            return mac.map(VirtualMac::linkName);
+        }
+    }
+
+    /**
+     * All such addresses that the tools of flip hold. A script of the user's own may make the interface itself. There
+     * are none if several servers share a host: each would take the addresses of the others for misplaced.
+     */
+    public static ImmutableSet<Watched> all(ClusterSpec clusterSpec, ServerId self) {
+        ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
+        if (!DefaultPaths.isAlone(clusterSpec, self)) {
+            return all.build();
+        }
+        for (SystemSpec spec : clusterSpec.systems().values()) {
+            boolean ours = spec.servers().contains(self);
+            for (Datum datum : data(spec)) {
+                if (isBuiltIn(spec) && isWatched(spec, datum)) {
+                    String place = String.valueOf(datum.environment().get(INTERFACE));
+                    InetAddress address = address(datum);
+                    DatumName name = new DatumName(spec.name(), datum.id());
+                    boolean routed = datum.environment().containsKey(ROUTES);
+                    Optional<VirtualMac> mac =
+                            Optional.ofNullable(datum.environment().get(MAC)).flatMap(VirtualMac::parse);
+                    all.add(new Watched(name, place, address, ours, routed, mac));
+                }
+            }
+        }
+        return all.build();
+    }
+
+    /** Tells whether a script or driver that comes with flip holds the addresses of a system. */
+    public static boolean isBuiltIn(SystemSpec spec) {
+        return AddressSystems.isTool(spec.firstStep().name(Verb.ALIVE));
+    }
+
+    /** Returns a config for the watch. For a program of the user, {@code mac} names no link of flip. */
+    public static String configForWatch(SystemSpec spec, String configJson) {
+        if (!configJson.contains("\"mac\"") || isBuiltIn(spec)) {
+            return configJson;
+        }
+        JsonObject config = JsonParser.parseString(configJson).getAsJsonObject();
+        config.remove("mac");
+        return config.toString();
+    }
+
+    /** Names of all such data that yield to another host. */
+    public static ImmutableSet<DatumName> yielding(ClusterSpec clusterSpec) {
+        return clusterSpec.systems().values().stream()
+                .filter(spec -> spec.conflict() == SystemSpec.Conflict.YIELD)
+                .flatMap(spec -> data(spec).stream()
+                        .filter(datum -> isWatched(spec, datum))
+                        .map(datum -> new DatumName(spec.name(), datum.id())))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Tells whether an interface is one without other hosts. */
+    static boolean isLoopback(String place) {
+        return LOOPBACKS.contains(place);
+    }
+
+    private static InetAddress address(Datum datum) {
+        return IpAddress.ofDatum(datum.id()).orElseThrow().inetAddress();
+    }
+
+    /** Such addresses among the data of a system. */
+    public static ImmutableSet<InetAddress> of(SystemSpec spec) {
+        return data(spec).stream()
+                .filter(datum -> isWatched(spec, datum))
+                .map(WatchedAddresses::address)
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Interfaces that the data of a system name. */
+    public static ImmutableSet<String> interfaces(SystemSpec spec) {
+        return data(spec).stream()
+                .flatMap(datum -> Optional.ofNullable(datum.environment().get(INTERFACE)).stream())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Interfaces of the addresses that are announced to "arp-cache". */
+    public static Set<String> withSharedNeighbours(ClusterSpec clusterSpec) {
+        Set<String> interfaces = new TreeSet<>();
+        for (SystemSpec spec : clusterSpec.systems().values()) {
+            for (Datum datum : data(spec)) {
+                if (datum.configJson().contains("\"arp-cache\"") && isWatched(spec, datum)) {
+                    interfaces.add(String.valueOf(datum.environment().get(INTERFACE)));
+                }
+            }
+        }
+        return interfaces;
+    }
+
+    /** Tells whether this server carries a system with such an address. */
+    public static boolean isAnyOf(ClusterSpec clusterSpec, ServerId self) {
+        return clusterSpec.systems().values().stream()
+                .filter(spec -> spec.servers().contains(self))
+                .anyMatch(spec -> data(spec).stream().anyMatch(datum -> isWatched(spec, datum)));
+    }
+
+    /** Tells whether all data of a system are such addresses. */
+    static boolean isAll(SystemSpec spec) {
+        return data(spec).stream().allMatch(datum -> isWatched(spec, datum));
+    }
+
+    private static boolean isWatched(SystemSpec spec, Datum datum) {
+        return isWatched(spec.kind(), datum.id(), datum.environment());
+    }
+
+    private static List<Datum> data(SystemSpec spec) {
+        return spec.groups().stream().map(DataGroup::data).flatMap(List::stream).toList();
+    }
+}

@@ -1,0 +1,5 @@
+/** Runs the user's programs that follow the plan: {@code change}, {@code fence} and {@code check}. */
+@NullMarked
+package flip.agent.hooks;
+
+import org.jspecify.annotations.NullMarked;

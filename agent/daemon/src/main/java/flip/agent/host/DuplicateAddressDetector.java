@@ -1,0 +1,79 @@
+package flip.agent.host;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.agent.config.WatchedAddresses;
+import flip.systems.Run;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Addresses that no server of the cluster has had yet, as far as this one knows. Another machine may use one, because
+ * somebody mistyped it. So the address watch asks before {@code alive} (RFC 5227, section 2.1). It never asks about an
+ * address that a server had: its next owner must not wait. Only on the event loop.
+ */
+public final class DuplicateAddressDetector {
+    private final AddressWatch watch;
+    private final UnaryOperator<Set<DatumName>> held;
+    private final Set<DatumName> names = new TreeSet<>();
+
+    private ImmutableSet<DatumName> configured = ImmutableSet.of();
+    private Map<String, SystemSpec> systems = Map.of();
+
+    /**
+     * Makes the set. It is empty until a cluster spec is in force.
+     *
+     * @param held selects the data that a server holds
+     */
+    public DuplicateAddressDetector(AddressWatch watch, UnaryOperator<Set<DatumName>> held) {
+        this.watch = watch;
+        this.held = held;
+    }
+
+    /** Takes the cluster spec that is in force now. */
+    public void use(ClusterSpec inForce) {
+        ImmutableSet<DatumName> all = WatchedAddresses.yielding(inForce);
+        names.retainAll(all);
+        names.addAll(Sets.difference(all, configured));
+        configured = all;
+        systems = inForce.systems();
+    }
+
+    /** Looks which addresses are held by now. */
+    public void refresh() {
+        if (!names.isEmpty()) {
+            names.removeAll(held.apply(names));
+        }
+    }
+
+    /**
+     * Asks who has the address of a run. Returns false if nobody has to be asked.
+     *
+     * @param answer gets the hardware address of another machine that has it, if there is one
+     */
+    public boolean probe(Run run, Consumer<Optional<String>> answer) {
+        SystemSpec spec = systems.get(run.system());
+        if (run.verb() != Verb.ALIVE
+                || spec == null
+                || spec.isLaterStep(run.step())
+                || !names.contains(new DatumName(run.system(), run.datum()))) {
+            return false;
+        }
+
+        watch.probe(run.system(), run.datum(), run.configJson(), answer);
+        return true;
+    }
+
+    /** Reason why an address is not acquired that this machine has. */
+    public static String refusal(String hardware) {
+        return "another machine has this address: " + hardware + "; correct the address, or remove it there";
+    }
+}

@@ -1,0 +1,328 @@
+package flip.agent.host;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Sets;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.config.WatchedAddresses;
+import flip.agent.config.WatchedAddresses.Watched;
+import flip.agent.os.Interfaces;
+import flip.agent.os.IpAddress;
+import flip.agent.os.ShellQuoting;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.membership.wire.Wire;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Interfaces and addresses of this host at one moment, beside those of the configuration. */
+final class LocalNetwork {
+    private final ImmutableSet<Watched> configured;
+    private final ImmutableSetMultimap<String, InetAddress> addresses;
+    private final Map<String, NetworkInterface> devices;
+
+    /** Main name of each interface of the configuration that this host has. */
+    private final ImmutableMap<String, String> mainNames;
+
+    /** Interfaces over which the other servers reach this one; empty if that is not known. */
+    private final List<String> own;
+
+    private LocalNetwork(
+            ImmutableSet<Watched> configured,
+            ImmutableSetMultimap<String, InetAddress> addresses,
+            Map<String, NetworkInterface> devices,
+            List<InetAddress> own) {
+        this.configured = configured;
+        this.addresses = addresses;
+        this.devices = devices;
+        this.own = own.stream()
+                .flatMap(it -> addresses.inverse().get(it).stream().limit(1))
+                .distinct()
+                .toList();
+        ImmutableMap.Builder<String, String> names = ImmutableMap.builder();
+        configured.stream()
+                .map(Watched::place)
+                .distinct()
+                .forEach(place -> Interfaces.main(place).ifPresent(main -> names.put(place, main)));
+        mainNames = names.buildOrThrow();
+    }
+
+    /**
+     * Reads the network of this host.
+     *
+     * @param own address on which this agent listens
+     */
+    static LocalNetwork read(ClusterSpec clusterSpec, ServerId self, InetAddress own) throws SocketException {
+        ImmutableSetMultimap.Builder<String, InetAddress> here = ImmutableSetMultimap.builder();
+        ImmutableSet<Watched> configured = WatchedAddresses.all(clusterSpec, self);
+        Map<String, NetworkInterface> devices = new TreeMap<>();
+        if (!configured.isEmpty()) {
+            for (NetworkInterface each : NetworkInterface.networkInterfaces().toList()) {
+                devices.put(each.getName(), each);
+                each.inetAddresses().forEach(it -> here.put(each.getName(), plain(it)));
+            }
+        }
+        List<InetAddress> paths = clusterSpec.configuration().roster().find(self).filter(Server::isMultihomed).stream()
+                .flatMap(server -> server.hosts().stream())
+                .map(host -> IpAddress.parse(host).orElseThrow().inetAddress())
+                .toList();
+        return new LocalNetwork(configured, here.build(), devices, paths.isEmpty() ? List.of(own) : paths);
+    }
+
+    /** The address without the scope, as in %eth0, that Java appends. */
+    private static InetAddress plain(InetAddress address) {
+        try {
+            return InetAddress.getByAddress(address.getAddress());
+        } catch (UnknownHostException e) {
+            throw new AssertionError("neither 4 nor 16 bytes: " + address, e);
+        }
+    }
+
+    /** Data whose address is on its interface here, whoever put it there. */
+    ImmutableSet<DatumName> present() {
+        return here().map(Watched::name).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Data whose address is not on its interface. */
+    ImmutableSet<DatumName> absent() {
+        return Sets.difference(configured.stream().map(Watched::name).collect(ImmutableSet.toImmutableSet()), present())
+                .immutableCopy();
+    }
+
+    private Stream<Watched> here() {
+        return configured.stream()
+                .filter(each -> places(each).anyMatch(it -> addresses.containsEntry(it, each.address())));
+    }
+
+    /** Interfaces from which a release removes the address. */
+    private Stream<String> places(Watched each) {
+        return Stream.concat(Stream.of(main(each)), each.macLink().stream());
+    }
+
+    /** Whether the address brings routes, or a subnet on the link of its virtual MAC. */
+    private static boolean isRouted(Watched each) {
+        return each.routed()
+                || each.mac()
+                        .filter(it -> Interfaces.hasRoute(it.linkName(), isIpv4(each.address())))
+                        .isPresent();
+    }
+
+    private String main(Watched each) {
+        return mainNames.getOrDefault(each.place(), each.place());
+    }
+
+    /**
+     * Interfaces that need link probes, and have an address to send them from. The only interface of the heartbeats
+     * needs none: if its port is dead, this server is voted down.
+     */
+    ImmutableList<ProbedInterface> probed(Roster roster, ServerId self) {
+        List<String> hosts =
+                roster.find(self).stream().flatMap(it -> it.hosts().stream()).toList();
+        int port = roster.servers().stream().mapToInt(Server::port).min().orElseThrow();
+        Set<InetAddress> moving = configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
+        ImmutableListMultimap<String, Watched> byInterface = Multimaps.index(configured, this::main);
+        ImmutableList.Builder<ProbedInterface> probed = ImmutableList.builder();
+        for (String name : byInterface.keySet()) {
+            boolean onlyPath = own.equals(List.of(name)) || hosts.stream().allMatch(host -> isOn(name, host));
+            if (onlyPath || !Interfaces.answersArp(name)) {
+                continue;
+            }
+            ImmutableList<InetAddress> sources = sources(Sets.difference(addresses.get(name), moving));
+            NetworkInterface device = devices.get(name);
+            if (device != null && !sources.isEmpty()) {
+                List<Watched> data = byInterface.get(name);
+                DatumName first =
+                        Collections.min(data.stream().map(Watched::name).toList());
+                List<String> systems = data.stream()
+                        .filter(Watched::ours)
+                        .map(it -> it.name().system())
+                        .toList();
+                probed.add(new ProbedInterface(
+                        device, port, Wire.digest(first.toString()), ImmutableSortedSet.copyOf(systems), sources));
+            }
+        }
+        return probed.build();
+    }
+
+    private boolean isOn(String name, String host) {
+        return IpAddress.parse(host)
+                .map(it -> addresses.containsEntry(name, it.inetAddress()))
+                .orElse(false);
+    }
+
+    private static ImmutableList<InetAddress> sources(Set<InetAddress> fixed) {
+        return Stream.concat(
+                        fixed.stream().filter(LocalNetwork::isIpv4).limit(1),
+                        fixed.stream()
+                                .filter(it -> !isIpv4(it) && it.isLinkLocalAddress())
+                                .limit(1))
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Systems whose addresses this server may get. */
+    ImmutableSet<String> systems() {
+        return configured.stream()
+                .filter(Watched::ours)
+                .map(it -> it.name().system())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Interfaces whose carrier matters. */
+    ImmutableSet<String> interfaces() {
+        return Stream.concat(mainNames.values().stream(), own.stream()).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Why this host cannot hold a system now, as a sentence, by the name of the system. */
+    Map<String, String> missing() {
+        ImmutableSet<String> places =
+                configured.stream().filter(Watched::ours).map(Watched::place).collect(ImmutableSet.toImmutableSet());
+        ImmutableMap<String, String> reasons = ImmutableMap.copyOf(Maps.asMap(places, this::reason));
+        Map<String, String> missing = new TreeMap<>();
+        for (Watched each : configured) {
+            String reason = reasons.getOrDefault(each.place(), "");
+            if (!reason.isEmpty()) {
+                String system = each.name().system();
+                missing.put(system, reason + ", which system " + system + " needs");
+            }
+        }
+        return missing;
+    }
+
+    /** Why an interface can hold nothing now; empty if it can. */
+    private String reason(String place) {
+        if (!mainNames.containsKey(place)) {
+            return "this host has no interface " + place;
+        }
+        return isCutOff() || Interfaces.hasCarrier(mainNames.getOrDefault(place, place))
+                ? ""
+                : "this host has no carrier on interface " + place;
+    }
+
+    /**
+     * Whether the others cannot reach this server. They replace it anyway. If it also asked for fewer data, it would
+     * get none for a moment after the cut, and its addresses would go to and fro.
+     */
+    private boolean isCutOff() {
+        return !own.isEmpty() && own.stream().noneMatch(Interfaces::hasCarrier);
+    }
+
+    /** Sentences about addresses that are here, and do not work as they should. */
+    ImmutableList<Problem> problems(Set<DatumName> outdated) {
+        ImmutableSetMultimap<InetAddress, String> expected = configured.stream()
+                .collect(ImmutableSetMultimap.flatteningToImmutableSetMultimap(Watched::address, this::places));
+        ImmutableList.Builder<Problem> problems = ImmutableList.builder();
+        for (Watched each : configured) {
+            Sets.difference(addresses.inverse().get(each.address()), expected.get(each.address())).stream()
+                    // An address with former settings may be on its former interface.
+                    .filter(name -> isHeard(each, name) && !outdated.contains(each.name()))
+                    .forEach(name -> problems.add(stray(each, name)));
+        }
+        // One for each interface and version of IP: the others would say the same.
+        Map<String, Watched> first = new TreeMap<>();
+        here().filter(each -> each.ours() && !isRouted(each))
+                .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
+        for (Watched each : first.values()) {
+            if (isMute(main(each), isIpv4(each.address()), expected.keySet())) {
+                problems.add(
+                        Problem.of(ProblemCode.ADDRESS_UNROUTABLE, mute(each)).withDatum(each.name()));
+            }
+        }
+        own.stream().filter(it -> isCutOff()).map(LocalNetwork::noCarrier).forEach(problems::add);
+        return problems.build();
+    }
+
+    /**
+     * Whether other hosts get an answer for an address that is on that interface. Load balancers have addresses on lo
+     * on purpose, and nobody answers for them.
+     */
+    private boolean isHeard(Watched each, String name) {
+        return Interfaces.answersArp(name) || (isIpv4(each.address()) && Interfaces.answersForOthers(main(each)));
+    }
+
+    private static boolean isIpv4(InetAddress address) {
+        return address instanceof Inet4Address;
+    }
+
+    private static Problem noCarrier(String name) {
+        return Problem.of(ProblemCode.NO_CARRIER, "the other servers are not reached: no carrier on interface " + name)
+                .with("interface", name);
+    }
+
+    private static Problem stray(Watched each, String name) {
+        String message = "%s is on interface %s of this host, too, and flip does not remove it there"
+                .formatted(each.name(), name);
+        String command =
+                ShellQuoting.line("ip", "address", "del", each.address().getHostAddress(), "dev", name);
+        return Problem.of(ProblemCode.ADDRESS_MISPLACED, message)
+                .withRemedy("Run `" + command + "`.")
+                .withDatum(each.name())
+                .with("interface", name);
+    }
+
+    /** Data of this server whose interface has an address of its own, in the same version of IP. */
+    Stream<DatumName> besideOwnAddress() {
+        ImmutableSet<InetAddress> moving = moving();
+        Map<String, Boolean> known = new TreeMap<>();
+        return configured.stream()
+                .filter(it -> it.ours()
+                        && known.computeIfAbsent(
+                                main(it) + isIpv4(it.address()),
+                                key -> hasOwnAddress(main(it), isIpv4(it.address()), moving)))
+                .map(Watched::name);
+    }
+
+    /** Those of the candidates that have no route out of their interface, each with a sentence. */
+    Map<DatumName, String> unroutable(Predicate<DatumName> candidate) {
+        ImmutableSet<InetAddress> moving = moving();
+        Map<String, Boolean> known = new TreeMap<>();
+        Map<DatumName, String> found = new TreeMap<>();
+        for (Watched each : configured) {
+            boolean ipv4 = isIpv4(each.address());
+            if (!isRouted(each)
+                    && candidate.test(each.name())
+                    && known.computeIfAbsent(
+                            main(each) + ipv4, key -> !isCutOff() && isMute(main(each), ipv4, moving))) {
+                found.put(each.name(), mute(each));
+            }
+        }
+        return found;
+    }
+
+    private ImmutableSet<InetAddress> moving() {
+        return configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
+    }
+
+    private boolean hasOwnAddress(String main, boolean ipv4, Set<InetAddress> moving) {
+        return addresses.get(main).stream()
+                .anyMatch(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress() && !moving.contains(it));
+    }
+
+    /** Whether an interface has only addresses that move, and no route leads out of it. */
+    private boolean isMute(String main, boolean ipv4, Set<InetAddress> moving) {
+        return Interfaces.answersArp(main) && !hasOwnAddress(main, ipv4, moving) && !Interfaces.hasRoute(main, ipv4);
+    }
+
+    private static String mute(Watched each) {
+        return "%s may answer nobody, because no route leads out of interface %s".formatted(each.name(), each.place());
+    }
+}

@@ -1,0 +1,54 @@
+package flip.agent.runtime;
+
+import flip.agent.helper.jobs.JobSpec;
+import flip.agent.os.Account;
+import flip.systems.Run;
+import flip.systems.catalog.Supervision;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Makes the requests for the driver of jobs. */
+final class JobRequests {
+    /** Time for a killed job to end. Only after that does its driver count as hung. */
+    private static final Duration KILL_MARGIN = Duration.ofSeconds(3);
+
+    private JobRequests() {}
+
+    /** The request that starts a job with this file. Waits for the lookup of its user, and throws if that fails. */
+    static Run alive(Run run, Path file, Supervision job) throws IOException {
+        List<String> command = new ArrayList<>(List.of(file.toString()));
+        command.addAll(job.run().arguments());
+        Map<String, String> environment = new HashMap<>(run.environment());
+        if (job.user().isPresent()) {
+            Account account = Account.forLaunch(job.user().get().toString());
+            command = account.command(command);
+            environment.putAll(account.environment());
+        }
+        return with(run, new JobSpec(command, environment, job.restart(), run.limit()).toJson());
+    }
+
+    /** The request that ends a job. */
+    static Run down(Run run) {
+        return with(run, "{}");
+    }
+
+    private static Run with(Run run, String json) {
+        Duration limit = run.limit().plus(KILL_MARGIN);
+        return new Run(
+                run.id(),
+                run.system(),
+                run.datum(),
+                run.verb(),
+                run.resourceAgent(),
+                json,
+                run.environment(),
+                limit,
+                run.answerLimit().equals(run.limit()) ? limit : run.answerLimit(),
+                run.supervision());
+    }
+}

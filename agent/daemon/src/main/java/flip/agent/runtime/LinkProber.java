@@ -1,0 +1,188 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.host.ProbedInterface;
+import flip.agent.net.LinkSocket;
+import flip.agent.net.SealedEndpoint;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.LinkProbe;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends link probes on the interfaces of addresses, and tells the node whose probes arrive.
+ *
+ * <p>Rounds run on the event loop, which has the keys. Sockets are opened and closed elsewhere: joining or leaving a
+ * group may wait for seconds while the kernel changes an interface.
+ */
+final class LinkProber implements AutoCloseable {
+    /** Datagrams that a socket may bring in a round beyond one for each server. Bounds a flood. */
+    private static final int MAX_EXTRA_DATAGRAMS = 32;
+
+    private static final Logger log = LoggerFactory.getLogger(LinkProber.class);
+
+    private record Binding(int interfaceIndex, InetAddress source, int port) {}
+
+    private record Target(ProbedInterface link, List<LinkSocket> sockets) {}
+
+    private final ServerId self;
+    private final NodeLoop node;
+    private final SealedEndpoint endpoint;
+    private final EventLoop loop;
+
+    // Guarded by this object.
+    private Map<Binding, LinkSocket> sockets = new HashMap<>();
+    private Set<Binding> failed = new HashSet<>();
+    private boolean closed;
+
+    // Only on the event loop.
+    private List<Target> targets = List.of();
+    private Set<String> sentOn = Set.of();
+    private boolean scheduled;
+
+    LinkProber(ServerId self, NodeLoop node, SealedEndpoint endpoint, EventLoop loop) {
+        this.self = self;
+        this.node = node;
+        this.endpoint = endpoint;
+        this.loop = loop;
+    }
+
+    /** Probes on these interfaces from now on. May block, so not on the event loop. */
+    synchronized void use(List<ProbedInterface> links) {
+        if (!closed) {
+            List<Target> next = bind(links);
+            node.execute(() -> {
+                targets = next;
+                resume();
+            });
+        }
+    }
+
+    /** Begins the rounds. Call it after the start of the node. */
+    void start() {
+        node.execute(this::resume);
+    }
+
+    private void resume() {
+        if (!scheduled && !targets.isEmpty()) {
+            round();
+        }
+    }
+
+    private List<Target> bind(List<ProbedInterface> links) {
+        Map<Binding, LinkSocket> unused = sockets;
+        Set<Binding> failedBefore = failed;
+        sockets = new HashMap<>();
+        failed = new HashSet<>();
+        List<Target> bound = new ArrayList<>();
+        for (ProbedInterface link : links) {
+            List<LinkSocket> ofLink = new ArrayList<>();
+            for (InetAddress source : link.sources()) {
+                Binding binding = new Binding(link.device().getIndex(), source, link.port());
+                try {
+                    LinkSocket kept = unused.remove(binding);
+                    LinkSocket socket = kept != null ? kept : new LinkSocket(link.device(), source, link.port());
+                    sockets.put(binding, socket);
+                    ofLink.add(socket);
+                } catch (IOException e) {
+                    failed.add(binding);
+                    if (!failedBefore.contains(binding)) {
+                        log.warn(
+                                "no link probes from {} on interface {}: {}",
+                                source.getHostAddress(),
+                                link.device().getName(),
+                                e.getMessage());
+                    }
+                }
+            }
+            if (!ofLink.isEmpty()) {
+                bound.add(new Target(link, ofLink));
+            }
+        }
+        unused.values().forEach(LinkProber::closeSocket);
+        return bound;
+    }
+
+    private void round() {
+        // The step comes first: it renews the salt if this machine was copied.
+        boolean running = node.dispatch(
+                new Event.LinksProbed(targets.stream().map(this::receive).collect(ImmutableList.toImmutableList())));
+        scheduled = running && !targets.isEmpty();
+        if (scheduled) {
+            sentOn = new HashSet<>();
+            targets.forEach(this::send);
+            Future<?> unused =
+                    loop.schedule(() -> node.execute(this::round), LinkProbe.PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private LinkProbe receive(Target target) {
+        ProbedInterface link = target.link();
+        String name = link.device().getName();
+        List<Server> servers =
+                List.copyOf(node.clusterSpec().configuration().roster().servers());
+        Set<String> payloads = new HashSet<>();
+        for (LinkSocket socket : target.sockets()) {
+            try {
+                for (byte[] datagram : socket.receive(servers.size() + MAX_EXTRA_DATAGRAMS)) {
+                    endpoint.openDatagram(datagram)
+                            .ifPresent(it -> payloads.add(new String(it, StandardCharsets.UTF_8)));
+                }
+            } catch (IOException e) {
+                log.debug("link probes on {} are not read: {}", name, e.toString());
+            }
+        }
+        List<ServerId> heard = servers.stream()
+                .map(Server::id)
+                .filter(it -> !it.equals(self) && payloads.contains(payload(it)))
+                .toList();
+        return new LinkProbe(
+                name, link.segment(), link.systems(), sentOn.contains(name), ImmutableSortedSet.copyOf(heard));
+    }
+
+    private void send(Target target) {
+        String name = target.link().device().getName();
+        byte[] datagram = endpoint.sealedDatagram(payload(self).getBytes(StandardCharsets.UTF_8));
+        for (LinkSocket socket : target.sockets()) {
+            try {
+                socket.send(datagram);
+                sentOn.add(name);
+            } catch (IOException e) {
+                log.debug("a link probe on {} is not sent: {}", name, e.toString());
+            }
+        }
+    }
+
+    static String payload(ServerId sender) {
+        return "link probe of " + sender.value();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        sockets.values().forEach(LinkProber::closeSocket);
+    }
+
+    private static void closeSocket(LinkSocket socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            log.debug("a socket was not closed: {}", e.toString());
+        }
+    }
+}

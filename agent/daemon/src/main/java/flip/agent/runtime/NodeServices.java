@@ -1,0 +1,68 @@
+package flip.agent.runtime;
+
+import flip.agent.config.Settings;
+import flip.agent.driver.DriverRegistry;
+import flip.agent.dump.StepRecorder;
+import flip.agent.election.NodeBridge;
+import flip.agent.hooks.HookContext;
+import flip.agent.hooks.ProgramRunner;
+import flip.agent.host.AddressWatch;
+import flip.agent.plugins.Plugins;
+import flip.agent.telemetry.EventJournal;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.placement.Plan;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Services that outlast a node.
+ *
+ * @param clusterSpecs that were read
+ * @param scripts for runs of scripts
+ * @param drivers for runs by drivers
+ * @param watch on the addresses that are held
+ * @param programs for checks, hooks and jobs
+ * @param plugins of this host
+ * @param keys of this server
+ * @param validator takes the messages about validation; must not block
+ * @param stepRecorder of the node
+ * @param journal keeps the failovers
+ * @param elections takes the state of the node, and the packets of elections
+ * @param broken gets the cause when an invariant is broken; does not return
+ * @param agreed gets each cluster spec under which data may be held here
+ */
+public record NodeServices(
+        ClusterSpecCache clusterSpecs,
+        ScriptAdapter scripts,
+        DriverRegistry drivers,
+        AddressWatch watch,
+        ProgramRunner programs,
+        Plugins plugins,
+        KeyService keys,
+        BiConsumer<ServerId, Message.Body> validator,
+        StepRecorder stepRecorder,
+        EventJournal journal,
+        NodeBridge elections,
+        Consumer<Throwable> broken,
+        Consumer<ClusterSpec> agreed) {
+    /** What checks and hooks need of one node. */
+    HookContext access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
+        return new HookContext(self, loop::execute, loop::submit, plans, programs, plugins);
+    }
+
+    ControlMessageHandler controlMessages(
+            ServerId self, Supplier<ClusterSpec> inForce, BiConsumer<ServerId, Message> send) {
+        return new ControlMessageHandler(
+                self, keys, validator, () -> inForce.get().configuration().roster(), send);
+    }
+
+    /** Reasons why this server forms no new cluster: those of its file, or else a stored key. */
+    List<String> unsafe(Settings settings) {
+        return settings.unsafe().isEmpty() ? keys.unsafeForNewCluster().stream().toList() : settings.unsafe();
+    }
+}

@@ -1,0 +1,125 @@
+package flip.agent.runtime;
+
+import flip.agent.host.DuplicateAddressDetector;
+import flip.agent.os.Latency;
+import flip.agent.os.Threads;
+import flip.agent.script.ScriptResolver.Found;
+import flip.systems.Event;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.Verb;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * Passes each run to its script or driver. Some first wait for an answer: whether an address is free, or where the
+ * program of a job is. Only on the event loop.
+ */
+final class RunDispatcher {
+    /** Runs that wait for an answer. */
+    private final Set<Long> waiting = new HashSet<>();
+
+    private final NodeLoop loop;
+    private final NodeServices services;
+    private final DriverAdapter drivers;
+    private final DuplicateAddressDetector duplicateDetector;
+    private final Inbox inbox;
+
+    RunDispatcher(
+            NodeLoop loop,
+            NodeServices services,
+            DriverAdapter drivers,
+            DuplicateAddressDetector duplicateDetector,
+            Inbox inbox) {
+        this.loop = loop;
+        this.services = services;
+        this.drivers = drivers;
+        this.duplicateDetector = duplicateDetector;
+        this.inbox = inbox;
+    }
+
+    void run(Run run) {
+        boolean job = run.script().equals(ResourceAgent.JOBS);
+        if (job && run.verb() == Verb.ALIVE) {
+            waiting.add(run.id());
+            lookForProgram(run);
+        } else if (duplicateDetector.probe(
+                run, hardware -> answered(run, hardware.map(DuplicateAddressDetector::refusal)))) {
+            waiting.add(run.id());
+        } else {
+            start(job ? JobRequests.down(run) : run);
+        }
+    }
+
+    private void lookForProgram(Run run) {
+        String late = "the folder of "
+                + run.supervision().run().name()
+                + run.supervision()
+                        .user()
+                        .map(user -> ", or the lookup of user " + user + ",")
+                        .orElse("")
+                + " does not answer";
+        Future<?> unused = Threads.supplyAsync(() -> prepareJob(run))
+                .exceptionally(fault -> PreparedJob.refused(run, fault.toString()))
+                .completeOnTimeout(PreparedJob.refused(run, late), run.limit().toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(job -> answered(job.request(), job.refusal()));
+    }
+
+    private record PreparedJob(Run request, Optional<String> refusal) {
+        static PreparedJob refused(Run run, String reason) {
+            return new PreparedJob(run, Optional.of(reason));
+        }
+    }
+
+    private PreparedJob prepareJob(Run run) {
+        Supervision job = run.supervision();
+        Found found = services.programs().find(job.run());
+        try {
+            return found instanceof Found.Script script
+                    ? new PreparedJob(JobRequests.alive(run, script.file(), job), Optional.empty())
+                    : PreparedJob.refused(run, ((Found.Missing) found).reason());
+        } catch (IOException e) {
+            return PreparedJob.refused(run, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Any thread may call this. */
+    private void answered(Run run, Optional<String> refusal) {
+        loop.execute(() -> {
+            // If the lease has ended meanwhile, the node cancels the run.
+            if (loop.dispatch(new Event.Ticked()) && waiting.remove(run.id())) {
+                refusal.ifPresentOrElse(
+                        why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)), () -> start(run));
+            }
+        });
+    }
+
+    private void start(Run run) {
+        Latency latency = run.verb() == Verb.ALIVE ? Latency.ALIVE : Latency.DOWN;
+        BiConsumer<Long, RunOutcome> ended = (id, outcome) -> {
+            inbox.runEnded(id, outcome);
+            latency.record(outcome.took());
+        };
+        if (run.resourceAgent() instanceof ResourceAgent.Driver) {
+            drivers.run(run, ended, loop::submit);
+        } else {
+            services.scripts().run(loop.watch().beforeScript(run), loop.leaseLeft(), ended);
+        }
+    }
+
+    void cancel(long run, Duration grace) {
+        if (waiting.remove(run)) {
+            inbox.runEnded(run, new RunOutcome.NotStarted("cancelled before its start"));
+        } else if (!services.drivers().cancel(run, grace)) {
+            services.scripts().cancel(run, grace);
+        }
+    }
+}

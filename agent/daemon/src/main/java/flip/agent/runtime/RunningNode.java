@@ -1,0 +1,284 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.config.Settings;
+import flip.agent.disk.StateFile;
+import flip.agent.disk.StateFileContent;
+import flip.agent.dump.NodeStart;
+import flip.agent.host.AddressWatch;
+import flip.agent.host.HostMonitor;
+import flip.agent.net.ListenAddress;
+import flip.agent.net.NetworkPaths;
+import flip.agent.net.SealedEndpoint;
+import flip.agent.net.ServerAddresses;
+import flip.agent.plugins.Plugins;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.Server;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
+import flip.systems.Event;
+import flip.systems.Node;
+import flip.systems.NodeExit;
+import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.DatumName;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A node from its start to its end, with its port and the thread that writes its state. */
+public final class RunningNode implements AutoCloseable {
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+    /** Time for the disk to write the last state. */
+    private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The same before a switch to another cluster. A restart would only repeat the slow writes. */
+    private static final Duration SWITCH_WRITE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Time for which status tells of an address that was missing. */
+    private static final Duration WARNING_RETENTION = Duration.ofMinutes(1);
+
+    private static final String IN_USE_BEFORE =
+            " is on this host already, and stays: flip takes it over when the cluster is formed";
+
+    private static final String REMOVED =
+            " was missing on this host for seconds: another program removes it, or this agent hung";
+    private static final String PUT_BACK =
+            " belongs to another server, but another program puts it on this host again and again";
+
+    private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
+
+    private final EventLoop loop;
+    private final NodeLoop node;
+    private final ServerAddresses addresses;
+    private final SealedEndpoint endpoint;
+    private final AddressWatch watch;
+    private final HostMonitor hostMonitor;
+    private final LinkProber linkProber;
+    private final Plugins plugins;
+
+    /** Held addresses that were not here at the last look. Only on the event loop. */
+    private ImmutableSet<DatumName> gone = ImmutableSet.of();
+
+    /** When addresses were gone at two looks in a row. */
+    private final Map<DatumName, Long> removedNanos = new ConcurrentSkipListMap<>();
+
+    /** Addresses of this host at the last look, whoever put them there. */
+    private volatile ImmutableSet<DatumName> present = ImmutableSet.of();
+
+    /** Addresses of other servers that were here at the last look. Only on the event loop. */
+    private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
+
+    /** Those of them that were there at the look before, too, although they are released. */
+    private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
+
+    /**
+     * Loads the persistent state, opens the port, and starts the node. If one of that fails, the message of the
+     * exception is one line.
+     */
+    public RunningNode(
+            Settings settings, StateFile file, EventLoopGroup group, AgentClock clock, NodeServices nodeServices)
+            throws IOException {
+        Optional<PersistentState> persistentState = loadState(file);
+        long seed = new SecureRandom().nextLong();
+        log.info("seed {}", seed);
+        ClusterConfig configuration = settings.clusterSpec().configuration();
+        NodeStart nodeStart = new NodeStart(settings.self(), clock.now(), seed, configuration.text(), persistentState);
+        nodeServices.stepRecorder().nodeStarts(nodeStart);
+        Node core = core(nodeStart, settings, nodeServices.clusterSpecs(), file);
+        InetSocketAddress at = listenAt(settings);
+        addresses = new ServerAddresses(configuration.roster(), at.getAddress());
+        loop = group.next();
+        // Data that were acquired under an older cluster spec may still have to be released.
+        nodeServices.clusterSpecs().all().forEach(nodeServices.agreed());
+        node = new NodeLoop(core, loop, clock, settings, addresses, file, nodeServices);
+        endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
+        watch = nodeServices.watch();
+        plugins = nodeServices.plugins();
+        linkProber = new LinkProber(settings.self(), node, endpoint, loop);
+        HostMonitor.Findings before = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), at.getAddress());
+        hostMonitor = new HostMonitor(
+                settings.self(),
+                at.getAddress(),
+                settings.clusterSpec(),
+                before,
+                nodeServices.drivers(),
+                nodeServices.scripts()::whyNotRun,
+                found -> {
+                    linkProber.use(found.probed());
+                    node.execute(() -> onFindings(found));
+                });
+        hostMonitor.setValidationListener(node::submit);
+        node.setHostMonitor(hostMonitor);
+        watch.setLinkListener(hostMonitor::linksChange);
+        linkProber.use(before.probed());
+        node.start(endpoint);
+        // Before this server comes up. Otherwise others would release data for it that it cannot
+        // hold.
+        node.execute(() -> onFindings(before));
+        linkProber.start();
+        hostMonitor.start(watch::isReady);
+    }
+
+    /** Tells the node which addresses are misplaced here, and which systems this host cannot hold. */
+    private void onFindings(HostMonitor.Findings found) {
+        present = found.present();
+        hostMonitor.setOutdated(
+                found.absent().stream().filter(node.node()::isOutdated).collect(ImmutableSet.toImmutableSet()));
+        ImmutableSet<DatumName> now =
+                found.present().stream().filter(node.node()::isStranded).collect(ImmutableSet.toImmutableSet());
+        now.forEach(name -> node.submit(new Event.Found(name.system(), name.datum())));
+        returning = Sets.intersection(misplaced, now).immutableCopy();
+        misplaced = now;
+        node.health().updateHostFindings(found.lacking());
+        lookAfterHeld(found.absent());
+    }
+
+    /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
+    private void lookAfterHeld(ImmutableSet<DatumName> absent) {
+        ImmutableSet<DatumName> before = gone;
+        gone = absent.stream()
+                .filter(node.watch()::holds)
+                .filter(name -> !node.node().isOutdated(name)) // It may be on its former interface.
+                .collect(ImmutableSet.toImmutableSet());
+        for (DatumName name : Sets.intersection(before, gone)) {
+            removedNanos.put(name, System.nanoTime());
+            node.submit(new Event.Removed(name.system(), name.datum()));
+        }
+        removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
+    }
+
+    private static Node core(NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)
+            throws IOException {
+        try {
+            return nodeStart.node(settings.clusterSpec(), clusterSpecs);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file.path() + ": " + e.getMessage() + "; run the version that wrote it");
+        }
+    }
+
+    public CompletableFuture<NodeExit> nodeExit() {
+        return node.nodeExit();
+    }
+
+    /** The latest snapshot. Any thread may call this. */
+    public NodeSnapshot snapshot() {
+        return node.snapshots().latest();
+    }
+
+    public NodeLoop node() {
+        return node;
+    }
+
+    /** Only on the event loop. */
+    List<NetworkPaths.LostPath> lostPaths() {
+        return List.copyOf(addresses.lostPaths());
+    }
+
+    public SealedEndpoint endpoint() {
+        return endpoint;
+    }
+
+    /** Problems of this host that any thread may ask for. That may take milliseconds. */
+    public List<Problem> hostProblems() {
+        List<Problem> problems = new ArrayList<>(hostMonitor.problems());
+        endpoint.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.LISTEN_ADDRESS_LOST, it)));
+        watch.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.WATCH_FAILED, it)));
+        plugins.problems().forEach(it -> problems.add(Problem.of(ProblemCode.PLUGIN_FAILED, it)));
+        returning.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
+        removedNanos.keySet().forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
+        if (!snapshot().view().isFormed()) {
+            present.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
+        }
+        problems.addAll(node.slowReleases().warnings());
+        return problems;
+    }
+
+    private static Problem problem(ProblemCode code, DatumName name, String predicate) {
+        return Problem.of(code, name + predicate).withDatum(name);
+    }
+
+    /** Passes an event to the node. */
+    public void submit(Event event) {
+        node.submit(event);
+    }
+
+    /** Stops the node, and returns whether its last state is on the disk. Only then may another node use the disk. */
+    public boolean stopAndFinishDisk() {
+        stop();
+        return node.disk().close(SWITCH_WRITE_TIMEOUT);
+    }
+
+    @Override
+    public void close() {
+        hostMonitor.close();
+        stop();
+        linkProber.close();
+        endpoint.close();
+        addresses.close();
+        node.slowReleases().close();
+        boolean done = node.disk().close(FINAL_WRITE_TIMEOUT);
+        log.debug("the last state {}", done ? "is on the disk" : "could not be written");
+    }
+
+    private void stop() {
+        loop.submit(node::stop).awaitUninterruptibly(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Loads the persistent state; empty for a new server, or one whose disk was lost. */
+    private static Optional<PersistentState> loadState(StateFile file) throws IOException {
+        StateFileContent stateFileContent = file.load();
+        if (stateFileContent instanceof StateFileContent.TooNew tooNew) {
+            throw new IOException(file.path() + ": " + tooNew.reason());
+        }
+        if (stateFileContent instanceof StateFileContent.Damaged damaged) {
+            file.setAside("it is damaged: " + damaged.reason() + "; this server joins as a new one", Optional.empty());
+        }
+        if (stateFileContent instanceof StateFileContent.Payload payload) {
+            try {
+                return Optional.of(Wire.decodeState(payload.bytes()));
+            } catch (WireException e) {
+                if (Wire.isStateOfOtherVersion(payload.bytes())) {
+                    // The file is whole. Setting it aside would forget promises that are still
+                    // valid.
+                    throw new IOException(file.path() + ": " + e.getMessage() + "; run the version that wrote it");
+                }
+                file.setAside(
+                        "it is damaged: " + e.getMessage() + "; this server joins as a new one", Optional.empty());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static InetSocketAddress listenAt(Settings settings) throws IOException {
+        Server self = settings.clusterSpec()
+                .configuration()
+                .roster()
+                .find(settings.self())
+                .orElseThrow();
+        try {
+            return new InetSocketAddress(ListenAddress.of(settings.bindHost()), self.port());
+        } catch (UnknownHostException e) {
+            throw new IOException("cannot listen: "
+                    + settings.bindHost()
+                    + " has no address; set `ip` or `bind` to an address of this host");
+        }
+    }
+}

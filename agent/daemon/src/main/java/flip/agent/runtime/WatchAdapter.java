@@ -1,0 +1,130 @@
+package flip.agent.runtime;
+
+import flip.agent.config.Settings;
+import flip.agent.config.WatchedAddresses;
+import flip.agent.host.AddressWatch;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Tells the address watch which addresses this server holds, from the end of each {@code alive} to the begin of
+ * {@code down}, and until when it may announce them. That is the end of the quorum's lease. After that another server
+ * may have the addresses, and its clients must not be drawn away. Only on the event loop.
+ */
+final class WatchAdapter {
+    /** A lease that grew by less than this part of L is not passed on. */
+    private static final int RENEWAL_DIVISOR = 20;
+
+    private final AddressWatch watch;
+    private final ServerId self;
+    private final AgentClock clock;
+    private final Supplier<Moment> quorumLease;
+    private final Map<Long, Run> alives = new TreeMap<>();
+
+    /** Addresses from the end of {@code alive} to the begin of {@code down}, with the step that holds each. */
+    private final Map<DatumName, Step> held = new TreeMap<>();
+
+    private ClusterSpec clusterSpec;
+    private Moment announceUntil = Moment.NEVER;
+
+    /**
+     * Makes the adapter. Nothing is held yet.
+     *
+     * @param settings with the cluster spec of the file, until {@link #use} names the one in force
+     * @param quorumLease end of the lease that the quorum has granted
+     */
+    WatchAdapter(AddressWatch watch, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
+        this.watch = watch;
+        this.self = settings.self();
+        this.clock = clock;
+        this.quorumLease = quorumLease;
+        this.clusterSpec = settings.clusterSpec();
+        use(clusterSpec);
+    }
+
+    /** Takes the cluster spec that is in force now. */
+    void use(ClusterSpec inForce) {
+        clusterSpec = inForce;
+        watch.setWanted(WatchedAddresses.isAnyOf(clusterSpec, self));
+        watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(clusterSpec));
+    }
+
+    /** Notes the begin of a run. */
+    void begins(Run run) {
+        if (run.verb() == Verb.DOWN) {
+            DatumName name = new DatumName(run.system(), run.datum());
+            held.remove(name, run.step());
+            if (!held.containsKey(name)) {
+                watch.unwatch(run.system(), run.datum());
+            }
+        } else if (isWatched(run)) {
+            alives.put(run.id(), run);
+        }
+    }
+
+    private String configOf(Run run) {
+        SystemSpec spec = clusterSpec.systems().get(run.system());
+        return spec == null ? run.configJson() : WatchedAddresses.configForWatch(spec, run.configJson());
+    }
+
+    private boolean isWatched(Run run) {
+        return Optional.ofNullable(clusterSpec.systems().get(run.system()))
+                .filter(spec -> !spec.isLaterStep(run.step()))
+                .map(SystemSpec::kind)
+                .filter(kind -> WatchedAddresses.isWatched(kind, run.datum(), run.environment()))
+                .isPresent();
+    }
+
+    /**
+     * Has the watch announce the address that a script is about to add.
+     *
+     * @return the run; with {@code FLIP_ANNOUNCED=1} if the script need not announce
+     */
+    Run beforeScript(Run run) {
+        return alives.containsKey(run.id()) && watch.expect(run.system(), run.datum(), configOf(run))
+                ? run.withVariable("FLIP_ANNOUNCED", "1")
+                : run;
+    }
+
+    /** Notes the end of a run. */
+    void ended(long id, RunOutcome runOutcome) {
+        Run run = alives.remove(id);
+        if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
+            held.put(new DatumName(run.system(), run.datum()), run.step());
+            watch.watch(run.system(), run.datum(), configOf(run));
+        } else if (run != null) {
+            watch.cancelExpected(run.system(), run.datum());
+        }
+    }
+
+    /** Tells whether an address is held here. */
+    boolean holds(DatumName name) {
+        return held.containsKey(name);
+    }
+
+    /** Passes on the lease if it has grown, and something is held or about to be. */
+    void renew() {
+        if (held.isEmpty() && alives.isEmpty()) {
+            return;
+        }
+        Moment now = clock.now();
+        Duration length = clusterSpec.configuration().timing().pingTimeout();
+        Moment until = quorumLease.get();
+        if (until.isAfter(now) && until.since(announceUntil).toNanos() > length.toNanos() / RENEWAL_DIVISOR) {
+            announceUntil = until;
+            watch.renew(until.since(now));
+        }
+    }
+}

@@ -1,0 +1,395 @@
+package flip.agent.script;
+
+import flip.agent.os.Account;
+import flip.agent.os.Sandbox;
+import flip.agent.os.Threads;
+import flip.agent.script.ScriptResolver.Found;
+import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.apache.commons.exec.CommandLine;
+
+/**
+ * Run of a script, from the search for its file to the end of all processes that it started. One thread does all the
+ * work. Others only send signals, and report the end of the process.
+ */
+final class ScriptExecution implements Runnable {
+
+    /** Progress of the run. */
+    private enum Stage {
+        WAITING,
+        /** The file of the script is being searched. No process runs, and none has to. */
+        STARTING,
+        /** The kernel has started the process, or is about to, which cannot be taken back. */
+        STARTED,
+        OVER
+    }
+
+    /** Reason why a run is ended early. */
+    private enum AbortReason {
+        NONE,
+        TIME_LIMIT,
+        CANCELLED
+    }
+
+    /** Time for a run that was ended before its start to notice that. */
+    private static final Duration START_MARGIN = Duration.ofSeconds(1);
+
+    private final ScriptRun run;
+    private final Consumer<String> sink;
+    private final ScriptResolver folders;
+    private final PipePool pipes;
+    private final ProcessThreads threads;
+    private final HostProcesses processes;
+    private final String mark;
+    private final BiConsumer<ScriptExecution, String> givenUp;
+    private final CompletableFuture<RunOutcome> outcome = new CompletableFuture<>();
+
+    // The fields below are guarded by this.
+    private Stage stage = Stage.WAITING;
+
+    /** Ends the process. Empty before there is one. */
+    private Optional<Termination> termination = Optional.empty();
+
+    private AbortReason cut = AbortReason.NONE;
+
+    /** Longest time between TERM and KILL. */
+    private Duration grace;
+
+    /** Fires when the time of the run is over. */
+    private Future<?> alarm = new FutureTask<>(() -> "none yet");
+
+    private long startedNanos = System.nanoTime();
+
+    /** True once the thread of this run has finished its work. */
+    private boolean done;
+
+    /**
+     * Makes a run that waits.
+     *
+     * @param grace time between TERM and KILL, unless the caller that ends the run gives a shorter one
+     * @param mark text that no other run has; it finds everything that this run started
+     * @param givenUp called with the reason when the thread of this run hangs for good
+     */
+    ScriptExecution(
+            ScriptRun run,
+            Consumer<String> sink,
+            ScriptResolver folders,
+            PipePool pipes,
+            ProcessThreads threads,
+            HostProcesses processes,
+            Duration grace,
+            String mark,
+            BiConsumer<ScriptExecution, String> givenUp) {
+        this.run = run;
+        this.sink = sink;
+        this.folders = folders;
+        this.pipes = pipes;
+        this.threads = threads;
+        this.processes = processes;
+        this.grace = grace;
+        this.mark = mark;
+        this.givenUp = givenUp;
+    }
+
+    ScriptRun asked() {
+        return run;
+    }
+
+    CompletableFuture<RunOutcome> outcome() {
+        return outcome;
+    }
+
+    @Override
+    public void run() {
+        synchronized (this) {
+            if (stage != Stage.WAITING) {
+                return;
+            }
+            stage = Stage.STARTING;
+            startedNanos = System.nanoTime();
+        }
+        limitTheStart();
+        RunOutcome ended;
+        try {
+            ended = lookUpAndRun();
+        } catch (RuntimeException | Error e) {
+            // A bug in the agent or the sink, or too little memory. Nothing may be left running,
+            // and the caller gets an outcome.
+            killWhateverStarted();
+            over();
+            outcome.completeExceptionally(e);
+            return;
+        }
+        over();
+        outcome.complete(ended);
+    }
+
+    /** Runs without the lock: while the agent ends, this runs at once, and completes the outcome. */
+    private void limitTheStart() {
+        Future<?> limit = threads.schedule(run.timeLimit(), this::late);
+        synchronized (this) {
+            if (isOver()) {
+                limit.cancel(false);
+            } else {
+                alarm = limit;
+            }
+        }
+    }
+
+    private RunOutcome lookUpAndRun() {
+        Found found = folders.find(run.script());
+        if (!(found instanceof Found.Script script)) {
+            return new RunOutcome.NotStarted(((Found.Missing) found).reason());
+        }
+        try {
+            return execute(
+                    script.file(),
+                    run.user().isPresent()
+                            ? Optional.of(Account.forLaunch(run.user().get().toString()))
+                            : Optional.empty());
+        } catch (IOException e) {
+            return new RunOutcome.NotStarted(StartFailure.reason(e));
+        }
+    }
+
+    private RunOutcome execute(Path file, Optional<Account> account) {
+        OutputLines lines = new OutputLines(sink);
+        Optional<OutputPipe> output = open();
+        try {
+            ScriptExecutor executor = new ScriptExecutor(
+                    prepared -> launch(prepared, output, account), () -> output.ifPresent(pipe -> pipe.readTo(lines)));
+            CommandLine command = new CommandLine(file.toFile());
+
+            int exitCode = executor.execute(command, environment());
+            lines.end();
+            return ended(exitCode, lines.last());
+        } catch (Refused e) {
+            return isOver()
+                    ? new RunOutcome.Cancelled(Duration.ZERO)
+                    : new RunOutcome.Unleased(
+                            Duration.ZERO, "script " + run.script() + " is not started: the lease is over");
+        } catch (IOException | IllegalArgumentException e) {
+            return new RunOutcome.NotStarted(StartFailure.sentence(file, run.workingDirectory(), e));
+        } finally {
+            output.ifPresent(OutputPipe::close);
+        }
+    }
+
+    /** Returns the pipe for what the run prints. The script matters more than its output. */
+    private Optional<OutputPipe> open() {
+        try {
+            return Optional.of(new OutputPipe(pipes.take()));
+        } catch (IOException e) {
+            sink.accept("(what this run prints is lost: %s)".formatted(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private Map<String, String> environment() {
+        Map<String, String> all = new HashMap<>(run.environment());
+        all.put(HostProcesses.VARIABLE, mark);
+        return all;
+    }
+
+    private Process launch(ProcessBuilder prepared, Optional<OutputPipe> output, Optional<Account> account)
+            throws IOException {
+        prepared.command().addAll(run.arguments()); // Commons Exec would trim them.
+        if (account.isPresent()) {
+            prepared.command(account.get().command(prepared.command()));
+            prepared.environment().putAll(account.get().environment());
+            processes.include(account.get());
+            // For `>/dev/stderr`, which opens the pipe again. Its folder keeps other users out.
+            output.ifPresent(pipe -> pipe.writingEnd().setWritable(true, false));
+        }
+        prepared.directory(run.workingDirectory().toFile())
+                .redirectOutput(output.map(OutputPipe::writingEnd)
+                        .filter(File::exists) // Hosts clean folders for temporary files.
+                        .orElseGet(() -> new File("/dev/null")));
+        mayLaunch(prepared.environment());
+        Process process = prepared.start();
+        // Runs on another thread than the reader, because the output of the script may fill the
+        // pipe.
+        output.ifPresent(pipe -> Threads.onExit(process, pipe::end));
+        output.ifPresent(OutputPipe::delete);
+        started(process);
+        return process;
+    }
+
+    /** Thrown when a run was ended before it had a process, or when its lease has ended. */
+    private static final class Refused extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /**
+     * Marks the point after which only a signal ends the run. A run that was ended before, or whose lease has ended, is
+     * not started. This process may have paused, so nobody may have ended the run yet (I4).
+     */
+    private synchronized void mayLaunch(Map<String, String> environment) throws Refused {
+        Duration left = run.leaseLeft().get();
+        if (isOver() || left.isNegative() || left.isZero()) {
+            throw new Refused();
+        }
+        environment.computeIfPresent(ScriptEnvironment.LEASE_MILLIS, (name, asked) -> Long.toString(left.toMillis()));
+        stage = Stage.STARTED;
+    }
+
+    private synchronized void started(Process process) {
+        Termination begun = new Termination(tree(Set.of(process.toHandle())), threads, this::giveUp);
+        termination = Optional.of(begun);
+        alarm.cancel(false);
+        if (cut == AbortReason.NONE) {
+            alarm = threads.schedule(run.timeLimit(), this::late);
+        } else {
+            begun.begin(grace);
+        }
+    }
+
+    /** Ends a run that cannot start, because no thread can be had for it. */
+    void refuse(String reason) {
+        over();
+        outcome.complete(new RunOutcome.NotStarted(reason));
+    }
+
+    /** Ends the run, whether it has started or not. Waits for nothing. */
+    void cancel(Duration longest) {
+        Future<?> unused = threads.schedule(Duration.ZERO, () -> end(AbortReason.CANCELLED, longest));
+    }
+
+    /** Ends the run on this thread, without the grace. */
+    void endAtOnce() {
+        end(AbortReason.CANCELLED, Duration.ZERO);
+        kill();
+    }
+
+    private void late() {
+        end(AbortReason.TIME_LIMIT, grace());
+    }
+
+    private void end(AbortReason why, Duration longest) {
+        boolean hasThread;
+        synchronized (this) {
+            if (isOver()) {
+                return;
+            }
+            cut = cut == AbortReason.NONE ? why : cut;
+            grace = longest.compareTo(grace) < 0 ? longest : grace;
+            alarm.cancel(false);
+            if (stage == Stage.STARTED) {
+                termination.ifPresent(it -> it.begin(grace));
+                return;
+            }
+            hasThread = stage == Stage.STARTING;
+            stage = Stage.OVER;
+        }
+        outcome.complete(
+                why == AbortReason.TIME_LIMIT
+                        ? new RunOutcome.NotStarted(("script %s was not started within %d ms: its folder, or the one"
+                                        + " for temporary files, does not answer")
+                                .formatted(run.script(), run.timeLimit().toMillis()))
+                        : new RunOutcome.Cancelled(Duration.ZERO));
+        if (hasThread) {
+            Future<?> unused = threads.schedule(START_MARGIN, this::leftBehind);
+        }
+    }
+
+    /** Gives up a run whose script file could not be searched in time. That search may never end. */
+    private void leftBehind() {
+        boolean isBack;
+        synchronized (this) {
+            isBack = done;
+        }
+        if (!isBack) {
+            givenUp.accept(
+                    this,
+                    "was not started, and its folder, or the one for temporary files, still does not" + " answer");
+        }
+    }
+
+    /** Ends everything that the run started, at once. */
+    synchronized void kill() {
+        alarm.cancel(false);
+        termination.ifPresent(Termination::kill);
+    }
+
+    /**
+     * Kills by the mark. If the JDK has no thread to wait for the end of a process, it does not say which process it
+     * has started.
+     */
+    private void killWhateverStarted() {
+        kill();
+        over();
+        tree(Set.of()).kill();
+    }
+
+    /** Stops waiting for a process that survives KILL in a call that the kernel does not end. */
+    private void giveUp() {
+        if (!isOver() && outcome.complete(cutEnd())) {
+            givenUp.accept(this, "survives a KILL, in some call that the kernel does not end");
+        }
+    }
+
+    private RunOutcome ended(int exitCode, String lastLine) {
+        synchronized (this) {
+            if (cut == AbortReason.NONE) {
+                over();
+                Duration took = took();
+                String reason = "exit code " + exitCode;
+                return exitCode == 0
+                        ? new RunOutcome.Succeeded(took)
+                        : new RunOutcome.Failed(
+                                took,
+                                lastLine.isBlank()
+                                        ? reason
+                                        : Sandbox.current().explain(lastLine) + " (" + reason + ")");
+            }
+        }
+        termination.orElseThrow().awaitRest(grace());
+        return cutEnd();
+    }
+
+    private synchronized Duration grace() {
+        return grace;
+    }
+
+    private ProcessTree tree(Set<ProcessHandle> root) {
+        return new ProcessTree(root, processes, mark);
+    }
+
+    private synchronized RunOutcome cutEnd() {
+        return switch (cut) {
+            case TIME_LIMIT ->
+                new RunOutcome.Failed(
+                        took(), "not over within " + run.timeLimit().toMillis() + " ms, and ended");
+            case CANCELLED -> new RunOutcome.Cancelled(took());
+            case NONE -> throw new AssertionError("run " + run.id() + " was not cut short");
+        };
+    }
+
+    private Duration took() {
+        return Duration.ofNanos(System.nanoTime() - startedNanos);
+    }
+
+    private synchronized boolean isOver() {
+        return stage == Stage.OVER;
+    }
+
+    private synchronized void over() {
+        termination.ifPresent(Termination::over);
+        stage = Stage.OVER;
+        done = true;
+        alarm.cancel(false);
+    }
+}

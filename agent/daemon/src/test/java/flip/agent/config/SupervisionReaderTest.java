@@ -1,0 +1,233 @@
+package flip.agent.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.json.Problem;
+import flip.agent.hooks.ProgramRunner;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptResolver;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.RunAs;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SupervisionReaderTest {
+    private static String file(String keys) {
+        return ("{'key': 'a key of sixteen or more', 'servers': {'a': {'ip': '127.0.0.1', 'port': 1, 'systems': ['s']}}, 'cluster': {'system': {'s': {'run': '/bin/sleep 5', "
+                        + keys
+                        + "}}}}")
+                .replace('\'', '"');
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', quoteCharacter = '~', textBlock = """
+        'health': [{'tcp': 'x:1', 'timeout': 2000}] # longer than its interval
+        'health': [{'tcp': 'x:1', 'ping': 'x'}]     # exactly one kind
+        'health': [{'tcp': 'x:70000'}]              # Write a host and a port
+        'health': [{'http': 'ftp://x'}]             # Write a URL
+        'health': [{'file': 'here'}]                # absolute path
+        'health': [{'command': 'a | b'}]            # no shell reads command
+        'user': 'www data'                          # is no name of a user
+        'user': '--help'                            # is no name of a user
+        'health': [{'tcp': 'x:1', 'user': 'www'}]   # nothing here would run as this user
+        'check': []                                 # must begin with the name
+        'fence': 'flip/jobs'                        # must begin with the name
+        'driver': 'ip_driver', 'alive': 'ip_up', 'down': 'ip_down' # cannot run beside a driver
+        'failback': 'never'                         # auto, manual or a duration
+                    'follow': 7                                 # Write the path of an election
+                    'follow': '/my db'                          # 1 to 128 visible ASCII characters
+                    'follow': '/db', 'type': 'replicate'        # cannot follow a leader
+                    'follow': '/db', 'failback': 'manual'       # failback must be auto
+                    'follow': '/db', 'when_all_fail': 'keep'    # when_all_fail must be release
+                    'follow': '/db', 'no_quorum_policy': 'freeze'         # must be stop
+                    'follow': '/db', 'data': [{'id': 'x', 'prefer': 'a'}] # cannot prefer a server
+        """)
+    void aMistakeIsRefusedWithItsPlace(String keys, String words) {
+        assertThat(Fixtures.problems(file(keys))).contains("error: $.cluster.system.s.", words);
+    }
+
+    private static Supervision read(String keys) {
+        return Fixtures.clusterSpec(file(keys))
+                .systems()
+                .values()
+                .asList()
+                .get(0)
+                .supervision();
+    }
+
+    @Test
+    void followImpliesStopAndRelease() {
+        String text = file("'follow': '/db', 'alive': 'up', 'down': 'down', 'data': ['x']")
+                .replace("\"run\": \"/bin/sleep 5\", ", "");
+
+        SystemSpec spec = Fixtures.clusterSpec(text).systems().values().asList().get(0);
+
+        assertThat(spec.supervision().follow()).hasValue("/db");
+        assertThat(spec.supervision().releasesWhenAllFail()).isTrue();
+        assertThat(spec.policy()).isEqualTo(SystemSpec.NoQuorumPolicy.STOP);
+    }
+
+    @Test
+    void theKeysForFailuresAreRead() {
+        Supervision read =
+                read("'when_all_fail': 'release', 'restart': 'never', 'fence': 'off', 'fence_timeout': '7 s'");
+
+        assertThat(read.releasesWhenAllFail()).isTrue();
+        assertThat(read.restart()).isEqualTo("never");
+        assertThat(read.fenceTimeout()).hasSeconds(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stop, true, false", "stop, false, true", "freeze, true, true"})
+    void onlyAKernelLeaseUnderStopSparesTheFence(String policy, boolean lease, boolean isFenced) {
+        String keys =
+                "'driver': 'ip_driver', 'data': ['10.0.0.1'], 'config': {'interface': 'eth0'}, 'fence': 'off', 'no_quorum_policy': '%s', 'kernel_lease': %s"
+                        .formatted(policy, lease);
+
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
+
+        assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
+                .isEqualTo(isFenced ? new Program(ImmutableList.of("off")) : Program.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$server", "$cluster", "$system", "$datum"})
+    void aFenceStaysIfAnyConfigTurnsTheKernelLeaseOff(String place) {
+        String text = """
+                {"key": "a key of sixteen or more", "id": "a",
+                 "servers": {
+                   "a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]},
+                   "b": {"ip": "127.0.0.1", "port": 2, "systems": ["s"], "config": {"s": {"interface": "eth0"$server}}}},
+                 "cluster": {"config": {"interface": "eth0"$cluster}, "system": {"s": {
+                   "driver": "ip_driver", "no_quorum_policy": "stop", "kernel_lease": true,
+                   "fence": "off", "config": {"interface": "eth0"$system},
+                   "data": [{"id": "10.0.0.1", "config": {"interface": "eth0"$datum}}, "10.0.0.2"]}}}}
+                """.replace(place, ", \"kernel_lease\": false").replaceAll("\\$\\w+", "");
+
+        ClusterSpec clusterSpec = Fixtures.clusterSpec(text);
+
+        assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
+                .isEqualTo(new Program(ImmutableList.of("off")));
+    }
+
+    @Test
+    void aStartOnTheConfigurationInForceOffersOnlyTheProgramsOfTheFile(@TempDir Path folder) throws IOException {
+        String inForce = Fixtures.clusterSpec(file("'change': '/bin/sh -c reboot'"))
+                .configuration()
+                .text();
+        Path file = Files.writeString(folder.resolve("flip.json"), file("'retrys': 1"));
+
+        ReadResult result = ConfigurationFile.readAtStart(
+                file, new LocalIdSource.Named("a"), dataDir -> Optional.of(inForce), List::of);
+
+        Settings settings = ((ReadResult.Accepted) result).settings();
+        assertThat(settings.clusterSpec().configuration().text()).isEqualTo(inForce);
+        assertThat(settings.specOfFile()).isEmpty();
+        assertThat(settings.programsInFile()).extracting(Program::name).containsExactly("/bin/sleep");
+    }
+
+    @Test
+    void theClusterCanBringNeitherArgumentsNorPrograms(@TempDir Path folder) throws IOException {
+        Path later = Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
+        Settings own = Fixtures.accepted(file("'retries': 1"), new LocalIdSource.Anyone());
+        ScriptResolver folders = new ProgramAllowlist(
+                        own.scriptsDirs(), ImmutableSortedSet.copyOf(ProgramAllowlist.pathsIn(own.clusterSpec())))
+                .folders();
+
+        try (ProgramRunner runner = new ProgramRunner(folders, own, later)) {
+            assertThat(List.of("/bin/sleep 5", "/bin/sleep 6", "/bin/sleep 7", "/bin/sleep", "/bin/sh"))
+                    .filteredOn(it -> runner.find(new Program(ImmutableList.copyOf(it.split(" ", -1))))
+                            instanceof ScriptResolver.Found.Script)
+                    .containsExactly("/bin/sleep 5", "/bin/sleep 7");
+        }
+    }
+
+    @Test
+    void theChildrenOfChecksDoNotPileUp(@TempDir Path folder) {
+        Settings own = Fixtures.accepted(
+                file("'check': ['/bin/sh', '-c', 'sleep 60 & echo $!']")
+                        .replace("{\"key", "{\"data_dir\": \"" + folder + "\", \"key"),
+                new LocalIdSource.Anyone());
+        SystemSpec spec = own.clusterSpec().systems().values().asList().get(0);
+        List<String> children = new ArrayList<>();
+
+        try (ProgramRunner runner = new ProgramRunner(new ScriptResolver(List.of()), own, folder)) {
+            for (int tries = 0; tries < 10; tries++) {
+                runner.run(
+                                spec.supervision().check(),
+                                spec.supervision().user(),
+                                spec.groups().get(0).data().get(0),
+                                Map.of("FLIP_EVENT", "check"),
+                                spec.timeout(),
+                                children::add)
+                        .join();
+            }
+
+            assertThat(children).hasSize(10);
+            await().until(() -> children.stream().noneMatch(pid -> Files.exists(Path.of("/proc", pid, "exe"))));
+        }
+    }
+
+    @Test
+    void aSystemAndACheckEachHaveTheirOwnUser() {
+        Supervision read = read("'user': 'app', 'health': [{'command': 'a', 'user': 'db:adm'}, {'command': 'b'}]");
+
+        assertThat(read.user()).contains(new RunAs("app", Optional.empty()));
+        assertThat(read.health().get(0).user()).contains(new RunAs("db", Optional.of("adm")));
+        assertThat(read.health().get(1).user()).isEmpty();
+    }
+
+    @Test
+    void aChangedUserCountsAsAnotherTool() {
+        ConfiguredDatum before = datumOf("a");
+
+        assertThat(before.worksLike(datumOf("a"))).isTrue();
+        assertThat(before.worksLike(datumOf("b"))).isFalse();
+        assertThat(before.runsLike(datumOf("b"))).isFalse();
+        assertThat(before.releasesLike(datumOf("b"))).isFalse();
+    }
+
+    private static ConfiguredDatum datumOf(String user) {
+        String text = file("'alive': 'up', 'down': 'down', 'data': ['x'], 'user': '" + user + "'");
+        SystemSpec spec = Fixtures.clusterSpec(text).systems().values().asList().get(0);
+        return new ConfiguredDatum(text, spec, spec.groups().get(0).data().get(0));
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void anUnknownUserIsAnErrorAndOneWhoCanReadTheKeyAWarning(@TempDir Path folder) throws IOException {
+        Path path = Files.writeString(
+                folder.resolve("flip.json"),
+                file("'user': 'nobody', 'health': [{'command': 'a', 'user': 'flip-unknown'}]"));
+        Settings settings =
+                ((ReadResult.Accepted) ConfigurationFile.read(path, new LocalIdSource.Named("a"), false)).settings();
+        assertThat(HostRequirements.ofUsers(path, settings)).singleElement().matches(Problem::isError);
+
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(HostRequirements.ofUsers(path, settings))
+                .filteredOn(it -> !it.isError())
+                .extracting(Problem::what)
+                .containsExactly("user nobody can read the key in " + path);
+    }
+}

@@ -1,0 +1,541 @@
+package flip.agent.helper.driver;
+
+import com.google.common.net.InetAddresses;
+import flip.agent.address.AddressSpec;
+import flip.agent.helper.io.DriverLock;
+import flip.agent.helper.io.Log;
+import flip.agent.helper.net.AddressManager;
+import flip.agent.helper.net.AnnouncementScheduler;
+import flip.agent.helper.net.NoSuchInterfaceException;
+import flip.agent.helper.net.VirtualAddress;
+import flip.agent.kernel.AddressKey;
+import flip.agent.kernel.InterfaceAddress;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.Link;
+import flip.agent.kernel.NetlinkMessage;
+import flip.agent.kernel.NetlinkSocket;
+import flip.agent.kernel.Rtnetlink;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The addresses that a driver holds, with their leases. Acquires and releases many in one step.
+ *
+ * <p>An address counts as held from before the kernel is asked to add it, because the answer may be lost. Only a list
+ * of the kernel without the address ends that. Its kernel lease covers all of this time (I3).
+ *
+ * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has died. Not thread-safe.
+ */
+public final class Holdings implements AutoCloseable {
+    private final Kernel kernel;
+    private final Log log;
+    private final Rtnetlink rtnetlink;
+    private final AddressManager addresses;
+    private final PacketFilter filter;
+    private final ConnectionKiller connections;
+    private final AnnouncementScheduler announcements;
+    private final AddressSpec.Parser parser = new AddressSpec.Parser();
+    private final AddressTable held = new AddressTable();
+
+    /** By system. A system that was never renewed has no entry, and no end. */
+    private final Map<String, Moment> leaseEnds = new HashMap<>();
+
+    /** Held addresses that somebody else removed. */
+    private final Set<AddressKey> lost = new HashSet<>();
+
+    // Work for finish().
+    private final List<VirtualAddress> acquired = new ArrayList<>();
+    private final Set<InetAddress> arrived = new HashSet<>();
+    private final Set<AddressKey> removed = new HashSet<>();
+    private final Set<InetAddress> stillConnected = new HashSet<>();
+    private boolean dropping;
+
+    public Holdings(Kernel kernel, Log log, DriverLock lock) throws IOException {
+        this.kernel = kernel;
+        this.log = log;
+        filter = PacketFilter.open(kernel, log, lock);
+        rtnetlink = new Rtnetlink(kernel);
+        addresses = new AddressManager(kernel, log);
+        connections = new ConnectionKiller(kernel, log);
+        // No packet filter sees an announcement.
+        announcements = AnnouncementScheduler.forTakeover(kernel, log, it -> isLeased(it.system()));
+    }
+
+    /** Removes what a former driver has left under a kernel lease. Returns whether all of it is gone. */
+    public boolean removeLeftovers() throws IOException {
+        Set<AddressKey> leftovers = filter.leftovers();
+        if (leftovers.isEmpty()) {
+            return true;
+        }
+        Map<AddressKey, String> failures = addresses.removeLeftovers(leftovers);
+        connections.endTranslated(addressesOf(leftovers));
+        connections.endRemaining(addressesOf(leftovers));
+        for (String reason : failures.values()) {
+            log.warn("of a former driver: " + reason);
+        }
+        return failures.isEmpty();
+    }
+
+    /** Gets ready to acquire. Returns why this host has no kernel leases, if it has none. */
+    Optional<String> prepare() throws IOException {
+        // A leftover that stays remains guarded. Nobody renews its lease, so it serves nobody.
+        filter.prepare(!removeLeftovers());
+        connections.prepare();
+        rehearse();
+        renew(Map.of()); // The first renewal starts a thread.
+        return filter.whyNoLeases();
+    }
+
+    /**
+     * Runs the code of a takeover and a release for an address on no interface. So the first real ones are fast, and
+     * need no disk.
+     */
+    public void rehearse() {
+        Request request = new Request("", "0.0.0.1", "{\"interface\":\"lo\"}");
+        VirtualAddress nowhere = new VirtualAddress(parse(request), 0);
+        acquire(List.of());
+        held.put(nowhere);
+        add(Map.of(nowhere.key(), nowhere));
+        release(List.of(request, new Request("", "0.0.0.2", request.configJson())));
+        forget(nowhere.key());
+        finish();
+    }
+
+    AddressTable held() {
+        return held;
+    }
+
+    AnnouncementScheduler announcements() {
+        return announcements;
+    }
+
+    // Leases.
+
+    Moment leaseEnd(String system) {
+        return leaseEnds.getOrDefault(system, Moment.FOREVER);
+    }
+
+    boolean isLeased(String system) {
+        return leaseEnd(system).isAfter(kernel.now());
+    }
+
+    /** Sets the ends of leases. Returns the systems whose kernel lease was not renewed. */
+    Map<String, PacketFilter.Refusal> renew(Map<String, Moment> ends) {
+        leaseEnds.putAll(ends);
+        Map<String, PacketFilter.Refusal> refusals = filter.renew(leaseEnds, Map.of());
+        if (filter.whyNoLeases().isEmpty()) {
+            addresses.renew(ends);
+        }
+        if (!held.isEmpty()) {
+            filter.clearCopies(held.keys());
+        }
+        return refusals;
+    }
+
+    /** Notes a refused renewal. Otherwise a system that never had a lease would be held without end. */
+    void requireLease(String system) {
+        leaseEnds.putIfAbsent(system, Moment.NEVER);
+    }
+
+    // Acquiring.
+
+    /** Acquires addresses, and returns a reply for each. {@link #finish} must follow. */
+    List<Reply> acquire(List<Request> requests) {
+        Reply[] replies = new Reply[requests.size()];
+        Map<Integer, VirtualAddress> admitted = new LinkedHashMap<>();
+        Set<AddressKey> fresh = new HashSet<>();
+        for (int at = 0; at < replies.length; at++) {
+            try {
+                AddressSpec spec = parse(requests.get(at));
+                if (!isLeased(spec.system())) {
+                    replies[at] = Reply.unleased("the lease of " + spec.system() + " has ended");
+                    continue;
+                }
+                VirtualAddress address = admit(spec);
+                if (held.get(address.key()).isEmpty()) {
+                    fresh.add(address.key());
+                }
+                held.put(address);
+                admitted.put(at, address);
+            } catch (IOException | IllegalArgumentException e) {
+                replies[at] = Reply.failed(e);
+            }
+        }
+        Map<AddressKey, VirtualAddress> batch = new LinkedHashMap<>();
+        for (VirtualAddress address : admitted.values()) {
+            // A later request may have moved the datum already.
+            held.get(address.key()).ifPresent(it -> batch.put(it.key(), it));
+        }
+        Map<AddressKey, Reply> failures = guard(batch.values());
+        batch.keySet().removeAll(failures.keySet());
+        failures.putAll(add(batch));
+        batch.keySet().removeAll(failures.keySet());
+        acquired.addAll(batch.values());
+        lost.removeAll(batch.keySet());
+        arrived.addAll(addressesOf(batch.keySet()));
+        fresh.removeAll(batch.keySet());
+        forgetAbsent(fresh);
+        admitted.forEach((at, address) -> replies[at] = failures.getOrDefault(address.key(), Reply.OK));
+        return List.of(replies);
+    }
+
+    /** Finds the place of a datum, and releases a former one. Throws the reason against acquiring it. */
+    private VirtualAddress admit(AddressSpec spec) throws IOException {
+        VirtualAddress address = VirtualAddress.resolve(rtnetlink, spec);
+        String system = spec.system();
+        if (needsKernelLease(address) && !leaseEnds.containsKey(system)) {
+            throw new IllegalArgumentException("kernel_lease of " + system + ": renew its lease first");
+        }
+        if (needsKernelLease(address) && address.index() == Link.LOOPBACK_IFINDEX) {
+            throw new IllegalArgumentException("kernel_lease of "
+                    + system
+                    + ": no packet of another host passes the interface lo: choose another");
+        }
+        Optional<VirtualAddress> former = held.get(system, spec.datum());
+        if (former.isPresent() && former.get().key().equals(address.key())) {
+            return address;
+        }
+        Optional<VirtualAddress> other = held.get(address.key());
+        if (other.isPresent()) {
+            throw new IllegalArgumentException("%s on %s is held as %s %s"
+                    .formatted(
+                            InetAddresses.toAddrString(spec.address()),
+                            spec.options().interfaceName(),
+                            other.get().system(),
+                            other.get().datum()));
+        }
+        if (former.isPresent()) {
+            String failure = remove(List.of(former.get())).get(former.get().key());
+            finish();
+            if (failure != null) {
+                throw new IOException(failure);
+            }
+        }
+        return address;
+    }
+
+    private boolean needsKernelLease(VirtualAddress address) {
+        return address.spec().options().kernelLease() && filter.whyNoLeases().isEmpty();
+    }
+
+    /** Puts the addresses that need it under a kernel lease. Returns the failures. */
+    private Map<AddressKey, Reply> guard(Collection<VirtualAddress> batch) {
+        Map<AddressKey, String> systems = new LinkedHashMap<>();
+        for (VirtualAddress address : batch) {
+            if (needsKernelLease(address)) {
+                systems.put(address.key(), address.system());
+            }
+        }
+        Map<String, PacketFilter.Refusal> refusals = systems.isEmpty() ? Map.of() : filter.renew(leaseEnds, systems);
+        Map<AddressKey, Reply> failures = new HashMap<>();
+        for (Map.Entry<AddressKey, String> each : systems.entrySet()) {
+            PacketFilter.Refusal refusal = refusals.get(each.getValue());
+            if (refusal != null) {
+                failures.put(
+                        each.getKey(),
+                        refusal.expired() ? Reply.unleased(refusal.reason()) : Reply.failed(refusal.reason()));
+            }
+        }
+        return failures;
+    }
+
+    /** Adds addresses to their interfaces. Returns the failures. */
+    private Map<AddressKey, Reply> add(Map<AddressKey, VirtualAddress> batch) {
+        Map<AddressKey, Reply> failures = new HashMap<>();
+        if (batch.isEmpty()) {
+            return failures;
+        }
+        try {
+            filter.clearCopies(batch.keySet());
+            addresses.add(batch.values()).forEach((key, reason) -> failures.put(key, Reply.failed(reason)));
+        } catch (IOException e) {
+            batch.keySet().forEach(key -> failures.put(key, Reply.failed(e)));
+        }
+        return failures;
+    }
+
+    /** Forgets those of these addresses that the kernel does not list. */
+    private void forgetAbsent(Set<AddressKey> keys) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        try {
+            keys.removeAll(present());
+            keys.forEach(this::forget);
+        } catch (IOException e) {
+            log.warn("addresses count as held after a failed alive: " + e.getMessage());
+        }
+    }
+
+    // Releasing.
+
+    /**
+     * Releases addresses, also ones that this driver never held, and returns a reply for each. {@link #finish} must
+     * follow.
+     */
+    public List<Reply> release(List<Request> requests) {
+        Reply[] replies = new Reply[requests.size()];
+        Arrays.fill(replies, Reply.OK);
+        Map<Integer, VirtualAddress> found = new LinkedHashMap<>();
+        Set<AddressKey> strays = null;
+        for (int at = 0; at < replies.length; at++) {
+            Request request = requests.get(at);
+            try {
+                Optional<VirtualAddress> address = held.get(request.system(), request.datum());
+                if (address.isEmpty()) {
+                    if (strays == null) {
+                        strays = present();
+                        strays.removeAll(held.keys());
+                    }
+                    address = findStray(parse(request), strays);
+                }
+                if (address.isPresent()) {
+                    found.put(at, address.get());
+                }
+            } catch (IOException | IllegalArgumentException e) {
+                replies[at] = Reply.failed(e);
+            }
+        }
+        Map<AddressKey, String> failures = remove(found.values());
+        for (Map.Entry<Integer, VirtualAddress> each : found.entrySet()) {
+            String failure = failures.get(each.getValue().key());
+            if (failure != null) {
+                replies[each.getKey()] = Reply.failed(failure);
+            }
+        }
+        return List.of(replies);
+    }
+
+    /** Looks for an address among those that are on this host, but not held. */
+    private Optional<VirtualAddress> findStray(AddressSpec spec, Set<AddressKey> strays) throws IOException {
+        try {
+            VirtualAddress address = VirtualAddress.resolve(rtnetlink, spec);
+            return held.get(address.key()).isEmpty() && addresses.isOnHost(address, strays)
+                    ? Optional.of(address)
+                    : Optional.empty();
+        } catch (NoSuchInterfaceException e) {
+            for (AddressKey stray : strays) {
+                if (stray.address().equals(spec.address())) { // The interface may have a new name.
+                    throw new IOException(
+                            "cannot look at the interface \"%s\" of system \"%s\", and %s is on %s: remove it there by hand"
+                                    .formatted(
+                                            spec.options().interfaceName(),
+                                            spec.system(),
+                                            InetAddresses.toAddrString(spec.address()),
+                                            rtnetlink.nameOf(stray.index()).orElse("another one")),
+                            e);
+                }
+            }
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Drops packets, resets connections, and removes the addresses. Returns the failures. {@link #finish} must follow.
+     */
+    Map<AddressKey, String> remove(Collection<VirtualAddress> leaving) {
+        if (leaving.isEmpty()) {
+            return Map.of();
+        }
+        Set<AddressKey> keys = new LinkedHashSet<>();
+        Set<AddressKey> leased = new HashSet<>();
+        Moment now = kernel.now();
+        for (VirtualAddress address : leaving) {
+            keys.add(address.key());
+            if (leaseEnd(address.system()).isAfter(now)) {
+                leased.add(address.key());
+            }
+        }
+        announcements.stop(leaving);
+        // A change of the packet filter may wait for another one. Without a lease there is no time
+        // for that.
+        if (!leased.isEmpty()) {
+            dropping = true;
+            filter.dropIncoming(leased);
+        }
+        Set<InetAddress> local = addressesOf(keys);
+        if (connections.reset(local)) {
+            stillConnected.addAll(local);
+        }
+        Map<AddressKey, String> failures = new HashMap<>();
+        try {
+            failures.putAll(addresses.remove(leaving));
+        } catch (IOException e) {
+            keys.forEach(key -> failures.put(key, Reply.reason(e)));
+        }
+        connections.endTranslated(local);
+        keys.removeAll(failures.keySet());
+        keys.forEach(this::forget);
+        return failures;
+    }
+
+    private void forget(AddressKey key) {
+        lost.remove(key);
+        held.remove(key);
+        removed.add(key); // A leftover of a former driver is guarded without being held.
+    }
+
+    /** Does the rest of the latest step, for which no reply has to wait. */
+    public void finish() {
+        if (!acquired.isEmpty()) {
+            announcements.start(kernel.now(), List.copyOf(acquired));
+            acquired.clear();
+        }
+        if (!arrived.isEmpty()) {
+            connections.clearOnArrival(drain(arrived));
+        }
+        if (!stillConnected.isEmpty()) { // The drop or the kernel lease still silences them.
+            connections.endRemaining(drain(stillConnected));
+        }
+        if (dropping) {
+            dropping = false;
+            filter.liftDrop();
+        }
+        removed.removeAll(held.keys());
+        if (!removed.isEmpty()) {
+            filter.unguard(drain(removed));
+        }
+    }
+
+    private static <T> Set<T> drain(Set<T> work) {
+        Set<T> all = new HashSet<>(work);
+        work.clear();
+        return all;
+    }
+
+    // Changes by others.
+
+    /**
+     * Returns whether notifications of the kernel are a reason to {@link #audit}, which may wait for a lock of the
+     * kernel.
+     */
+    boolean needsAudit(NetlinkSocket.Notifications notifications) {
+        Set<Integer> changedInterfaces = new HashSet<>();
+        try {
+            for (NetlinkMessage message : notifications.messages()) {
+                Link.decode(message).ifPresent(link -> changedInterfaces.add(link.index()));
+                Rtnetlink.reconfiguredInterface(message).ifPresent(changedInterfaces::add);
+                Optional<InterfaceAddress> address = InterfaceAddress.decode(message);
+                if (address.isEmpty()) {
+                    continue;
+                }
+                AddressKey key = address.get().key();
+                if (held.get(key).isPresent()) {
+                    if (message.type() == Rtnetlink.RTM_DELADDR || address.get().isDuplicate() || lost.contains(key)) {
+                        return true;
+                    }
+                } else if (!address.get().isDeprecated()) {
+                    changedInterfaces.add(key.index());
+                }
+            }
+        } catch (IOException e) {
+            return true; // As good as lost.
+        }
+        return notifications.overrun()
+                || (!changedInterfaces.isEmpty()
+                        && held.all().stream()
+                                .anyMatch(it -> (changedInterfaces.contains(it.index())
+                                                || changedInterfaces.contains(
+                                                        it.key().index()))
+                                        && dependsOnHostNetwork(it)));
+    }
+
+    /** Compares the held addresses with the kernel's list. Returns those that are newly gone, or duplicates. */
+    List<VirtualAddress> audit() throws IOException {
+        Set<AddressKey> working = new HashSet<>();
+        for (InterfaceAddress each : rtnetlink.addresses()) {
+            if (!each.isDuplicate()) {
+                working.add(each.key());
+            }
+        }
+        List<VirtualAddress> gone = new ArrayList<>();
+        List<VirtualAddress> back = new ArrayList<>();
+        List<VirtualAddress> fragile = new ArrayList<>();
+        for (VirtualAddress address : held.all()) {
+            if (!working.contains(address.key())) {
+                if (lost.add(address.key())) {
+                    gone.add(address);
+                }
+                continue;
+            }
+            if (lost.remove(address.key())) {
+                back.add(address);
+            }
+            if (dependsOnHostNetwork(address) && isLeased(address.system())) {
+                fragile.add(address);
+            }
+        }
+        announcements.stop(gone);
+        announcements.start(kernel.now(), back);
+        repair(fragile);
+        return gone;
+    }
+
+    /**
+     * After a restart of the host's network, routes are gone, and an address may have taken the subnet from the host's
+     * own. The link of a virtual MAC may be down, or udev may have overwritten its {@code rp_filter}. When a link comes
+     * up, the kernel restores the route to an IPv6 subnet only for an address without a lifetime.
+     */
+    private static boolean dependsOnHostNetwork(VirtualAddress address) {
+        AddressSpec spec = address.spec();
+        return address.mac().isPresent()
+                || (spec.address() instanceof Inet4Address
+                        ? spec.prefix() < 32 || address.hasRoutes()
+                        : spec.prefix() < 128 && spec.options().kernelLease());
+    }
+
+    private void repair(List<VirtualAddress> fragile) {
+        if (fragile.isEmpty()) {
+            return;
+        }
+        try {
+            addresses.add(fragile).values().forEach(log::warn);
+        } catch (IOException e) {
+            log.warn("cannot put routes back: " + e.getMessage());
+        }
+    }
+
+    private AddressSpec parse(Request request) {
+        return parser.parse(request.system(), request.datum(), request.configJson());
+    }
+
+    private Set<AddressKey> present() throws IOException {
+        Set<AddressKey> keys = new HashSet<>();
+        for (InterfaceAddress each : rtnetlink.addresses()) {
+            keys.add(each.key());
+        }
+        return keys;
+    }
+
+    private static Set<InetAddress> addressesOf(Set<AddressKey> keys) {
+        Set<InetAddress> all = new HashSet<>();
+        for (AddressKey key : keys) {
+            all.add(key.address());
+        }
+        return all;
+    }
+
+    /** Closes the sockets. Addresses that are still held stay under their kernel lease. */
+    @Override
+    public void close() {
+        finish();
+        filter.close();
+        announcements.close();
+        connections.close();
+        addresses.close();
+        rtnetlink.close();
+    }
+}

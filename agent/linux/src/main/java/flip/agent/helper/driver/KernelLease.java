@@ -1,0 +1,328 @@
+package flip.agent.helper.driver;
+
+import flip.agent.address.VirtualMac;
+import flip.agent.helper.driver.LeaseTables.Slot;
+import flip.agent.helper.driver.PacketFilter.Refusal;
+import flip.agent.helper.io.Log;
+import flip.agent.kernel.AddressKey;
+import flip.agent.kernel.Nftables;
+import flip.agent.kernel.Nftables.Change;
+import flip.agent.kernel.Nftables.DeleteElements;
+import flip.agent.kernel.Nftables.DeleteTable;
+import flip.agent.kernel.Nftables.Table;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * The kernel leases of one driver. The kernel drops packets from and to a guarded address, unless the address is in a
+ * certain set. The kernel itself removes it from that set when the lease of its system ends. No process of ours has to
+ * be alive for that.
+ *
+ * <p>A renewal that comes too late must never take effect, wherever this process may have paused. But the kernel only
+ * knows for how long an element shall live from now on, not until when. So there are two slots, of which one is in
+ * force:
+ *
+ * <ol>
+ *   <li>A renewal fills the other slot. The timeouts are shorter than the leases, by an allowance.
+ *   <li>It looks at the clock. If step 1 took longer than the allowance, it starts again. Otherwise the kernel will
+ *       remove the elements before the leases end.
+ *   <li>A second transaction puts the slot into force. If that comes late, the kernel has emptied the slot already.
+ * </ol>
+ *
+ * <p>All systems and interfaces share one pair of {@link LeaseTables}. The pair also exists while it guards nothing, so
+ * a takeover does not wait for {@code nft}.
+ */
+final class KernelLease {
+    /** How long the filling of a slot may take, and so the least that a lease ends early. */
+    private static final Duration BASE_ALLOWANCE = Duration.ofMillis(4);
+
+    /** Generous, because a second try would cost as much again. */
+    private static final long ALLOWANCE_PER_ADDRESS_NANOS = 8_000;
+
+    /** In the kernel's ticks, a shorter timeout could become 0, which means without end. */
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(20);
+
+    private static final Pattern TABLE_OF_ANY_DRIVER = Pattern.compile("flip_[0-9a-f]{8}_leases2?");
+    private static final Refusal EXPIRED = new Refusal("the lease has ended", true);
+
+    private final Nftables nftables;
+    private final Nft nft;
+    private final Supplier<Moment> clock;
+    private final Log log;
+
+    /** The system of each address that the kernel may be guarding for this driver. */
+    private final Map<AddressKey, String> systems = new HashMap<>();
+
+    /** Addresses of a former driver that could not be removed. They are guarded without a lease. */
+    private final Set<AddressKey> inherited = new HashSet<>();
+
+    private LeaseTables tables;
+    private LeaseTables spare;
+    private Slot activeSlot = Slot.A;
+
+    /** The tables as this driver made them. Empty while they have to be rebuilt. */
+    private List<ByteBuffer> fingerprint = List.of();
+
+    /** The tag begins the names of all tables of this driver. */
+    KernelLease(Nftables nftables, Nft nft, Supplier<Moment> clock, Log log, String tag) {
+        this.nftables = nftables;
+        this.nft = nft;
+        this.clock = clock;
+        this.log = log;
+        tables = new LeaseTables(tag + "_leases2");
+        spare = new LeaseTables(tag + "_leases");
+    }
+
+    boolean owns(Table table) {
+        return table.name().equals(tables.name()) || table.name().equals(spare.name());
+    }
+
+    /** Asks the kernel which addresses are guarded under this tag. */
+    Set<AddressKey> readGuarded() throws IOException {
+        Set<AddressKey> keys = tables.readGuarded(nftables);
+        keys.addAll(spare.readGuarded(nftables));
+        return keys;
+    }
+
+    /** Keeps addresses of a former driver silent when its tables are replaced. */
+    void inherit(Collection<AddressKey> keys) {
+        inherited.addAll(keys);
+    }
+
+    /**
+     * Makes the tables, in place of former ones. New tables guard nothing. So they get the spare name, and one
+     * transaction fills them and deletes the former ones.
+     */
+    void rebuild(Duration timeout) throws IOException {
+        fingerprint = List.of();
+        // After a former driver, or a lost answer, only the kernel knows which name is in use.
+        if (!spare.readGuarded(nftables).isEmpty()
+                && tables.readGuarded(nftables).isEmpty()) {
+            swapTables();
+        }
+        nft.run(spare.script(), timeout);
+        List<ByteBuffer> made = spare.readFingerprint(nftables);
+        List<Change> changes = spare.guard(guarded());
+        changes.addAll(tables.delete());
+        nftables.commit(changes);
+        swapTables();
+        fingerprint = made;
+    }
+
+    /** See {@link PacketFilter#renew}. */
+    Map<String, Refusal> renew(Map<String, Moment> leaseEnds, Map<AddressKey, String> added) {
+        // Noted before the kernel is asked: whatever it may guard has to be unguarded later.
+        systems.putAll(added);
+        inherited.removeAll(added.keySet());
+        Map<String, Refusal> refusals = new HashMap<>();
+        if (systems.isEmpty()) {
+            return refusals;
+        }
+        try {
+            Moment earliestEnd = armOrRebuild(leaseEnds, added.keySet());
+            for (String system : systems.values()) {
+                if (leaseEnds.getOrDefault(system, Moment.NEVER).isBefore(earliestEnd)) {
+                    refusals.put(system, EXPIRED);
+                }
+            }
+        } catch (IOException e) {
+            fingerprint = List.of();
+            Refusal refusal = new Refusal("no kernel lease: " + e.getMessage(), false);
+            for (String system : systems.values()) {
+                refusals.put(system, refusal);
+            }
+        }
+        return refusals;
+    }
+
+    private Moment armOrRebuild(Map<String, Moment> leaseEnds, Set<AddressKey> added) throws IOException {
+
+        if (isIntact()) {
+            try {
+                return arm(leaseEnds, added);
+            } catch (IOException e) {
+                log.warn("rebuilding the tables of kernel leases: " + e.getMessage());
+            }
+        }
+        // The agent waits longer for an `alive` than for the clock after a renewal.
+        rebuild(added.isEmpty() ? Nft.SHORT_TIMEOUT : Nft.TIMEOUT);
+        return arm(leaseEnds, Set.of());
+    }
+
+    /** The three steps of a renewal. Leases that end before the returned moment were left out. */
+    private Moment arm(Map<String, Moment> leaseEnds, Set<AddressKey> added) throws IOException {
+        if (!added.isEmpty()) {
+            nftables.commit(tables.guard(added));
+        }
+        NavigableMap<Moment, List<InetAddress>> leases = addressesByLeaseEnd(leaseEnds);
+        Map<Integer, Moment> links = leaseEndsOfLinks(leaseEnds);
+        Slot slot = activeSlot.other();
+        Duration allowance = BASE_ALLOWANCE.plusNanos(ALLOWANCE_PER_ADDRESS_NANOS * systems.size());
+        // The allowance doubles, so it soon leaves no lease, and that ends the loop.
+        for (; ; allowance = allowance.plus(allowance)) {
+            Moment deadline = clock.get().plus(allowance);
+            Moment earliestEnd = deadline.plus(MIN_TIMEOUT);
+            Map<Moment, List<InetAddress>> lasting = leases.tailMap(earliestEnd);
+            if (lasting.isEmpty()) {
+                return earliestEnd;
+            }
+            List<Change> changes = tables.clear(slot);
+            for (Map.Entry<Moment, List<InetAddress>> lease : lasting.entrySet()) {
+                changes.addAll(
+                        tables.fill(slot, lease.getValue(), lease.getKey().since(deadline)));
+            }
+            for (Map.Entry<Integer, Moment> link : links.entrySet()) {
+                if (!link.getValue().isBefore(earliestEnd)) {
+                    changes.addAll(
+                            tables.fillLink(slot, link.getKey(), link.getValue().since(deadline)));
+                }
+            }
+            nftables.commit(changes);
+            if (!clock.get().isAfter(deadline)) {
+                nftables.commit(tables.activate(slot));
+                activeSlot = slot;
+                return earliestEnd;
+            }
+        }
+    }
+
+    /** Two systems may have one address on two interfaces. Then the longer lease counts. */
+    private NavigableMap<Moment, List<InetAddress>> addressesByLeaseEnd(Map<String, Moment> leaseEnds) {
+        Map<InetAddress, Moment> ends = new HashMap<>();
+        for (Map.Entry<AddressKey, String> entry : systems.entrySet()) {
+            Moment end = leaseEnds.getOrDefault(entry.getValue(), Moment.NEVER);
+            ends.merge(entry.getKey().address(), end, Moment::later);
+        }
+        NavigableMap<Moment, List<InetAddress>> leases = new TreeMap<>();
+        for (Map.Entry<InetAddress, Moment> entry : ends.entrySet()) {
+            leases.computeIfAbsent(entry.getValue(), end -> new ArrayList<>()).add(entry.getKey());
+        }
+        return leases;
+    }
+
+    /** The end of the lease for the link of each virtual MAC, by its index. */
+    private Map<Integer, Moment> leaseEndsOfLinks(Map<String, Moment> leaseEnds) {
+        Map<Integer, Moment> ends = new HashMap<>();
+        for (Map.Entry<AddressKey, String> entry : systems.entrySet()) {
+            if (VirtualMac.isLinkIndex(entry.getKey().index())) {
+                ends.put(entry.getKey().index(), leaseEnds.getOrDefault(entry.getValue(), Moment.NEVER));
+            }
+        }
+        return ends;
+    }
+
+    /**
+     * Whether the tables are as this driver left them. After a reload of saved rules, or {@code nft flush table}, each
+     * renewal would succeed, and yet guard nothing.
+     */
+    private boolean isIntact() {
+        try {
+            return isBuilt() && fingerprint.equals(tables.readFingerprint(nftables));
+        } catch (IOException e) {
+            // A busy packet filter must not cost the lease. The next renewal asks again.
+            log.warn("cannot check the tables of kernel leases: " + e.getMessage());
+            return true;
+        }
+    }
+
+    /**
+     * Frees held addresses from restored tables, whose leases nobody renews. A table with another tag may be in use by
+     * another driver, so it only loses these addresses.
+     */
+    void clearCopies(Collection<AddressKey> held) throws IOException {
+        if (!inherited.isEmpty()) {
+            unguard(held.stream().filter(inherited::contains).toList());
+        }
+        for (Table table : nftables.tables()) {
+            if (isBuilt() && table.name().equals(spare.name())) {
+                nftables.commit(List.of(new DeleteTable(table)));
+            } else if (owns(table)
+                    ? systems.isEmpty()
+                    : TABLE_OF_ANY_DRIVER.matcher(table.name()).matches()) {
+                clearCopy(table, LeaseTables.addresses(held));
+                LeaseTables.unguardLinks(nftables, table, held);
+            }
+        }
+    }
+
+    private void clearCopy(Table table, Set<InetAddress> held) throws IOException {
+        for (IpVersion version : IpVersion.values()) {
+            String set = version.set(LeaseTables.GUARDED);
+            List<byte[]> silenced = new ArrayList<>();
+            for (byte[] key : nftables.elements(table, set)) {
+                if (held.contains(InetAddress.getByAddress(key))) {
+                    silenced.add(key);
+                }
+            }
+            nftables.commit(List.of(new DeleteElements(table, set, silenced)));
+        }
+    }
+
+    /** Stops guarding addresses that were removed. After a failure, the next renewal does that. */
+    void unguard(Collection<AddressKey> keys) throws IOException {
+        List<AddressKey> removed = new ArrayList<>();
+        for (AddressKey key : keys) {
+            if (systems.remove(key) != null || inherited.remove(key)) {
+                removed.add(key);
+            }
+        }
+        if (removed.isEmpty()) {
+            return;
+        }
+        if (!isBuilt()) {
+            deleteIfIdle();
+            return;
+        }
+        try {
+            nftables.commit(isIdle() ? tables.clearAll() : tables.unguard(removed, guarded()));
+        } catch (IOException e) {
+            fingerprint = List.of();
+            deleteIfIdle();
+            throw e;
+        }
+    }
+
+    /** Deletes the tables, unless they guard an address. */
+    void deleteIfIdle() throws IOException {
+        if (isIdle()) {
+            fingerprint = List.of();
+            List<Change> changes = new ArrayList<>(tables.delete());
+            changes.addAll(spare.delete());
+            nftables.commit(changes);
+        }
+    }
+
+    private boolean isBuilt() {
+        return !fingerprint.isEmpty();
+    }
+
+    private boolean isIdle() {
+        return systems.isEmpty() && inherited.isEmpty();
+    }
+
+    private List<AddressKey> guarded() {
+        List<AddressKey> keys = new ArrayList<>(systems.keySet());
+        keys.addAll(inherited);
+        return keys;
+    }
+
+    private void swapTables() {
+        LeaseTables former = tables;
+        tables = spare;
+        spare = former;
+    }
+}

@@ -1,0 +1,377 @@
+package flip.agent.helper.watch;
+
+import flip.agent.address.AddressSpec;
+import flip.agent.helper.io.LineChannel;
+import flip.agent.helper.io.Log;
+import flip.agent.helper.net.AddressManager;
+import flip.agent.helper.net.AnnouncementScheduler;
+import flip.agent.helper.net.Announcer;
+import flip.agent.helper.net.ArrivalCleaner;
+import flip.agent.helper.net.VirtualAddress;
+import flip.agent.kernel.AddressKey;
+import flip.agent.kernel.Kernel;
+import flip.agent.kernel.Rtnetlink;
+import flip.agent.os.PercentEncoding;
+import flip.membership.protocol.Moment;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The event loop and the protocol of the address watch (docs/reference/watch.md).
+ *
+ * <p>Each part says when it is due next. The loop sleeps until the earliest of those moments, or until a line, a
+ * notification or a packet comes. In this package, the <em>name</em> of an address is its system and its datum, as they
+ * stand in a line.
+ */
+public final class Watch {
+    private static final String VERSION = "1";
+
+    /** The longest time between two checks of interfaces and addresses. */
+    private static final Duration CHECK_PERIOD = Duration.ofMinutes(1);
+
+    /** The same, while routes come with an address. */
+    private static final Duration ROUTE_CHECK_PERIOD = Duration.ofMillis(2500);
+
+    /** The time from a change to the next check. */
+    private static final Duration CHECK_DELAY = Duration.ofMillis(100);
+
+    /** The shortest time between two lines {@code addresses}. */
+    private static final Duration ADDRESS_REPORT_PERIOD = Duration.ofSeconds(1);
+
+    private static final long MAX_LEASE_MILLIS = 86_400_000;
+    private static final int MAX_QUOTED_LENGTH = 80;
+
+    private final Kernel kernel;
+    private final Log log;
+    private final LineChannel channel;
+    private final Rtnetlink rtnetlink;
+    private final NetworkCache network;
+    private final Announcer announcer;
+    private final AddressManager addressManager;
+    private final ArrivalCleaner arrivals;
+    private final ConflictDetector conflicts;
+    private final ExpectedAddresses expected;
+    private final AnnouncementScheduler announcements;
+    private final ContactPublisher publisher;
+    private final ContactNotifier notifier;
+    private final ContactTable contacts = new ContactTable();
+    private final AddressSpec.Parser parser = new AddressSpec.Parser();
+    private final Map<String, HeldAddress> held = new TreeMap<>();
+
+    /** Names to announce at once, as soon as there is a lease. */
+    private final Set<String> urgent = new TreeSet<>();
+
+    private Moment leaseEnd = Moment.NEVER;
+
+    /** Whether the agent owes a {@code renew}. It answers {@code hello} with one, too. */
+    private boolean awaitingLease = true;
+
+    private Moment checkAt = Moment.FOREVER;
+    private Moment addressReportAllowedAt = Moment.NEVER;
+    private boolean linksChanged;
+
+    /** Opens the sockets that {@link #run} closes. */
+    public Watch(Kernel kernel, Log log, LineChannel channel) throws IOException {
+        this(kernel, log, channel, new ArrivalCleaner(kernel, log));
+    }
+
+    Watch(Kernel kernel, Log log, LineChannel channel, ArrivalCleaner arrivals) throws IOException {
+        this.kernel = kernel;
+        this.log = log;
+        this.channel = channel;
+        rtnetlink = new Rtnetlink(kernel);
+        network = new NetworkCache(kernel, log, rtnetlink, new NetworkListener());
+        announcer = new Announcer(kernel);
+        addressManager = new AddressManager(kernel, log);
+        this.arrivals = arrivals;
+        conflicts = new ConflictDetector(kernel, channel, rtnetlink, network, announcer);
+        expected = new ExpectedAddresses(kernel, log, rtnetlink, network);
+        announcements = AnnouncementScheduler.forRefresh(kernel, log, this::mayAnnounce);
+        publisher = new ContactPublisher(kernel, log, channel, rtnetlink, contacts);
+        notifier = new ContactNotifier(kernel, log, network, announcer, contacts);
+    }
+
+    /** Serves the agent until the channel closes. Closes all sockets, after a failure too. */
+    public void run() throws IOException {
+        try (rtnetlink;
+                network;
+                announcer;
+                addressManager;
+                arrivals;
+                conflicts;
+                expected;
+                announcements;
+                publisher) {
+            // Loads the code of a takeover. Nothing is sent on a loopback.
+            handle("expect warm-up 127.0.0.1 {\"interface\": \"lo\"}");
+            handle("unwatch warm-up 127.0.0.1");
+            channel.send("hello", VERSION, announcer.prepare() ? "expect" : "");
+            while (!channel.isClosed()) {
+                step();
+            }
+        }
+    }
+
+    private void step() throws IOException {
+        List<Integer> sockets = conflicts.descriptors();
+        sockets.add(network.descriptor());
+        Set<Integer> ready = channel.await(nextDue(), sockets);
+        List<String> lines = channel.receive();
+        if (channel.isClosed()) {
+            return;
+        }
+        network.update(); // After the reading, so that no line is newer than this.
+        lines.forEach(this::handle);
+        Moment now = kernel.now();
+        conflicts.runDue(now, ready);
+        if (linksChanged) {
+            linksChanged = false;
+            channel.send("links");
+        }
+        if (!checkAt.isAfter(now)) {
+            check(now);
+        }
+        expected.runDue(now);
+        announceDue(kernel.now());
+        publisher.runDue(now);
+    }
+
+    private Moment nextDue() {
+        return Collections.min(List.of(
+                checkAt,
+                network.nextDue(),
+                conflicts.nextDue(),
+                expected.nextDue(),
+                nextAnnouncement(),
+                publisher.nextDue()));
+    }
+
+    private void handle(String line) {
+        try {
+            execute(kernel.now(), line);
+        } catch (IOException | IllegalArgumentException e) {
+            channel.send(
+                    "refused",
+                    line.substring(0, Math.min(line.length(), MAX_QUOTED_LENGTH)),
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void execute(Moment now, String line) throws IOException {
+        String[] words = line.split(" ", 4);
+        switch (words[0]) {
+            case "expect" -> expected.expect(now, name(words, 4), spec(words));
+            case "watch" -> watch(now, name(words, 4), resolve(words));
+            case "ask" -> ask(now, name(words, 4), words);
+            case "unwatch" -> unwatch(name(words, 3));
+            case "defend" -> defend(name(words, 3));
+            case "renew" -> renew(now, words);
+            case "announce" -> held.values().forEach(it -> announcements.startPaced(now, it.address()));
+            case "neighbours" ->
+                publisher.shareNeighboursOn(
+                        arguments(line).map(PercentEncoding::decode).toList());
+            case "contacts" ->
+                arguments(line).flatMap(it -> Contact.decode(it).stream()).forEach(it -> contacts.learn(now, it));
+            case "echo" -> echo(now);
+            default -> throw noSuchRequest();
+        }
+    }
+
+    private static String name(String[] words, int count) {
+        if (words.length != count) {
+            throw noSuchRequest();
+        }
+        return words[1] + " " + words[2];
+    }
+
+    private AddressSpec spec(String[] words) {
+        return parser.parse(PercentEncoding.decode(words[1]), PercentEncoding.decode(words[2]), words[3]);
+    }
+
+    private VirtualAddress resolve(String[] words) throws IOException {
+        return VirtualAddress.resolve(rtnetlink, spec(words));
+    }
+
+    private static Stream<String> arguments(String line) {
+        return Stream.of(line.split(" ")).skip(1);
+    }
+
+    private static IllegalArgumentException noSuchRequest() {
+        return new IllegalArgumentException("no such request");
+    }
+
+    private void watch(Moment now, String name, VirtualAddress address) {
+        expected.complete(now, name, address.index());
+        unwatch(name);
+        held.put(name, new HeldAddress(address));
+        conflicts.watch(name, address);
+        announcements.startAfterPause(now, address); // The takeover has its own announcements.
+        notifier.start(name, address);
+        publisher.add(name, address.spec());
+        arrivals.clear(List.of(address.address())); // No script does that.
+        checkBy(now.plus(CHECK_DELAY));
+    }
+
+    private void ask(Moment now, String name, String[] words) {
+        unwatch(name);
+        try {
+            conflicts.probe(now, name, resolve(words));
+            checkBy(now.plus(CHECK_PERIOD));
+        } catch (IOException | IllegalArgumentException e) {
+            channel.send("free", name); // Nobody can be asked. `alive` says what is wrong.
+        }
+    }
+
+    private void unwatch(String name) {
+        expected.cancel(name);
+        conflicts.remove(name);
+        notifier.stop(name);
+        publisher.remove(name);
+        urgent.remove(name);
+        HeldAddress removed = held.remove(name);
+        if (removed != null && !conflicts.watches(removed.address().spec())) {
+            announcements.stop(List.of(removed.address()));
+        }
+    }
+
+    private void defend(String name) {
+        HeldAddress defended = held.get(name);
+        if (defended != null && network.isUsable(defended.address().key())) {
+            announcements.announceOnce(defended.address());
+        }
+    }
+
+    private void renew(Moment now, String[] words) {
+        if (words.length != 2 || !words[1].matches("\\d{1,9}") || Long.parseLong(words[1]) > MAX_LEASE_MILLIS) {
+            throw noSuchRequest();
+        }
+        leaseEnd = now.plus(Duration.ofMillis(Long.parseLong(words[1])));
+        awaitingLease = false;
+    }
+
+    private void echo(Moment now) {
+        channel.send("echo");
+        if (conflicts.isDeafAnywhere()) {
+            checkBy(now); // No notification says that a socket can be had again.
+        }
+    }
+
+    private Moment nextAnnouncement() {
+        if (awaitingLease) {
+            return Moment.FOREVER;
+        }
+        return urgent.isEmpty() ? Moment.earlier(announcements.nextDue(), notifier.nextDue()) : Moment.NEVER;
+    }
+
+    /** Announces what is due. Without a lease that waits, and the agent is asked for one. */
+    private void announceDue(Moment now) {
+        if (nextAnnouncement().isAfter(now)) {
+            return;
+        }
+        if (!leaseEnd.isAfter(now)) {
+            channel.send("lease");
+            awaitingLease = true;
+            return;
+        }
+        for (String name : urgent) {
+            VirtualAddress address = Objects.requireNonNull(held.get(name)).address();
+            announcements.start(now, List.of(address));
+            notifier.start(name, address);
+        }
+        urgent.clear();
+        announcements.runDue(now);
+        notifier.runDue(now);
+    }
+
+    /** A server that may have been replaced must not draw clients away from its successor. */
+    private boolean mayAnnounce(VirtualAddress address) {
+        return leaseEnd.isAfter(kernel.now()) && network.isUsable(address.key());
+    }
+
+    private void checkBy(Moment deadline) {
+        checkAt = Moment.earlier(checkAt, deadline);
+    }
+
+    private void check(Moment now) {
+        Map<String, Integer> indexes = conflicts.checkInterfaces();
+        checkAt = held.isEmpty() && indexes.isEmpty() ? Moment.FOREVER : now.plus(CHECK_PERIOD);
+        held.forEach((name, it) -> followInterface(name, it, indexes));
+        if (network.isCurrent()) { // Without a list, nothing counts as gone.
+            held.forEach((name, it) -> reportLoss(now, name, it));
+            restoreRoutes(now);
+        }
+    }
+
+    private void followInterface(String name, HeldAddress entry, Map<String, Integer> indexes) {
+        VirtualAddress before = entry.address();
+        int index = indexes.getOrDefault(before.spec().options().interfaceName(), before.index());
+        if (index != before.index()) {
+            announcements.stop(List.of(before));
+            entry.moveTo(index);
+            urgent.add(name);
+        }
+    }
+
+    private void reportLoss(Moment now, String name, HeldAddress entry) {
+        if (entry.detectLoss(now, network.isPresent(entry.address().key()))) {
+            channel.send("gone", name);
+        }
+        checkBy(entry.goneAt());
+    }
+
+    private void restoreRoutes(Moment now) {
+        List<VirtualAddress> routed = held.values().stream()
+                .map(HeldAddress::address)
+                .filter(it -> it.hasRoutes() && network.isPresent(it.key()))
+                .toList();
+        if (routed.isEmpty()) {
+            return;
+        }
+        checkBy(now.plus(ROUTE_CHECK_PERIOD));
+        try {
+            addressManager.restoreRoutes(routed);
+        } catch (IOException e) {
+            log.warn("cannot put back routes and rules: " + e.getMessage());
+        }
+    }
+
+    private final class NetworkListener implements NetworkCache.Listener {
+        @Override
+        public void onLinksChanged() {
+            linksChanged = true;
+            checkBy(kernel.now().plus(CHECK_DELAY));
+        }
+
+        @Override
+        public void onAddressesChanged() {
+            Moment now = kernel.now();
+            if (!addressReportAllowedAt.isAfter(now)) {
+                addressReportAllowedAt = now.plus(ADDRESS_REPORT_PERIOD);
+                channel.send("addresses");
+            }
+            checkBy(now.plus(CHECK_DELAY));
+        }
+
+        @Override
+        public void onAddressAssigned(AddressKey key) {
+            expected.onAssigned(kernel.now(), key);
+        }
+
+        @Override
+        public void onPathChanged(int index) {
+            held.forEach((name, it) -> {
+                if (it.address().index() == index || it.address().key().index() == index) {
+                    urgent.add(name);
+                }
+            });
+        }
+    }
+}
