@@ -55,7 +55,7 @@ class PackageDependenciesTest {
             script      -> config disk
             dump        ->
             driver      -> script disk api telemetry kernel helper.io helper.driver helper.jobs
-            plugins     -> script api telemetry
+            plugins     -> api telemetry
             host        -> api driver script config telemetry
             hooks       -> script plugins config api telemetry
             health      -> hooks

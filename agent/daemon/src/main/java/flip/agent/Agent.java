@@ -173,7 +173,7 @@ final class Agent {
             LastValidFile.update(config, settings);
             CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);
             EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, this::thread, NioIoHandler.newFactory());
-            ScriptAdapter scripts = new ScriptAdapter(runner, plugins, settings.dataDir());
+            ScriptAdapter scripts = new ScriptAdapter(runner, settings.dataDir());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs,
                     scripts,
@@ -217,7 +217,7 @@ final class Agent {
     private void notePaths() {
         Path folder = DefaultPaths.notesDir(config);
         try {
-            new AgentPaths(config, settings.self().value(), settings.dataDir(), settings.pluginsDir()).store(folder);
+            new AgentPaths(config, settings.self().value(), settings.dataDir()).store(folder);
         } catch (IOException e) {
             Events.of(EventCode.FILE_FAILED)
                     .publish(

@@ -1,15 +1,14 @@
 package flip.plugin;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * Code of your own that runs in the agent. A plugin implements one or more of the nested interfaces, and is found by
  * {@link java.util.ServiceLoader} under this one.
  *
- * <p>Each call has a thread of its own, and a time limit. A check that throws or hangs has failed. A driver or listener
- * that throws is switched off until the agent restarts. A call that exceeds the limit is interrupted, and its plugin is
+ * <p>Each call has a thread of its own, and a time limit. A check that throws or hangs has failed. A listener that
+ * throws is switched off until the agent restarts. A call that exceeds the limit is interrupted, and its plugin is
  * switched off until the call returns.
  */
 public interface Plugin {
@@ -17,8 +16,8 @@ public interface Plugin {
     String name();
 
     /**
-     * Called once, before any check, event or work. It has 10 s, and the agent's start waits for it. A plugin that
-     * throws or is late is switched off.
+     * Called once, before any check or event. It has 10 s, and the agent's start waits for it. A plugin that throws or
+     * is late is switched off.
      *
      * @param context may be kept, and used from any thread
      */
@@ -30,7 +29,7 @@ public interface Plugin {
      */
     default void stop() throws Exception {}
 
-    /** Read access to the agent. Both answers are empty during {@link #start}, and in {@code flip release}. */
+    /** Read access to the agent. Both answers are empty during {@link #start}. */
     interface Context {
         /** The JSON of {@code flip status --json}. */
         Optional<String> status();
@@ -52,20 +51,5 @@ public interface Plugin {
 
         /** This server has acquired a datum, or has released it. */
         void happened(String system, String datum, boolean held);
-    }
-
-    /**
-     * Replacement of both scripts, configured as {@code "driver": "plugin/NAME"}. Both methods must be safe to call
-     * twice.
-     */
-    interface Driver extends Plugin {
-        /**
-         * Acquires a datum. Returns why that failed; empty after a success. The thread is interrupted when the lease
-         * ends, and must then return at once.
-         */
-        Optional<String> alive(String datum, Map<String, String> variables) throws InterruptedException;
-
-        /** Releases a datum, which another process may have acquired. Returns why that failed. */
-        Optional<String> down(String datum, Map<String, String> variables) throws InterruptedException;
     }
 }

@@ -112,8 +112,7 @@ class DataDirCompatibilityTest {
     /** After an upgrade, {@code flip release} finds the data of the former agent by this note. */
     @Test
     void theNoteOfPathsHasTheSameNameAndText() throws IOException {
-        AgentPaths paths =
-                new AgentPaths(Path.of("/etc/flip/flip.json"), "web1", Path.of("/var"), Path.of("/etc/flip/plugins"));
+        AgentPaths paths = new AgentPaths(Path.of("/etc/flip/flip.json"), "web1", Path.of("/var"));
 
         paths.store(folder);
 

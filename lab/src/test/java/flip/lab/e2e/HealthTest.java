@@ -1,7 +1,6 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import flip.lab.e2e.WebServers.Trouble;
 import java.io.IOException;
@@ -31,26 +30,6 @@ class HealthTest {
             "flip has no carrier on interface eth0",
             Trouble.GATEWAY,
             "ping 10.90.0.254: no answer");
-
-    /** Plugin that holds a datum as a folder, named after server and datum. */
-    private static final String MARKS = """
-        import java.io.File;
-        import java.util.*;
-        public class Marks implements flip.plugin.Plugin.Driver {
-            public String name() { return "marks"; }
-            public Optional<String> alive(String datum, Map<String, String> variables) {
-                mark(datum, variables).mkdir();
-                return Optional.empty();
-            }
-            public Optional<String> down(String datum, Map<String, String> variables) {
-                mark(datum, variables).delete();
-                return Optional.empty();
-            }
-            File mark(String datum, Map<String, String> variables) {
-                return new File("%s", variables.get("FLIP_SERVER") + "-" + datum);
-            }
-        }
-        """;
 
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
@@ -161,30 +140,6 @@ class HealthTest {
         Files.createFile(trouble);
 
         fixture.awaitProblem("flip2", "flip is unfit for ip: file");
-    }
-
-    @Test
-    void aPluginHoldsDataAndReleaseCleansUpAfterAKilledAgent() throws IOException {
-        fixture.documented(Timings.TOLERANT).driver("plugin/marks").policy("stop");
-        Path folder = fixture.agents().folder();
-        Files.writeString(folder.resolve("Marks.java"), MARKS.formatted(folder));
-        build("""
-                mkdir -p build/META-INF/services plugins
-                echo Marks >build/META-INF/services/flip.plugin.Plugin
-                javac -cp /usr/lib/flip/lib/flip.jar -d build Marks.java
-                jar -cf plugins/marks.jar -C build .
-                """);
-        fixture.agents().startAll();
-        Path first = folder.resolve("flip1-" + ClusterExtension.FIRST);
-        await().atMost(ClusterExtension.TIMEOUT).until(() -> Files.exists(first));
-
-        fixture.agents().agent("flip1").kill();
-        int released = fixture.agents().release("flip1");
-
-        assertThat(released).isZero();
-        assertThat(first).doesNotExist();
-        await().atMost(ClusterExtension.TIMEOUT)
-                .until(() -> Files.exists(folder.resolve("flip-" + ClusterExtension.FIRST)));
     }
 
     /** Runs commands that were written for an installed flip, in the folder of the agents. */

@@ -5,9 +5,6 @@ public sealed interface ResourceAgent {
     /** Name of the driver that runs jobs. No configuration can have this name. */
     String JOBS = "flip/jobs";
 
-    /** Start of the name of a plugin that does the work of both scripts. */
-    String PLUGIN = "plugin/";
-
     /** Configured name of the script, or of the driver. */
     String name(Verb verb);
 
@@ -26,7 +23,7 @@ public sealed interface ResourceAgent {
     record Scripts(String alive, String down) implements ResourceAgent {
         @Override
         public Step step() {
-            return alive.startsWith(PLUGIN) ? Step.DRIVER : Step.SCRIPTS;
+            return Step.SCRIPTS;
         }
 
         @Override

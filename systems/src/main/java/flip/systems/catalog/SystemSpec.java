@@ -107,7 +107,7 @@ public record SystemSpec(
                 .collect(ImmutableList.toImmutableList());
     }
 
-    /** Names of the scripts, drivers and plugins of all steps. */
+    /** Names of the scripts and drivers of all steps. */
     public ImmutableSet<String> toolNames() {
         return steps.stream()
                 .flatMap(it -> Stream.of(Verb.values()).map(it::name))

@@ -1,6 +1,5 @@
 package flip.agent.cli;
 
-import com.google.common.base.Suppliers;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Multimaps;
@@ -8,7 +7,6 @@ import com.google.common.collect.Table;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverTimeouts;
 import flip.agent.os.Threads;
-import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.systems.ReleaseReason;
@@ -36,24 +34,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Runs {@code down} for data that an agent left. Each system limits how many run at a time. */
 final class ReleaseRuns implements AutoCloseable {
     private final ScriptRunner runner;
     private final DriverRegistry drivers;
     private final ReleaseList left;
-    private final Supplier<Plugins> plugins;
+
     private final Path workingDirectory;
     private final AtomicLong runs = new AtomicLong();
     private final Table<String, Step, ExecutorService> turns = HashBasedTable.create();
-    private volatile boolean usesPlugins;
 
     ReleaseRuns(ScriptRunner runner, DriverRegistry drivers, ReleaseList left) {
         this.runner = runner;
         this.drivers = drivers;
         this.left = left;
-        this.plugins = Suppliers.memoize(this::startPlugins);
+
         Path dataDir = left.releaseTarget().dataDir();
         this.workingDirectory = Files.isDirectory(dataDir) ? dataDir : Path.of("/");
     }
@@ -74,16 +70,6 @@ final class ReleaseRuns implements AutoCloseable {
     @Override
     public void close() {
         turns.values().forEach(ExecutorService::shutdown);
-        if (usesPlugins) {
-            plugins.get().stop();
-        }
-    }
-
-    private Plugins startPlugins() {
-        Plugins loaded = Plugins.load(left.releaseTarget().pluginsDir());
-        loaded.startDrivers();
-        usesPlugins = true;
-        return loaded;
     }
 
     private static String named(ConfiguredDatum configuredDatum) {
@@ -120,7 +106,7 @@ final class ReleaseRuns implements AutoCloseable {
                 if (tool.step() == step) {
                     Optional<String> reason = tool instanceof ResourceAgent.Driver driver
                             ? released(datum, driver)
-                            : failure(start(run(datum, tool), sink).join());
+                            : failure(runner.run(run(datum, tool), sink).join());
                     failure = failure.or(() -> reason);
                 }
             }
@@ -181,9 +167,5 @@ final class ReleaseRuns implements AutoCloseable {
                 true,
                 ScriptRun.NO_LEASE,
                 system.supervision().user());
-    }
-
-    private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
-        return run.script().startsWith(ResourceAgent.PLUGIN) ? plugins.get().run(run) : runner.run(run, sink);
     }
 }

@@ -31,7 +31,7 @@ record ReleaseTarget(
         String because,
         Path dataDir,
         ScriptsDirs scriptsDirs,
-        Path pluginsDir,
+
         Optional<ClusterSpec> clusterSpec,
         String trouble) {
     private static final String AS_ASKED = "as asked";
@@ -82,7 +82,6 @@ record ReleaseTarget(
                 "by its last start",
                 paths.dataDir(),
                 ProgramAllowlist.notedDirs(paths.dataDir()).orElse(ofFile),
-                paths.pluginsDir(),
                 clusterSpec,
                 trouble);
     }
@@ -122,7 +121,6 @@ record ReleaseTarget(
                     because,
                     settings.dataDir(),
                     settings.scriptsDirs(),
-                    settings.pluginsDir(),
                     Optional.of(settings.clusterSpec()),
                     "");
         }
@@ -135,7 +133,6 @@ record ReleaseTarget(
                         asked.isPresent() ? AS_ASKED : BY_DATA_DIR,
                         dataDir,
                         ProgramAllowlist.notedDirs(dataDir).orElse(fallbackPaths.scriptsDirs()),
-                        fallbackPaths.pluginsDir(),
                         Optional.empty(),
                         readResult.errors());
             }

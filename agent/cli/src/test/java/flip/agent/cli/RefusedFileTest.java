@@ -169,7 +169,7 @@ class RefusedFileTest {
         host.remember("flip1", List.of("192.168.0.1"), "lo0");
         Path own = Files.move(host.data(), folder.resolve("own"));
         host.remember("flip1", List.of("192.168.0.9"), "lo0");
-        new AgentPaths(file, "flip1", own, folder.resolve("plugins")).store(host.data());
+        new AgentPaths(file, "flip1", own).store(host.data());
         return own;
     }
 

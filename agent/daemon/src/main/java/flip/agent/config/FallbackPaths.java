@@ -12,15 +12,11 @@ import java.util.Optional;
  * @param dataDir if the file names one
  * @param scriptsDirs of the file, or the default ones
  */
-public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs, Path pluginsDir) {
+public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scriptsDirs) {
 
     /** Default paths of this file. */
     static FallbackPaths usual(Path file) {
-        return new FallbackPaths(
-                FileAccess.folderOf(file),
-                Optional.empty(),
-                DefaultPaths.scriptsDirs(file),
-                FileAccess.folderOf(file).resolve("plugins"));
+        return new FallbackPaths(FileAccess.folderOf(file), Optional.empty(), DefaultPaths.scriptsDirs(file));
     }
 
     /** Paths in the file, with defaults for those that are missing or wrong. */
@@ -29,8 +25,7 @@ public record FallbackPaths(Path folder, Optional<Path> dataDir, ScriptsDirs scr
         return new FallbackPaths(
                 usual.folder,
                 own.dataDir(),
-                own.scriptsDirs().folders().isEmpty() ? usual.scriptsDirs : own.scriptsDirs(),
-                own.pluginsDir());
+                own.scriptsDirs().folders().isEmpty() ? usual.scriptsDirs : own.scriptsDirs());
     }
 
     /**

@@ -10,7 +10,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +127,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                 " (stop):",
                 "the owner's host is lost: never",
                 isolated,
-                cutOff + (driver ? byDriver : released(spec, clusterSpec)),
+                cutOff + (driver ? byDriver : released(clusterSpec)),
                 killed,
                 "the owner's down script fails: never, no other server takes the datum. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
@@ -180,14 +179,9 @@ public record Guarantees(ImmutableList<String> sentences) {
     }
 
     /** When scripts release everything in time. They run side by side, up to a limit. */
-    private static String released(SystemSpec system, ClusterSpec clusterSpec) {
+    private static String released(ClusterSpec clusterSpec) {
         Duration guard = clusterSpec.configuration().timing().guard();
         String afterAlive = Durations.spelled(guard.multipliedBy(3).dividedBy(4));
-        if (system.firstStep().name(Verb.ALIVE).startsWith(ResourceAgent.PLUGIN)) {
-            return "never, if its plugin releases everything within "
-                    + afterAlive
-                    + ". An alive that hangs must end at the interrupt: flip cannot kill it";
-        }
         long data = clusterSpec.systems().values().stream()
                 .filter(spec -> spec.policy() == SystemSpec.NoQuorumPolicy.STOP)
                 .flatMap(spec -> spec.groups().stream())

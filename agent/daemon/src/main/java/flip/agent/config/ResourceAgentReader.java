@@ -113,10 +113,6 @@ public final class ResourceAgentReader {
     }
 
     private ResourceAgent driver() {
-        String plugin = fields.object().find(DRIVER).flatMap(Json::scalar).orElse("");
-        if (plugin.matches(ResourceAgent.PLUGIN + "[\\w-]+")) {
-            return new ResourceAgent.Scripts(plugin, plugin);
-        }
         return new ResourceAgent.Driver(name(DRIVER, "Write the name of a driver, such as \"ip_driver\"."));
     }
 

@@ -123,7 +123,7 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
 
     private static Stream<Program> programsOf(SystemSpec spec) {
         Stream<Program> scripts = spec.toolNames().stream()
-                .filter(name -> !name.equals(ResourceAgent.JOBS) && !name.startsWith(ResourceAgent.PLUGIN))
+                .filter(name -> !name.equals(ResourceAgent.JOBS))
                 .map(name -> new Program(ImmutableList.of(name)));
         return Stream.concat(scripts, spec.supervision().programs().stream());
     }

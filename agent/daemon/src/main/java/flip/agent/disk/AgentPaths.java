@@ -18,7 +18,7 @@ import java.util.List;
  * @param config the configuration file
  * @param server id of the server
  */
-public record AgentPaths(Path config, String server, Path dataDir, Path pluginsDir) {
+public record AgentPaths(Path config, String server, Path dataDir) {
     private static final String SUFFIX = ".paths";
 
     /** No path contains this character. */
@@ -27,7 +27,6 @@ public record AgentPaths(Path config, String server, Path dataDir, Path pluginsD
     public AgentPaths {
         config = canonical(config);
         dataDir = dataDir.toAbsolutePath();
-        pluginsDir = pluginsDir.toAbsolutePath();
     }
 
     private static Path canonical(Path path) {
@@ -42,7 +41,7 @@ public record AgentPaths(Path config, String server, Path dataDir, Path pluginsD
         }
         List<AgentPaths> noted = readAll(folder);
         if (!noted.contains(this)) {
-            new SideFile(fileIn(folder)).write(Joiner.on(SEPARATOR).join(config, server, dataDir, pluginsDir));
+            new SideFile(fileIn(folder)).write(Joiner.on(SEPARATOR).join(config, server, dataDir));
         }
         for (AgentPaths other : readAll(folder)) {
             if (Files.notExists(other.dataDir)) {
@@ -69,15 +68,14 @@ public record AgentPaths(Path config, String server, Path dataDir, Path pluginsD
         List<AgentPaths> all = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
             for (Path file : files) {
-                // A note chooses the plugins that root runs.
+                // A note chooses the data_dir, and so the scripts that root runs.
                 if (!StateFile.isPrivate(folder)) {
                     throw new IOException("other users can change " + folder);
                 }
                 List<String> parts = Splitter.on(SEPARATOR)
                         .splitToList(new SideFile(file).read().orElse(""));
-                if (parts.size() == 4) {
-                    all.add(new AgentPaths(
-                            Path.of(parts.get(0)), parts.get(1), Path.of(parts.get(2)), Path.of(parts.get(3))));
+                if (parts.size() == 3) {
+                    all.add(new AgentPaths(Path.of(parts.get(0)), parts.get(1), Path.of(parts.get(2))));
                 }
             }
         }

@@ -1,19 +1,12 @@
 package flip.agent.plugins;
 
-import com.google.common.base.Stopwatch;
-import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.EventCode;
 import flip.agent.os.FileAccess;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
-import flip.agent.script.ScriptRun;
-import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.Events;
 import flip.plugin.Plugin;
-import flip.systems.RunOutcome;
-import flip.systems.ScriptEnvironment;
-import flip.systems.catalog.ResourceAgent;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -28,7 +21,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
@@ -40,12 +32,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The plugins of this host. A driver or listener that throws is switched off until the agent restarts. One that hangs
- * is switched off until its call returns, because the network may have been the cause. Thread-safe.
+ * The plugins of this host. A listener that throws is switched off until the agent restarts. One that hangs is switched
+ * off until its call returns, because the network may have been the cause. Thread-safe.
  */
 public final class Plugins {
     /** Time to load a jar, for a start or stop, and for a call of a listener. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** A listener that is further behind loses the oldest calls. */
+    private static final int MAX_WAITING_CALLS = 10_000;
 
     private final Duration callTimeout;
     private final Map<String, Plugin> byName = new TreeMap<>();
@@ -63,25 +58,7 @@ public final class Plugins {
     /** Calls that have not returned. */
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
 
-    /** Plugins and data for which a call has not returned. */
-    private final Set<String> busy = ConcurrentHashMap.newKeySet();
-
-    /** Thread of each call of a driver that is not cancelled, by the id of its run. */
-    private final Map<Long, Thread> working = new ConcurrentHashMap<>();
-
     private record Call(String name, Thread thread, long dueNanos) {}
-
-    private static final class NoAgent implements Plugin.Context {
-        @Override
-        public Optional<String> status() {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> configuration() {
-            return Optional.empty();
-        }
-    }
 
     Plugins(Duration callTimeout) {
         this.callTimeout = callTimeout;
@@ -136,7 +113,7 @@ public final class Plugins {
         if (byName.putIfAbsent(name, plugin) != null) {
             switchOff(name, "two plugins have this name");
         } else if (plugin instanceof Plugin.Listener) {
-            listeners.put(name, Threads.serialExecutor(ScriptRunner.MAX_WAITING));
+            listeners.put(name, Threads.serialExecutor(MAX_WAITING_CALLS));
         }
     }
 
@@ -157,12 +134,6 @@ public final class Plugins {
         if (late.remove(name) != null) {
             switchOff(name, "it did not start within " + callTimeout.toSeconds() + " s");
         }
-    }
-
-    /** Starts only the drivers, in a process without an agent. */
-    public void startDrivers() {
-        Maps.filterValues(byName, Plugin.Driver.class::isInstance)
-                .forEach((name, plugin) -> start(name, plugin, new NoAgent()));
     }
 
     /** Stops all plugins that have started, side by side. A listener first gets its pending calls. */
@@ -207,7 +178,7 @@ public final class Plugins {
         if (!(byName.get(name) instanceof Plugin.Check check)) {
             return whyNotCheck(name);
         }
-        // A slow target must not switch off the driver of the same plugin.
+        // A slow target must not switch off the listener of the same plugin.
         String part = name + " (check)";
         if (off.containsKey(name)) {
             return Optional.of(off.get(name));
@@ -240,62 +211,6 @@ public final class Plugins {
         if (!off.containsKey(name) && !isOff(part) && byName.get(name) instanceof Plugin.Listener listener) {
             call(part, callTimeout, Executors.callable(() -> news.accept(listener), true));
         }
-    }
-
-    /** Has a plugin do the work of a script. One that is switched off still releases what it has. */
-    public CompletableFuture<RunOutcome> run(ScriptRun run) {
-        return Threads.supplyAsync(() -> outcome(run));
-    }
-
-    /** Interrupts a call of a driver. */
-    public void cancel(long run) {
-        working.computeIfPresent(run, (id, thread) -> {
-            thread.interrupt();
-            return null;
-        });
-    }
-
-    private Optional<String> drive(Plugin.Driver driver, ScriptRun run, String what) {
-        String datum = run.arguments().get(0);
-        // I3: an alive that hangs may still acquire the datum, so no down may succeed before it.
-        if (!busy.add(what)) {
-            return Optional.of("an earlier call for this datum has not returned");
-        }
-        working.put(run.id(), Thread.currentThread());
-        try {
-            if (Thread.currentThread().isInterrupted()) {
-                return Optional.of("ended early"); // A later call may have overtaken this one.
-            }
-            return run.releases() ? driver.down(datum, run.environment()) : driver.alive(datum, run.environment());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.of("ended early");
-        } finally {
-            working.remove(run.id());
-            busy.remove(what);
-        }
-    }
-
-    private RunOutcome outcome(ScriptRun run) {
-        String name = run.script().substring(ResourceAgent.PLUGIN.length());
-        String datum = run.arguments().get(0);
-        String what = name + " " + run.environment().get(ScriptEnvironment.SYSTEM) + " " + datum;
-        if (!(byName.get(name) instanceof Plugin.Driver driver)) {
-            return new RunOutcome.NotStarted("no plugin has the driver " + name + ": put its jar into plugins_dir");
-        }
-        if (run.leaseLeft().get().isNegative()) {
-            return new RunOutcome.Unleased(Duration.ZERO, "the lease is over");
-        }
-        if ((isOff(name) && !run.releases()) || busy.contains(what)) {
-            return new RunOutcome.NotStarted("plugin " + name + " is switched off");
-        }
-        Stopwatch watch = Stopwatch.createStarted();
-
-        Optional<String> failure = call(name, run.timeLimit(), () -> drive(driver, run, what))
-                .orElse(Optional.of("plugin " + name + " is switched off"));
-        return failure.isPresent()
-                ? new RunOutcome.Failed(watch.elapsed(), TextSanitizer.printable(failure.get()))
-                : new RunOutcome.Succeeded(watch.elapsed());
     }
 
     /** Returns the result of a call; empty if there is none. */

@@ -1,21 +1,17 @@
 package flip.agent.runtime;
 
-import flip.agent.plugins.Plugins;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.Events;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
-import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +24,11 @@ public final class ScriptAdapter {
     private static final Logger log = LoggerFactory.getLogger("flip.scripts");
 
     private final ScriptRunner runner;
-    private final Plugins plugins;
+
     private final Path workingDirectory;
 
-    public ScriptAdapter(ScriptRunner runner, Plugins plugins, Path workingDirectory) {
-        this.plugins = plugins;
+    public ScriptAdapter(ScriptRunner runner, Path workingDirectory) {
+
         this.runner = runner;
         this.workingDirectory = workingDirectory;
     }
@@ -47,13 +43,13 @@ public final class ScriptAdapter {
     void run(Run run, Supplier<Duration> leaseLeft, BiConsumer<Long, RunOutcome> ended) {
         // I3: nothing is acquired that this host would refuse to release.
         Optional<String> refusal = runner.whyNotOffered(run.resourceAgent().name(Verb.DOWN));
-        if (refusal.isPresent() && !run.script().startsWith(ResourceAgent.PLUGIN)) {
+        if (refusal.isPresent()) {
             ended.accept(run.id(), new RunOutcome.NotStarted(refusal.get()));
             return;
         }
         String what = run.system() + " " + run.datum() + ": " + run.script();
         log.debug("{} starts ({})", what, run.verb());
-        start(
+        runner.run(
                         new ScriptRun(
                                 run.id(),
                                 run.script(),
@@ -71,20 +67,14 @@ public final class ScriptAdapter {
 
     /** Tells why a script or driver cannot be started. Empty if it can. */
     Optional<String> whyNotRun(String script) {
-        return !script.startsWith(ResourceAgent.PLUGIN) && runner.find(script) instanceof Found.Missing nothing
-                ? Optional.of(nothing.reason())
-                : Optional.empty();
+        return runner.find(script) instanceof Found.Missing nothing ? Optional.of(nothing.reason()) : Optional.empty();
     }
 
     /** Ends a run early, after this grace. A run that is already over has been reported. */
     void cancel(long run, Duration grace) {
-        plugins.cancel(run);
+
         if (!runner.cancel(run, grace)) {
             log.debug("run {} was over before it could be cancelled", run);
         }
-    }
-
-    private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink) {
-        return run.script().startsWith(ResourceAgent.PLUGIN) ? plugins.run(run) : runner.run(run, sink);
     }
 }

@@ -109,18 +109,6 @@ class GuaranteesTest {
     }
 
     @Test
-    void aPluginCannotBeKilled() {
-        String text = Fixtures.text(Fixtures.resource("config/good/two-servers.json"))
-                .replaceFirst("\"alive\": \"\\w+\"", "\"driver\": \"plugin/api\"")
-                .replaceFirst("\"down\": \"\\w+\"", "\"no_quorum_policy\": \"stop\"");
-
-        assertThat(guarantees(text))
-                .contains("  the owner is cut off from the others: never, if its plugin releases"
-                        + " everything within 281 ms. An alive that hangs must end at the"
-                        + " interrupt: flip cannot kill it");
-    }
-
-    @Test
     void serversThatDoNotVoteSendWhatTheySend() {
         assertThat(guarantees(Fixtures.text(Fixtures.resource("config/good/everything.json"))))
                 .anyMatch(sentence -> sentence.startsWith("Each voter sends about 30 packets"))

@@ -4,16 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import flip.agent.script.ScriptRun;
 import flip.plugin.Plugin;
-import flip.systems.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,20 +25,10 @@ class PluginsTest {
     @TempDir
     private Path folder;
 
-    private record Doing(String name, Supplier<Optional<String>> work) implements Plugin.Check, Plugin.Driver {
+    private record Doing(String name, Supplier<Optional<String>> work) implements Plugin.Check {
         @Override
         public Optional<String> failure(String system) {
             return work.get();
-        }
-
-        @Override
-        public Optional<String> alive(String datum, Map<String, String> variables) {
-            return work.get();
-        }
-
-        @Override
-        public Optional<String> down(String datum, Map<String, String> variables) {
-            return Optional.empty();
         }
     }
 
@@ -153,31 +140,6 @@ class PluginsTest {
         assertThat(Plugins.load(folder).problems().toString()).contains("cannot find the owner of");
     }
 
-    /** A plugin may quote its config, which comes from any server. */
-    @Test
-    void theReasonOfADriverHasNoControlCharacters() {
-        Plugins plugins = Plugins.load(folder);
-        plugins.add("slow", new Doing("slow", () -> Optional.of("zone \u001b[32m\nforged")));
-
-        assertThat(run(plugins, false).reason()).contains("forged").doesNotContain("\u001b", "\n");
-    }
-
-    @Test
-    void noDownSucceedsWhileAnAliveHangs() {
-        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-        Plugins plugins = Plugins.load(folder);
-        plugins.add("slow", new Doing("slow", answer::join));
-
-        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Failed.class);
-        assertThat(run(plugins, true)).isInstanceOf(RunOutcome.NotStarted.class);
-        assertThat(run(plugins, false).reason()).isEqualTo("plugin slow is switched off");
-        answer.complete(Optional.empty());
-
-        await().until(() -> run(plugins, true) instanceof RunOutcome.Succeeded);
-        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
-        assertThat(plugins.problems()).isEmpty();
-    }
-
     @Test
     void aCheckThatHangsFailsUntilItsCallReturns() {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
@@ -193,23 +155,5 @@ class PluginsTest {
 
         await().until(() -> plugins.failure("slow", "web", TIMEOUT).equals(Optional.of("cold")));
         assertThat(plugins.problems()).isEmpty();
-    }
-
-    @Test
-    void aSlowCheckLeavesTheDriverOn() {
-        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-        Plugins plugins = Plugins.load(folder);
-        plugins.add("slow", new Doing("slow", answer::join));
-
-        assertThat(plugins.failure("slow", "web", TIMEOUT)).isPresent();
-        answer.complete(Optional.empty());
-
-        assertThat(run(plugins, false)).isInstanceOf(RunOutcome.Succeeded.class);
-    }
-
-    private RunOutcome run(Plugins plugins, boolean down) {
-        return plugins.run(new ScriptRun(
-                        1, "plugin/slow", List.of("x"), Map.of(), folder, TIMEOUT, down, ScriptRun.NO_LEASE))
-                .join();
     }
 }

@@ -112,7 +112,7 @@ public final class SingleNodeFixture {
             Plugins plugins = Plugins.load(settings.pluginsDir());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs(settings),
-                    new ScriptAdapter(runner, plugins, folder),
+                    new ScriptAdapter(runner, folder),
                     drivers,
                     watch,
                     new ProgramRunner(scripts, settings, file()),

@@ -61,10 +61,8 @@ final class SystemsCheck {
             ProgramAllowlist.missing(spec, dirs)
                     .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
         }
-        resourceAgents.stream()
-                .filter(name -> !name.startsWith(ResourceAgent.PLUGIN))
-                .map(this::resourceAgent)
-                .forEach(findings::add);
+        resourceAgents.stream().map(this::resourceAgent).forEach(findings::add);
+
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "list it")));
         systems.stream().map(this::killed).forEach(findings::add);
         if (systems.stream().anyMatch(ResourceAgentReader::hasKernelLease)) {
