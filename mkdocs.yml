@@ -70,7 +70,6 @@ nav:
       - Plugins: docs/reference/plugins.md
       - Examples: examples/README.md
       - Changelog: CHANGELOG.md
-      - Security advisories: docs/reference/advisories.md
       - Glossary: docs/reference/glossary.md
   - Background:
       - How flip works: docs/background/how-flip-works.md

@@ -33,8 +33,11 @@ jobs:
           name: packages
           path: target/dist
 
+  vulnerabilities:
+    uses: ./.github/workflows/vulnerabilities.yml
+
   draft:
-    needs: package
+    needs: [package, vulnerabilities]
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions:
