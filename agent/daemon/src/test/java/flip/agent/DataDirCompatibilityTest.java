@@ -68,7 +68,8 @@ class DataDirCompatibilityTest {
                     .until(() -> get("/v1/status").contains("release_slow")
                             && get("/v1/tokens").contains("admin"));
 
-            release.assertKept("data_dir.list", knowledge());
+            // The warning may be one snapshot ahead of the view.
+await().atMost(TIMEOUT).untilAsserted(() -> release.assertKept("data_dir.list", knowledge()));
             JsonFacts.assertIncludes(get("/v1/tokens"), release.text("api/tokens.json"));
             assertJournal(release, "events");
             assertJournal(release, "failovers");
