@@ -2,6 +2,7 @@ package flip.membership;
 
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +39,8 @@ final class Effects {
     }
 
     /** Notes at most once in a minute. */
-    void note(Moment now, Throttle throttle, Notice notice) {
-        if (throttle.tryPass(now, Duration.ofMinutes(1))) {
+    void note(Moment now, RateLimit limit, Notice notice) {
+        if (limit.tryAcquire(now)) {
             note(notice);
         }
     }
@@ -56,5 +57,10 @@ final class Effects {
         }
         whenDurable.clear();
         return List.copyOf(effects);
+    }
+
+    /** Returns a limit for {@link #note(Moment, RateLimit, Notice)}: one notice a minute. */
+    static RateLimit warningLimit() {
+        return new RateLimit(Duration.ofMinutes(1), 1);
     }
 }

@@ -1,6 +1,7 @@
 package flip.membership;
 
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 
@@ -15,7 +16,7 @@ final class Learner {
     private final VotePolicy votePolicy;
     private final Proposer proposer;
     private final ForeignViews foreignViews;
-    private final Throttle contradictions = new Throttle();
+    private final RateLimit contradictions = Effects.warningLimit();
 
     Learner(
             LocalServer self,

@@ -2,6 +2,7 @@ package flip.membership;
 
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -30,9 +31,9 @@ final class Member {
     /** Identity that gets the echo. A new one needs that before it can prove itself. */
     private MemberIdentity echoed = MemberIdentity.NONE;
 
-    private final Throttle viewRequests = new Throttle();
-    private final Throttle configRequests = new Throttle();
-    private final Throttle extraPing = new Throttle();
+    private final RateLimit viewRequests = RateLimit.adaptive();
+    private final RateLimit configRequests = RateLimit.adaptive();
+    private final RateLimit extraPing = RateLimit.adaptive();
 
     private Optional<ConfigVersion> asked = Optional.empty();
     private Optional<ConfigVersion> received = Optional.empty();
@@ -64,8 +65,8 @@ final class Member {
         MemberIdentity found = memberIdentities.get(identity);
         if (found == null) {
             // Recorded messages of many identities get no more answers than those of a few.
-            Throttle lateAnswers =
-                    memberIdentities.size() == MAX_IDENTITIES ? forgetOldest().lateAnswers() : new Throttle();
+            RateLimit lateAnswers =
+                    memberIdentities.size() == MAX_IDENTITIES ? forgetOldest().lateAnswers() : RateLimit.adaptive();
             found = new MemberIdentity(identity, lateAnswers, forgottenEcho);
             memberIdentities.put(identity, found);
         }
@@ -125,11 +126,11 @@ final class Member {
         memberIdentities.values().forEach(identity -> identity.paused(length));
     }
 
-    Throttle viewRequests() {
+    RateLimit viewRequests() {
         return viewRequests;
     }
 
-    Throttle configRequests() {
+    RateLimit configRequests() {
         return configRequests;
     }
 
@@ -154,7 +155,7 @@ final class Member {
     }
 
     /** Limits the extra pings for a missing grant. */
-    Throttle extraPing() {
+    RateLimit extraPing() {
         return extraPing;
     }
 

@@ -7,6 +7,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ReleaseProgress;
 import java.time.Duration;
 
@@ -19,7 +20,7 @@ final class MemberIdentity {
     static final MemberIdentity NONE = new MemberIdentity(0);
 
     private final ReplayWindow window = new ReplayWindow();
-    private final Throttle lateAnswers;
+    private final RateLimit lateAnswers;
     private final long forgottenEcho;
     private long highestEchoed;
     private long highestProven;
@@ -43,10 +44,10 @@ final class MemberIdentity {
     private Moment heardAt = Moment.NEVER;
 
     MemberIdentity(long identity) {
-        this(identity, new Throttle(), 0);
+        this(identity, RateLimit.adaptive(), 0);
     }
 
-    MemberIdentity(long identity, Throttle lateAnswers, long forgottenEcho) {
+    MemberIdentity(long identity, RateLimit lateAnswers, long forgottenEcho) {
         this.lateAnswers = lateAnswers;
         this.forgottenEcho = forgottenEcho;
         incarnation = new Incarnation(identity, 0);
@@ -61,7 +62,7 @@ final class MemberIdentity {
      * Limits the answers to requests that may have waited for long. Recorded pings of one identity take none from
      * another.
      */
-    Throttle lateAnswers() {
+    RateLimit lateAnswers() {
         return lateAnswers;
     }
 

@@ -228,7 +228,7 @@ final class MessageDispatcher {
             Duration timeout = member.roundTripTime().probeTimeout(self.pingTimeout());
             // Not before an answer can have come.
             Duration pause = Comparators.max(least, Comparators.min(timeout, most));
-            if (member.extraPing().tryPass(now, pause)) {
+            if (member.extraPing().tryAcquire(now, pause)) {
                 prober.ping(now, member, effects);
             } else {
                 prober.pingAfter(now, member, pause);

@@ -6,6 +6,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.util.Optional;
@@ -19,10 +20,10 @@ final class MessageReceiver {
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
     private final ForeignViews foreignViews;
-    private final Throttle namesakeWarnings = new Throttle();
-    private final Throttle strangerWarnings = new Throttle();
-    private final Throttle clusterWarnings = new Throttle();
-    private final Throttle copyWarnings = new Throttle();
+    private final RateLimit namesakeWarnings = Effects.warningLimit();
+    private final RateLimit strangerWarnings = Effects.warningLimit();
+    private final RateLimit clusterWarnings = Effects.warningLimit();
+    private final RateLimit copyWarnings = Effects.warningLimit();
 
     MessageReceiver(LocalServer self, MessageBuilder messageBuilder, ForeignViews foreignViews) {
         this.self = self;
@@ -89,7 +90,7 @@ final class MessageReceiver {
                         .find(request.header().sender())
                         .filter(member -> member.identityOrNew(request.header().identity())
                                 .lateAnswers()
-                                .tryPass(now, self.pingTimeout().dividedBy(5)))
+                                .tryAcquire(now, self.pingTimeout().dividedBy(5)))
                         .isPresent();
     }
 
@@ -203,11 +204,11 @@ final class MessageReceiver {
 
     /** Asks the sender for a newer view, and for a configuration that this server lacks. */
     private void requestNews(Moment now, Member member, Header header, Effects effects) {
-        if (foreignViews.isNews(header) && member.viewRequests().tryPass(now, self.roundTripBound())) {
+        if (foreignViews.isNews(header) && member.viewRequests().tryAcquire(now, self.roundTripBound())) {
             effects.send(member.id(), new Message.ViewWanted());
         }
         missingConfig(now, member, header)
-                .filter(configVersion -> member.configRequests().tryPass(now, self.roundTripBound()))
+                .filter(configVersion -> member.configRequests().tryAcquire(now, self.roundTripBound()))
                 .ifPresent(configVersion -> {
                     member.asked(configVersion);
                     effects.send(member.id(), new Message.ConfigurationWanted(configVersion));

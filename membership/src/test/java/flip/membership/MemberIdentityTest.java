@@ -92,7 +92,7 @@ class MemberIdentityTest {
         for (long identity = 2; identity < 100; identity++) {
             MemberIdentity recorded = member.identityOrNew(identity);
             recorded.heardUnproven(new Moment(identity), 100, false);
-            answers += recorded.lateAnswers().tryPass(new Moment(identity), Duration.ofSeconds(1)) ? 1 : 0;
+            answers += recorded.lateAnswers().tryAcquire(new Moment(identity), Duration.ofSeconds(1)) ? 1 : 0;
         }
 
         assertThat(answers).isEqualTo(3);

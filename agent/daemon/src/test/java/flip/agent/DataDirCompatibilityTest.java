@@ -69,7 +69,7 @@ class DataDirCompatibilityTest {
                             && get("/v1/tokens").contains("admin"));
 
             // The warning may be one snapshot ahead of the view.
-await().atMost(TIMEOUT).untilAsserted(() -> release.assertKept("data_dir.list", knowledge()));
+            await().atMost(TIMEOUT).untilAsserted(() -> release.assertKept("data_dir.list", knowledge()));
             JsonFacts.assertIncludes(get("/v1/tokens"), release.text("api/tokens.json"));
             assertJournal(release, "events");
             assertJournal(release, "failovers");

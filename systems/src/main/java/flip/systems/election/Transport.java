@@ -2,6 +2,7 @@ package flip.systems.election;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,8 +19,10 @@ final class Transport {
     /** 1,000 datagrams a second. */
     private static final Duration PACKET_INTERVAL = Duration.ofMillis(1);
 
-    /** Lead that the packets may have over that rate (generic cell rate algorithm, ITU-T I.371). */
-    private static final Duration MAX_BURST = Duration.ofMillis(100);
+    private static final int MAX_BURST = 100;
+
+    /** Half of the burst is kept for this server's own packets. */
+    private static final Duration RESERVE = PACKET_INTERVAL.multipliedBy(MAX_BURST / 2);
 
     private final ServerId self;
     private final ElectionWorld world;
@@ -30,8 +33,7 @@ final class Transport {
 
     private Term term = Term.NONE;
 
-    /** Moment at which the packets so far would have left at the steady rate. */
-    private Moment busyUntil = Moment.NEVER;
+    private final RateLimit rate = new RateLimit(PACKET_INTERVAL, MAX_BURST);
 
     Transport(ServerId self, ElectionWorld world) {
         this.self = self;
@@ -67,8 +69,9 @@ final class Transport {
         if (packet.to().equals(self)) {
             return channel(packet.from()).receive(packet);
         }
-        // Half of the burst is kept for this server's own packets.
-        if (packet.relay().equals(Optional.of(self)) && busyUntil.isBefore(now.plus(MAX_BURST.dividedBy(2)))) {
+
+        if (packet.relay().equals(Optional.of(self))
+                && rate.readyAt().plus(RESERVE).isBefore(now)) {
             send(now, packet.to(), packet);
         }
         return ImmutableList.of();
@@ -76,7 +79,7 @@ final class Transport {
 
     /** Sends what is due, as far as the rate allows. */
     void flush(Moment now) {
-        for (int left = turns.size(); left > 0 && !readyAt().isAfter(now); left--) {
+        for (int left = turns.size(); left > 0 && !rate.readyAt().isAfter(now); left--) {
             Channel channel = turns.remove();
             turns.add(channel);
             if (!channel.dueAt().isAfter(now)) {
@@ -86,12 +89,8 @@ final class Transport {
     }
 
     private void send(Moment now, ServerId to, Packet packet) {
-        busyUntil = Moment.later(busyUntil, now).plus(PACKET_INTERVAL);
+        rate.acquire(now);
         world.send(to, packet);
-    }
-
-    private Moment readyAt() {
-        return busyUntil.minus(MAX_BURST);
     }
 
     Moment wakeAt() {
@@ -99,7 +98,7 @@ final class Transport {
         for (Channel channel : turns) {
             due = Moment.earlier(due, channel.dueAt());
         }
-        return Moment.later(due, readyAt());
+        return Moment.later(due, rate.readyAt());
     }
 
     /** Peers that owe an acknowledgement, and for how long. */

@@ -1,6 +1,8 @@
 package flip.agent.driver;
 
 import flip.agent.os.TextSanitizer;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +14,8 @@ final class DriverLog {
     private static final Logger log = LoggerFactory.getLogger("flip.output");
 
     private final String name;
-    private final RateCounter lines = new RateCounter(PERIOD);
+    private final RateLimit lines = new RateLimit(PERIOD.dividedBy(MAX_LINES), MAX_LINES);
+    private final RateLimit warnings = new RateLimit(PERIOD, 1);
 
     /** @param name name of the driver */
     DriverLog(String name) {
@@ -39,11 +42,14 @@ final class DriverLog {
         }
     }
 
-    private boolean hasPlace() {
-        int count = lines.happens(System.nanoTime());
-        if (count == MAX_LINES + 1) {
+    private synchronized boolean hasPlace() {
+        Moment now = new Moment(System.nanoTime());
+        if (lines.tryAcquire(now)) {
+            return true;
+        }
+        if (warnings.tryAcquire(now)) {
             log.warn("{} says more than {} lines in {} s: the others are dropped", name, MAX_LINES, PERIOD.toSeconds());
         }
-        return count <= MAX_LINES;
+        return false;
     }
 }

@@ -9,6 +9,8 @@ import flip.agent.script.Deadline;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.StartFailure;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -54,9 +56,10 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     private final ProcessThreads threads;
     private final Deadline nextStep;
     private final DriverLog output;
-    private final RateCounter strange = new RateCounter(Duration.ofSeconds(1));
 
     // The fields below, and the program, are guarded by this.
+    private final RateLimit unknownLines =
+            new RateLimit(Duration.ofSeconds(1).dividedBy(MAX_UNKNOWN_LINES), MAX_UNKNOWN_LINES);
     private final RestartBackoff backoff = new RestartBackoff();
     private Optional<DriverProcess> process = Optional.empty();
     private Phase phase = Phase.GONE;
@@ -355,9 +358,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         DriverMessage message = DriverMessage.of(line); // Without the lock: a line may be long.
         if (!heard(from, message)) {
             output.strange(line);
-            if (strange.happens(System.nanoTime()) > MAX_UNKNOWN_LINES) {
-                babbles(from);
-            }
+            countUnknownLine(from);
         }
     }
 
@@ -408,8 +409,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         notifyAll();
     }
 
-    private synchronized void babbles(DriverProcess which) {
-        if (isCurrent(which) && phase != Phase.ENDING) {
+    private synchronized void countUnknownLine(DriverProcess which) {
+        if (isCurrent(which) && phase != Phase.ENDING && !unknownLines.tryAcquire(new Moment(System.nanoTime()))) {
             replace("says more than %d lines a second that are not understood".formatted(MAX_UNKNOWN_LINES), false);
             step();
         }

@@ -1,6 +1,7 @@
 package flip.agent.election;
 
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;

@@ -7,6 +7,7 @@ import flip.agent.api.EventCode;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
 import java.time.Duration;

@@ -1,15 +1,17 @@
 package flip.agent.http;
 
 import com.google.common.base.Strings;
-import com.google.common.util.concurrent.RateLimiter;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +29,7 @@ final class Router {
     private final Authenticator authenticator;
 
     /** One line in ten seconds, because anybody can repeat a request that fails. */
-    private final RateLimiter warnings = RateLimiter.create(0.1);
+    private final RateLimit warnings = new RateLimit(Duration.ofSeconds(10), 1);
 
     Router(Routes routes, Authenticator authenticator) {
         this.routes = routes.all();
@@ -107,9 +109,13 @@ final class Router {
         if (e instanceof IllegalArgumentException) { // Half an escape, for instance.
             return Response.error(400, "bad_argument", message);
         }
-        if (warnings.tryAcquire()) {
+        if (mayWarn()) {
             log.warn("an HTTP request failed: {}", e.toString());
         }
         return Response.error(500, "failed", "the agent could not answer: " + e);
+    }
+
+    private synchronized boolean mayWarn() {
+        return warnings.tryAcquire(new Moment(System.nanoTime()));
     }
 }
