@@ -41,6 +41,7 @@ import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.EventJournal;
 import flip.agent.telemetry.Events;
+import flip.agent.telemetry.InternalErrors;
 import flip.agent.telemetry.Logging;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
@@ -122,6 +123,9 @@ final class Agent {
                 .toList();
         this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder, warnings, this::localProblems);
         adminService.addProblemSource(Logging::problems);
+        InternalErrors internalErrors = new InternalErrors(System::nanoTime);
+        Threads.setFailureHandler(internalErrors::add);
+        adminService.addProblemSource(internalErrors::problems);
         this.broken = new FatalErrorHandler(
                 settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
         this.elections = new ElectionService(settings.self(), commandExecutor.configReconciler()::requestView, broken);

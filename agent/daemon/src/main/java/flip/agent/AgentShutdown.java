@@ -76,7 +76,7 @@ final class AgentShutdown {
 
     /** Sets what ends the process if it still runs so long after the time was up, for instance because a disk hangs. */
     void orElse(Duration longest, Runnable halt) {
-        CompletableFuture<Void> unused = atOnce.thenAccept(yes -> after(longest.toMillis(), halt));
+        Threads.reportIfFails(atOnce.thenAccept(yes -> after(longest.toMillis(), halt)));
     }
 
     private void after(long millis, Runnable task) {

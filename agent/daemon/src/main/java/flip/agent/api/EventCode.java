@@ -153,6 +153,8 @@ public enum EventCode {
     AGENT_STOPPED(Topic.AGENT, Severity.NOTICE, "The agent has handed everything over.", ""),
     AGENT_ABORTED(Topic.AGENT, Severity.WARNING, "The agent was asked to stop again, and ends at once.", ""),
     AGENT_FAILED(Topic.AGENT, Severity.ERROR, "The agent cannot start, go on, or hand over.", ""),
+    INTERNAL_ERROR(
+            Topic.AGENT, Severity.ERROR, "A task of the agent or its helper has met a bug. The agent goes on.", ""),
     HTTP_UNAVAILABLE(
             Topic.AGENT, Severity.ERROR, "The port, a token or the certificate of `admin.http` cannot be used.", ""),
     CERTIFICATE_EXPIRED(Topic.AGENT, Severity.ERROR, "The certificate of `admin.http` is not valid now.", ""),

@@ -100,6 +100,10 @@ public enum ProblemCode {
     KEY_WEAK(Severity.ERROR, "Change to a key from `flip keygen`, and remove this one with `flip key remove`."),
     KEY_DRIFT(Severity.WARNING, "Write the cluster's key into the configuration file, or its key_file."),
 
+    // The agent itself.
+    INTERNAL_ERROR(
+            Severity.ERROR, "Report this bug, with the stack trace from the log. If it repeats, restart the agent."),
+
     // Monitoring.
     HTTP_UNAVAILABLE(Severity.ERROR, "Free the port, or correct `admin.http` and restart the agent."),
     CERTIFICATE_EXPIRED(Severity.ERROR, "Renew the certificate of `admin.http.tls`."),

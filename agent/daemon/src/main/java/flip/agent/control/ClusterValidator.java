@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -173,16 +172,17 @@ public final class ClusterValidator {
                 && !answered.contains(request.nonce())
                 && checking.tryAcquire()) {
             answered.add(request.nonce());
-            Future<?> unused = Threads.supplyAsync(() -> check(request.text())).whenComplete((refusal, fault) -> {
-                checking.release();
-                if (fault == null) {
-                    cluster.send(from, new Message.ValidationResult(request.nonce(), refusal));
-                } else {
-                    Events.of(EventCode.CONFIG_UNCHECKED)
-                            .with("server", from)
-                            .publish("the new configuration of {} is not checked: {}", from, fault.toString());
-                }
-            });
+            Threads.reportIfFails(Threads.supplyAsync(() -> check(request.text()))
+                    .whenComplete((refusal, fault) -> {
+                        checking.release();
+                        if (fault == null) {
+                            cluster.send(from, new Message.ValidationResult(request.nonce(), refusal));
+                        } else {
+                            Events.of(EventCode.CONFIG_UNCHECKED)
+                                    .with("server", from)
+                                    .publish("the new configuration of {} is not checked: {}", from, fault.toString());
+                        }
+                    }));
         }
     }
 

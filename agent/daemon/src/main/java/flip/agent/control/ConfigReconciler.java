@@ -200,8 +200,8 @@ public final class ConfigReconciler implements AutoCloseable {
             pause = agreed.flatMap(this::reconcile);
         } catch (IllegalStateException e) {
             log.debug("the node is asked again: {}", e.getMessage());
-        } catch (RuntimeException e) {
-            Events.of(EventCode.AGENT_FAILED).publish("files, orders and keys are not looked after, for now", e);
+        } catch (RuntimeException | Error e) {
+            Threads.report(e);
             pause = Optional.of(PERIOD);
         }
         pause.ifPresent(it -> next = executor.schedule(() -> reconcile(), it.toMillis(), TimeUnit.MILLISECONDS));

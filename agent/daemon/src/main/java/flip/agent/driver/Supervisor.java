@@ -4,7 +4,9 @@ import com.google.common.collect.Comparators;
 import flip.agent.api.EventCode;
 import flip.agent.driver.ResidentProgram.Demand;
 import flip.agent.driver.ResidentProgram.Directive;
+import flip.agent.helper.io.Log;
 import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
 import flip.agent.script.Deadline;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.StartFailure;
@@ -35,6 +37,17 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     /** Number of reported waits for each line in the log. The first line is the third. */
     private static final int WAITS_PER_LINE = 20;
+
+    private static final String INTERNAL_ERROR = Log.INTERNAL_ERROR + ": ";
+
+    /** A bug in the helper. The message has the start of its stack trace. */
+    private static final class RemoteFailure extends Exception {
+        private static final long serialVersionUID = 1;
+
+        RemoteFailure(String program, String trace) {
+            super(program + ": " + trace, null, false, false);
+        }
+    }
 
     /** State of the process. */
     public enum Phase {
@@ -418,7 +431,9 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
 
     @Override
     public void onErrorLine(String line) {
-        if (isWorthALine(line)) {
+        if (line.startsWith(INTERNAL_ERROR)) {
+            Threads.report(new RemoteFailure(name, line.substring(INTERNAL_ERROR.length())));
+        } else if (isWorthALine(line)) {
             output.complained(line);
         }
     }

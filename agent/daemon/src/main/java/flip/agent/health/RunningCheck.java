@@ -66,6 +66,9 @@ final class RunningCheck {
             return Optional.of("no answer within " + check.timeout().toMillis() + " ms");
         } catch (ExecutionException | OutOfMemoryError e) { // Also when the host is out of threads.
             return Optional.of("it cannot run: " + e.getMessage());
+        } catch (RuntimeException | Error e) { // Without further tries, the last result would stand for ever.
+            Threads.report(e);
+            return Optional.of("it cannot run: " + e);
         }
     }
 

@@ -78,7 +78,7 @@ public record HookContext(
         }
         CompletableFuture<RunOutcome> run = programs.run(
                 program, user, datum, variables, limit, line -> Events.scriptSaid(system, datum.id(), event, line));
-        Future<?> unused = run.thenAccept(outcome -> log(event, system, datum, outcome));
+        Threads.reportIfFails(run.thenAccept(outcome -> log(event, system, datum, outcome)));
         return run;
     }
 
@@ -90,7 +90,7 @@ public record HookContext(
 
     /** Has the event loop take the outcome of a run. */
     void then(CompletableFuture<RunOutcome> run, Consumer<RunOutcome> next) {
-        Future<?> unused = run.thenAccept(outcome -> execute(() -> next.accept(outcome)));
+        Threads.reportIfFails(run.thenAccept(outcome -> execute(() -> next.accept(outcome))));
     }
 
     /** Runs a task on the event loop after a pause. */

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -125,21 +124,21 @@ public final class ProgramRunner implements AutoCloseable {
                 ScriptRun.NO_LEASE,
                 user);
         CompletableFuture<RunOutcome> result = new CompletableFuture<>();
-        Future<?> unused = Threads.supplyAsync(() -> whyNotOffered(program))
+        Threads.reportIfFails(Threads.supplyAsync(() -> whyNotOffered(program))
                 .thenCompose(refusal -> refusal.isPresent()
                         ? CompletableFuture.completedFuture(new RunOutcome.NotStarted(refusal.get()))
                         : start(run, sink, result))
                 .exceptionally(fault -> new RunOutcome.NotStarted("the run failed inside flip: " + fault))
-                .thenAccept(result::complete);
+                .thenAccept(result::complete));
         return result;
     }
 
     private CompletableFuture<RunOutcome> start(ScriptRun run, Consumer<String> sink, CompletableFuture<?> result) {
         CompletableFuture<RunOutcome> started = runner().run(run, sink);
-        Future<?> unused =
-                result.handle((outcome, fault) -> result.isCancelled() && runner().cancel(run.id(), Duration.ZERO));
+        Threads.reportIfFails(
+                result.handle((outcome, fault) -> result.isCancelled() && runner().cancel(run.id(), Duration.ZERO)));
         if (isCheck(run.environment().getOrDefault(ScriptEnvironment.EVENT, ""))) {
-            unused = started.thenRunAsync(() -> checkEnded(run.id()), Threads.POOL);
+            Threads.reportIfFails(started.thenRunAsync(() -> checkEnded(run.id()), Threads.POOL));
         }
         return started;
     }

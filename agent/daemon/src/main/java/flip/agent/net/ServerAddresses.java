@@ -29,7 +29,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -96,8 +95,7 @@ public final class ServerAddresses implements AutoCloseable {
     private final Set<String> troubled = ConcurrentHashMap.newKeySet();
 
     /** Starts the look-ups. It has no thread without names, unless the agent listens on all addresses. */
-    private final ScheduledExecutorService clock =
-            new ScheduledThreadPoolExecutor(1, THREADS, new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledExecutorService clock = Threads.scheduler("flip-names");
 
     private Future<?> next = CompletableFuture.completedFuture(null);
     private final ThreadPoolExecutor each = pool();

@@ -13,6 +13,7 @@ import flip.agent.host.HostMonitor;
 import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
+import flip.agent.os.Threads;
 import flip.membership.Notice;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Message;
@@ -396,7 +397,7 @@ public final class NodeLoop implements World {
         try {
             failovers.update(now, time, due);
         } catch (RuntimeException e) { // The record of a failover must not stop the failover.
-            log.error("a failover cannot be recorded; please report this fault", e);
+            Threads.report(e);
             failovers.forget();
         }
     }

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
@@ -67,10 +66,10 @@ final class RunDispatcher {
                         .map(user -> ", or the lookup of user " + user + ",")
                         .orElse("")
                 + " does not answer";
-        Future<?> unused = Threads.supplyAsync(() -> prepareJob(run))
+        Threads.reportIfFails(Threads.supplyAsync(() -> prepareJob(run))
                 .exceptionally(fault -> PreparedJob.refused(run, fault.toString()))
                 .completeOnTimeout(PreparedJob.refused(run, late), run.limit().toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(job -> answered(job.request(), job.refusal()));
+                .thenAccept(job -> answered(job.request(), job.refusal())));
     }
 
     private record PreparedJob(Run request, Optional<String> refusal) {

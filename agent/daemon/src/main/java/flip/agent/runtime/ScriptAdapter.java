@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
@@ -38,8 +39,6 @@ public final class ScriptAdapter {
      *
      * @param leaseLeft tells the time left of the lease; also called on such a thread
      */
-    // If the stage fails, that is a fault in flip, and is reported as a failed run.
-    @SuppressWarnings("FutureReturnValueIgnored")
     void run(Run run, Supplier<Duration> leaseLeft, BiConsumer<Long, RunOutcome> ended) {
         // I3: nothing is acquired that this host would refuse to release.
         Optional<String> refusal = runner.whyNotOffered(run.resourceAgent().name(Verb.DOWN));
@@ -49,7 +48,7 @@ public final class ScriptAdapter {
         }
         String what = run.system() + " " + run.datum() + ": " + run.script();
         log.debug("{} starts ({})", what, run.verb());
-        runner.run(
+        Threads.reportIfFails(runner.run(
                         new ScriptRun(
                                 run.id(),
                                 run.script(),
@@ -62,7 +61,7 @@ public final class ScriptAdapter {
                                 run.supervision().user()),
                         line -> Events.scriptSaid(run.system(), run.datum(), run.script(), line))
                 .exceptionally(fault -> new RunOutcome.Failed(Duration.ZERO, "the run failed inside flip: " + fault))
-                .thenAccept(outcome -> ended.accept(run.id(), outcome));
+                .thenAccept(outcome -> ended.accept(run.id(), outcome)));
     }
 
     /** Tells why a script or driver cannot be started. Empty if it can. */

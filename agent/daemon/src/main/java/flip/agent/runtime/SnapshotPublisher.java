@@ -1,12 +1,11 @@
 package flip.agent.runtime;
 
+import flip.agent.os.Threads;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes snapshots of the node, so that no reader waits for it.
@@ -19,8 +18,6 @@ final class SnapshotPublisher {
 
     /** While thousands of data change, a pause of so many times its cost follows each snapshot. */
     private static final int PAUSE_FACTOR = 20;
-
-    private static final Logger log = LoggerFactory.getLogger(SnapshotPublisher.class);
 
     private final EventLoop loop;
     private final Supplier<NodeSnapshot> capture;
@@ -79,7 +76,7 @@ final class SnapshotPublisher {
             latest = capture.get();
         } catch (RuntimeException e) {
             // A fault in the status must not end the node. Readers see the snapshot grow old.
-            log.error("the status cannot be updated", e);
+            Threads.report(e);
         }
         costNanos = System.nanoTime() - start;
         schedule(latest.maxAge().toNanos() / 2);

@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,8 +21,7 @@ public final class ProcessThreads {
     private final ScheduledThreadPoolExecutor timer;
 
     /** Not the timer: no kill may wait behind a burst of starts. */
-    private final ScheduledThreadPoolExecutor starter =
-            new ScheduledThreadPoolExecutor(1, Threads.factory("flip-starter"));
+    private final ScheduledThreadPoolExecutor starter = scheduler("flip-starter");
 
     public ProcessThreads(String name) {
         this(Threads.factory(name));
@@ -34,7 +34,7 @@ public final class ProcessThreads {
      */
     ProcessThreads(ThreadFactory makes) {
         pool = Executors.newCachedThreadPool(makes);
-        timer = new ScheduledThreadPoolExecutor(1, Threads.factory("flip-timer"));
+        timer = scheduler("flip-timer");
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         timer.prestartAllCoreThreads(); // Later there may be no thread to be had.
@@ -102,5 +102,12 @@ public final class ProcessThreads {
         starter.shutdown();
         pool.shutdown();
         timer.shutdown();
+    }
+
+    /** A task that comes after the shutdown is not dropped: the caller must run or refuse it. */
+    private static ScheduledThreadPoolExecutor scheduler(String name) {
+        ScheduledThreadPoolExecutor scheduler = Threads.scheduler(name);
+        scheduler.setRejectedExecutionHandler(new ThreadPoolExecutor.AbortPolicy());
+        return scheduler;
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
+import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
@@ -17,8 +18,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -360,5 +363,17 @@ class DriverRegistryTest {
         assertThat(fake.lost).isEmpty();
         assertThat(FakeDriver.reason(fake.alive("ip", "2")))
                 .isEqualTo("driver fake is not asked: the agent is stopping");
+    }
+
+    @Test
+    void aBugOfTheHelperIsReportedAsOneOfTheAgent() {
+        Queue<Throwable> reported = new ConcurrentLinkedQueue<>();
+        Threads.setFailureHandler(reported::add);
+
+        assertThat(fake.alive("ip", "buggy")).isInstanceOf(RunOutcome.Succeeded.class);
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(reported).extracting(Throwable::getMessage).contains("driver fake: a bug"));
     }
 }

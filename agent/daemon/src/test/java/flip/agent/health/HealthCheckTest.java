@@ -18,6 +18,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,5 +92,25 @@ class HealthCheckTest {
         await().until(() -> results.contains(Optional.<String>empty()));
         running.cancel(true);
         assertThat(results.remove()).contains("no answer within 20 ms");
+    }
+
+    @Test
+    void aCheckGoesOnAfterABug() {
+        AtomicInteger tries = new AtomicInteger();
+        Queue<Optional<String>> results = new ConcurrentLinkedQueue<>();
+        Supplier<Optional<String>> preparation = () -> {
+            if (tries.incrementAndGet() == 1) {
+                throw new IllegalStateException("a bug");
+            }
+            return Optional.empty();
+        };
+
+        Future<?> running = new RunningCheck(
+                        check(Kind.FILE, "/x", Duration.ofMillis(20)), preparation, Optional::empty)
+                .begin(results::add);
+
+        await().until(() -> results.contains(Optional.<String>empty()));
+        running.cancel(true);
+        assertThat(results.remove().orElseThrow()).contains("a bug");
     }
 }

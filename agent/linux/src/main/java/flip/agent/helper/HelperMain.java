@@ -1,5 +1,6 @@
 package flip.agent.helper;
 
+import com.google.common.base.Throwables;
 import flip.agent.helper.driver.AddressDriver;
 import flip.agent.helper.io.DriverLock;
 import flip.agent.helper.io.LineChannel;
@@ -10,6 +11,7 @@ import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import flip.agent.os.JnaLoader;
 import flip.agent.os.Signals;
+import flip.agent.os.Threads;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -72,6 +74,8 @@ public final class HelperMain {
     }
 
     private static int serve(Kernel kernel, List<String> arguments) throws IOException {
+        Log bugs = Log.toStandardError(kernel, Log.INTERNAL_ERROR);
+        Threads.setFailureHandler(failure -> bugs.warn(Throwables.getStackTraceAsString(failure)));
         if (arguments.size() == 2 && arguments.get(0).equals("driver")) {
             Log log = Log.toStandardError(kernel, "ip_driver");
             raisePriority(kernel, log);

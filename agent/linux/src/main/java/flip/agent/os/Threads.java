@@ -1,39 +1,52 @@
 package flip.agent.os;
 
+import com.google.common.base.Throwables;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RunnableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes all threads of flip, and has a shared pool for work that may hang.
  *
- * <p>Every thread is a daemon, so none keeps the process from ending. An uncaught exception goes to the log.
+ * <p>Every thread is a daemon, so none keeps the process from ending.
+ *
+ * <p>A task that throws has met a bug. The JDK's executors would keep that in a future that nobody reads, and never run
+ * a periodic task again. Here it is {@linkplain #report reported}, and a periodic task goes on.
  */
 public final class Threads {
     private static final ThreadFactory FACTORY = factory("flip-worker");
 
     /** Gives each task a thread. */
-    public static final ExecutorService POOL = Executors.newCachedThreadPool(FACTORY);
+    public static final ExecutorService POOL = new ReportingPool(FACTORY);
 
     /** Only starts work, and never waits for it. */
-    static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor(FACTORY);
+    static final ScheduledExecutorService TIMER = scheduler("flip-worker");
 
     /** Exit code for an internal error, from sysexits.h. */
     private static final int EX_SOFTWARE = 70;
+
+    private static volatile Consumer<Throwable> failureHandler =
+            failure -> System.err.print(TextSanitizer.printableTrace(failure));
 
     private Threads() {}
 
@@ -41,7 +54,7 @@ public final class Threads {
     public static Thread create(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler(Threads::logFailure);
+        thread.setUncaughtExceptionHandler((failed, failure) -> report(failure));
         return thread;
     }
 
@@ -52,16 +65,37 @@ public final class Threads {
 
     /** Returns an executor with one thread of its own. After its shutdown it drops new tasks. */
     public static ScheduledThreadPoolExecutor scheduler(String name) {
-        return new ScheduledThreadPoolExecutor(1, factory(name), new ThreadPoolExecutor.DiscardPolicy());
+        return new ReportingScheduler(factory(name));
     }
 
-    private static void logFailure(Thread thread, Throwable failure) {
+    /**
+     * Sets who gets the bugs of this process. Until then they go to standard error.
+     *
+     * @param handler is called on the thread that has failed, and must not block
+     */
+    public static void setFailureHandler(Consumer<Throwable> handler) {
+        failureHandler = handler;
+    }
+
+    /** Reports a bug after which this process goes on. */
+    public static void report(Throwable failure) {
         try {
-            // Not a field: most commands never log, and should not wait for the log to start.
-            LoggerFactory.getLogger(Threads.class).error("thread {} has failed", thread.getName(), failure);
+            failureHandler.accept(
+                    failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure);
         } catch (LinkageError e) {
             haltForMissingCode(e);
         }
+    }
+
+    /** Reports the failure of a stage whose result nobody reads. A cancellation is no failure. */
+    public static void reportIfFails(CompletableFuture<?> stage) {
+        Future<?> unused = stage.whenComplete((result, failure) -> {
+            if (failure != null && !(Throwables.getRootCause(failure) instanceof CancellationException)) {
+                report(failure);
+            }
+        });
     }
 
     /** Ends a process that cannot even load the code of its log. The service manager starts another. */
@@ -78,10 +112,13 @@ public final class Threads {
         return TIMER.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Calls a task on another thread, which is interrupted if it takes too long. */
+    /**
+     * Calls a task on another thread, which is interrupted if it takes too long. Only the caller gets its exception.
+     */
     public static <T> T callWithTimeout(Duration limit, Callable<T> task)
             throws ExecutionException, TimeoutException, InterruptedException {
-        Future<T> result = POOL.submit(task);
+        FutureTask<T> result = new FutureTask<>(task);
+        POOL.execute(result);
         try {
             return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } finally {
@@ -100,7 +137,7 @@ public final class Threads {
                 task.run();
             });
         } catch (OutOfMemoryError noThread) {
-            Future<?> unused = process.onExit().thenRun(task);
+            reportIfFails(process.onExit().thenRun(task));
         }
     }
 
@@ -130,6 +167,73 @@ public final class Threads {
             return CompletableFuture.supplyAsync(task, POOL);
         } catch (OutOfMemoryError e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Wraps a task so that its unchecked exception is reported, before its future gets it. */
+    private static <T> Callable<T> reporting(Callable<T> task) {
+        return () -> {
+            try {
+                return task.call();
+            } catch (RuntimeException | Error e) {
+                report(e);
+                throw e;
+            }
+        };
+    }
+
+    /** Wraps a periodic task so that an exception ends only one round. */
+    private static Runnable surviving(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                report(e);
+            }
+        };
+    }
+
+    /** As {@link Executors#newCachedThreadPool}. The exception of {@code execute} reaches the thread's handler. */
+    private static final class ReportingPool extends ThreadPoolExecutor {
+        ReportingPool(ThreadFactory factory) {
+            super(0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), factory);
+        }
+
+        @Override
+        protected <T> RunnableFuture<T> newTaskFor(Runnable task, T result) {
+            return newTaskFor(Executors.callable(task, result));
+        }
+
+        @Override
+        protected <T> RunnableFuture<T> newTaskFor(Callable<T> task) {
+            return new FutureTask<>(reporting(task));
+        }
+    }
+
+    /** The JDK passes {@code execute} and {@code submit} on to {@code schedule}. */
+    private static final class ReportingScheduler extends ScheduledThreadPoolExecutor {
+        ReportingScheduler(ThreadFactory factory) {
+            super(1, factory, new DiscardPolicy());
+        }
+
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            return schedule(Executors.callable(task), delay, unit);
+        }
+
+        @Override
+        public <T> ScheduledFuture<T> schedule(Callable<T> task, long delay, TimeUnit unit) {
+            return super.schedule(reporting(task), delay, unit);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
+            return super.scheduleAtFixedRate(surviving(task), delay, period, unit);
+        }
+
+        @Override
+        public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long delay, long pause, TimeUnit unit) {
+            return super.scheduleWithFixedDelay(surviving(task), delay, pause, unit);
         }
     }
 }

@@ -2,6 +2,7 @@ package flip.agent.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ class MissingCodeTest {
         private Program() {}
 
         public static void main(String[] arguments) throws InterruptedException {
+            Threads.setFailureHandler(failure -> System.err.println(Throwables.getRootCause(failure)));
             Thread thread = Threads.create("failing", () -> {
                 throw new IllegalStateException();
             });

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** Takes sentences for the operator. Must not block. */
 public interface Log {
+    /** Stands in place of the program in a line that reports a bug. The name of a job has a blank, so it differs. */
+    String INTERNAL_ERROR = "flip-internal-error";
+
     void warn(String sentence);
 
     /**
