@@ -36,9 +36,10 @@ class PackageDependenciesTest {
     private static final String LINUX_TABLE = """
             os            ->
             address       ->
+            process       ->
             kernel        -> address
-            helper.io     -> kernel
-            helper.jobs   -> kernel helper.io
+            helper.io     -> kernel process
+            helper.jobs   -> kernel process helper.io
             helper.net    -> kernel helper.io address
             helper.driver -> kernel helper.io helper.net address
             helper.watch  -> kernel helper.io helper.net address
@@ -52,9 +53,9 @@ class PackageDependenciesTest {
             config.json ->
             net         ->
             disk        ->
-            script      -> config disk
+            script      -> config disk process
             dump        ->
-            driver      -> script disk api telemetry kernel helper.io helper.driver helper.jobs
+            driver      -> process script disk api telemetry kernel helper.io helper.driver helper.jobs
             plugins     -> api telemetry
             host        -> api driver script config telemetry
             hooks       -> script plugins config api telemetry
@@ -73,7 +74,7 @@ class PackageDependenciesTest {
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
             cli.doctor  -> cli.common api config config.json net script kernel helper.jobs
-            cli.elect   -> cli.common api config driver kernel helper.io helper.jobs
+            cli.elect   -> process cli.common api config driver kernel helper.io helper.jobs
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config address config.json dump
             cli.cluster -> cli.common api config config.json script

@@ -1,9 +1,10 @@
 package flip.agent.driver;
 
-import flip.agent.os.ProcFs;
 import flip.agent.os.ProcessLauncher;
 import flip.agent.os.Threads;
-import java.io.BufferedInputStream;
+import flip.agent.process.HelperLauncher;
+import flip.agent.process.LineSplitter;
+import flip.agent.process.ProcessTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -33,6 +33,8 @@ public final class DriverProcess {
 
     /** Longest line on standard error. */
     private static final int MAX_COMPLAINT_BYTES = 1024;
+
+    private static final int BUFFER_BYTES = 8192;
 
     /** Most lines that the process has not read: a few for each datum that one server can sensibly hold. */
     private static final int MAX_UNREAD = 50_000;
@@ -157,8 +159,8 @@ public final class DriverProcess {
         if (process instanceof EmbeddedWatch) {
             process.destroy();
         } else if (process.isAlive()) {
-            ProcFs.descendants(process.toHandle()).forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            new ProcessTree(process.toHandle()).kill();
+            process.destroyForcibly(); // This closes its pipes.
         }
     }
 
@@ -211,19 +213,16 @@ public final class DriverProcess {
         read(process.getErrorStream(), MAX_COMPLAINT_BYTES, listener::onErrorLine);
     }
 
-    private static void read(InputStream stream, int longest, Consumer<String> sink) {
-        byte[] line = new byte[Math.min(longest, MAX_COMPLAINT_BYTES)];
-        int length = 0;
-        try (InputStream in = new BufferedInputStream(stream)) {
-            for (int next = in.read(); next >= 0; next = in.read()) {
-                if (next == '\n') {
-                    sink.accept(new String(line, 0, length, StandardCharsets.UTF_8));
-                    length = 0;
-                } else if (length < longest) {
-                    if (length == line.length) {
-                        line = Arrays.copyOf(line, Math.min(longest, 2 * length));
+    private static void read(InputStream stream, int maxLineBytes, Consumer<String> sink) {
+        LineSplitter line = new LineSplitter(maxLineBytes);
+        byte[] buffer = new byte[BUFFER_BYTES];
+        try (stream) {
+            for (int count = stream.read(buffer); count >= 0; count = stream.read(buffer)) {
+                for (int at = 0; at < count; ) {
+                    at = line.take(buffer, at, count);
+                    if (line.isComplete()) {
+                        sink.accept(line.text());
                     }
-                    line[length++] = (byte) next;
                 }
             }
         } catch (IOException e) {

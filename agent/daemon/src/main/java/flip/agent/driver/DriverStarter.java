@@ -5,6 +5,7 @@ import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.os.FileAccess;
 import flip.agent.os.TemporaryFolder;
+import flip.agent.process.HelperLauncher;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.StartFailure;

@@ -1,7 +1,7 @@
 package flip.agent.script;
 
 import flip.agent.os.TextSanitizer;
-import java.nio.charset.StandardCharsets;
+import flip.agent.process.LineSplitter;
 import java.util.function.Consumer;
 
 /** Turns what a script prints into lines, limited in length and number. A last line says how much was dropped. */
@@ -11,9 +11,8 @@ public final class OutputLines {
     static final int MAX_BYTES = 64 * 1024;
 
     private final Consumer<String> sink;
-    private final byte[] line = new byte[MAX_LINE_BYTES];
-    private int length;
-    private boolean begun;
+    private final LineSplitter line = new LineSplitter(MAX_LINE_BYTES);
+
     private int lines;
     private int bytes;
     private long droppedBytes;
@@ -26,19 +25,13 @@ public final class OutputLines {
     /** Takes the bytes from {@code from} to {@code to}, exclusive. */
     void take(byte[] buffer, int from, int to) {
         int at = from;
-        while (at < to) {
-            if (isFull()) {
-                droppedBytes += to - at;
-                return;
-            }
-            byte next = buffer[at++];
-            if (next == '\n') {
+        while (at < to && !isFull()) {
+            at = line.take(buffer, at, to);
+            if (line.isComplete()) {
                 endLine();
-            } else {
-                begun = true;
-                add(next);
             }
         }
+        droppedBytes += to - at;
     }
 
     /** Returns whether further lines are only counted. */
@@ -53,7 +46,7 @@ public final class OutputLines {
 
     /** Delivers a last line without an end, and says what was dropped. */
     void end() {
-        if (begun) {
+        if (line.isUnfinished()) {
             endLine();
         }
         if (droppedBytes > 0) {
@@ -62,24 +55,16 @@ public final class OutputLines {
         }
     }
 
-    private void add(byte next) {
-        if (length < MAX_LINE_BYTES) {
-            line[length++] = next;
-            bytes++;
-        } else {
-            droppedBytes++;
-        }
-    }
-
     private void endLine() {
-        if (length > 0 && line[length - 1] == '\r') {
-            length--;
+        bytes += line.length() + 1;
+        droppedBytes += line.cutBytes();
+        if (bytes > MAX_BYTES) {
+            droppedBytes += line.length() + 1;
+            return;
         }
-        last = TextSanitizer.printable(new String(line, 0, length, StandardCharsets.UTF_8));
+        String text = line.text();
+        last = TextSanitizer.printable(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
         sink.accept(last);
         lines++;
-        bytes++;
-        length = 0;
-        begun = false;
     }
 }

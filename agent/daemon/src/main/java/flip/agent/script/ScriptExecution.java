@@ -3,6 +3,8 @@ package flip.agent.script;
 import flip.agent.os.Account;
 import flip.agent.os.Sandbox;
 import flip.agent.os.Threads;
+import flip.agent.process.HostProcesses;
+import flip.agent.process.ProcessTree;
 import flip.agent.script.ScriptResolver.Found;
 import flip.systems.RunOutcome;
 import flip.systems.ScriptEnvironment;
@@ -43,6 +45,9 @@ final class ScriptExecution implements Runnable {
         TIME_LIMIT,
         CANCELLED
     }
+
+    /** Finds the processes of a run whose parents are gone. One that also clears it is left to the service manager. */
+    static final String MARK_VARIABLE = "FLIP_RUN";
 
     /** Time for a run that was ended before its start to notice that. */
     private static final Duration START_MARGIN = Duration.ofSeconds(1);
@@ -200,7 +205,7 @@ final class ScriptExecution implements Runnable {
 
     private Map<String, String> environment() {
         Map<String, String> all = new HashMap<>(run.environment());
-        all.put(HostProcesses.VARIABLE, mark);
+        all.put(MARK_VARIABLE, mark);
         return all;
     }
 
@@ -365,7 +370,7 @@ final class ScriptExecution implements Runnable {
     }
 
     private ProcessTree tree(Set<ProcessHandle> root) {
-        return new ProcessTree(root, processes, mark);
+        return new ProcessTree(root, () -> processes.marked(mark));
     }
 
     private synchronized RunOutcome cutEnd() {

@@ -2,6 +2,7 @@ package flip.agent.script;
 
 import flip.agent.config.Guarantees;
 import flip.agent.os.TemporaryFolder;
+import flip.agent.process.HostProcesses;
 import flip.systems.RunOutcome;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -73,7 +74,7 @@ public final class ScriptRunner implements AutoCloseable {
 
     /** Runner that keeps its pipes in the folder for temporary files. */
     public ScriptRunner(ScriptResolver folders) {
-        this(folders, TemporaryFolder.path(), DEFAULT_GRACE, new ProcessThreads("flip-scripts"), new HostProcesses());
+        this(folders, TemporaryFolder.path(), DEFAULT_GRACE, new ProcessThreads("flip-scripts"), hostProcesses());
     }
 
     /**
@@ -259,5 +260,10 @@ public final class ScriptRunner implements AutoCloseable {
 
     private static CompletableFuture<RunOutcome> refused(String why, ScriptRun run) {
         return CompletableFuture.completedFuture(new RunOutcome.NotStarted(why.formatted(run.script())));
+    }
+
+    /** Returns a search for the processes of runs. */
+    static HostProcesses hostProcesses() {
+        return new HostProcesses(ScriptExecution.MARK_VARIABLE, LoggerFactory.getLogger(ScriptRunner.class)::warn);
     }
 }

@@ -1,5 +1,6 @@
 package flip.agent.script;
 
+import flip.agent.process.ProcessTree;
 import java.time.Duration;
 import java.util.concurrent.Future;
 

@@ -37,7 +37,11 @@ class CancelledScriptTest {
         scripts.with("deaf", "trap '' TERM", "touch ready", "while :; do sleep 1; done");
         ScriptResolver folders = new ScriptResolver(List.of(scripts.folder));
         try (ScriptRunner patient = new ScriptRunner(
-                folders, scripts.scratch, TestScripts.LONG, new ProcessThreads("flip-test"), new HostProcesses())) {
+                folders,
+                scripts.scratch,
+                TestScripts.LONG,
+                new ProcessThreads("flip-test"),
+                ScriptRunner.hostProcesses())) {
             ScriptRun deaf = scripts.asked("deaf", TestScripts.LONG);
             CompletableFuture<RunOutcome> run = patient.run(deaf, line -> {});
             await().atMost(30, SECONDS).until(() -> scripts.has("ready"));
@@ -56,7 +60,11 @@ class CancelledScriptTest {
         scripts.with("deaf", "trap ': >termed' TERM", "while :; do sleep 0.1; done");
         ScriptResolver folders = new ScriptResolver(List.of(scripts.folder));
         try (ScriptRunner patient = new ScriptRunner(
-                folders, scripts.scratch, TestScripts.LONG, new ProcessThreads("flip-test"), new HostProcesses())) {
+                folders,
+                scripts.scratch,
+                TestScripts.LONG,
+                new ProcessThreads("flip-test"),
+                ScriptRunner.hostProcesses())) {
             ScriptRun deaf = scripts.asked("deaf", SHORT);
             CompletableFuture<RunOutcome> run = patient.run(deaf, line -> {});
             await().atMost(30, SECONDS).until(() -> scripts.has("termed"));

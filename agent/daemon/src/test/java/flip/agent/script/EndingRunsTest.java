@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.process.HostProcesses;
 import flip.systems.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +38,7 @@ class EndingRunsTest {
                 scripts.scratch,
                 SHORT,
                 new ProcessThreads("flip-test"),
-                new HostProcesses(this::slowly));
+                new HostProcesses(ScriptExecution.MARK_VARIABLE, Assertions::fail, this::slowly));
     }
 
     private Map<String, List<ProcessHandle>> slowly() {
@@ -107,7 +109,11 @@ class EndingRunsTest {
         ProcessThreads threads = TestScripts.threadsUnless(out);
         CompletableFuture<RunOutcome> outcome;
         try (ScriptRunner busy = new ScriptRunner(
-                new ScriptResolver(List.of(scripts.folder)), scripts.scratch, SHORT, threads, new HostProcesses())) {
+                new ScriptResolver(List.of(scripts.folder)),
+                scripts.scratch,
+                SHORT,
+                threads,
+                ScriptRunner.hostProcesses())) {
             outcome = busy.run(scripts.asked("deaf", TestScripts.LONG), line -> {});
             await().atMost(30, SECONDS).until(() -> scripts.has("script"));
             out.set(true);

@@ -144,7 +144,7 @@ class NotStartedTest {
                 scripts.scratch,
                 TestScripts.LONG,
                 threads,
-                new HostProcesses())) {
+                ScriptRunner.hostProcesses())) {
             ScriptRun run = scripts.asked("x", TestScripts.LONG);
 
             assertThat(TestScripts.ended(runner.run(run, line -> {})))

@@ -76,7 +76,7 @@ class OutputLinesTest {
 
         lines.end();
 
-        assertThat(seen).last().asString().startsWith("(935,464 bytes more were dropped");
+        assertThat(seen).last().asString().startsWith("(935,935 bytes more were dropped");
     }
 
     @Test

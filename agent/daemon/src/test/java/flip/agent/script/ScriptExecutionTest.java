@@ -65,7 +65,7 @@ class ScriptExecutionTest {
                 new ScriptResolver(List.of(scripts.folder), this::slowly),
                 pipes,
                 threads,
-                new HostProcesses(),
+                ScriptRunner.hostProcesses(),
                 Duration.ofMillis(50),
                 "ExecutionTest",
                 (execution, why) -> givenUp.add(why));

@@ -362,7 +362,7 @@ class ScriptRunnerTest {
                 scripts.scratch,
                 TestScripts.LONG,
                 threads,
-                new HostProcesses())) {
+                ScriptRunner.hostProcesses())) {
             own.run(scripts.asked("quick", TestScripts.LONG), line -> {}).join();
         }
 

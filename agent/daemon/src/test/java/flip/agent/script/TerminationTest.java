@@ -2,6 +2,7 @@ package flip.agent.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.agent.process.ProcessTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ class TerminationTest {
     private final ProcessThreads threads = new ProcessThreads("flip-test");
     private final List<Boolean> lockedWhenTold = new ArrayList<>();
     private final Termination termination =
-            new Termination(new ProcessTree(Set.of(), new HostProcesses(), "TerminationTest"), threads, this::survived);
+            new Termination(new ProcessTree(Set.of(), List::of), threads, this::survived);
 
     private void survived() {
         lockedWhenTold.add(Thread.holdsLock(termination));

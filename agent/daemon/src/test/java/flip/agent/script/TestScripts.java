@@ -37,7 +37,7 @@ final class TestScripts implements AutoCloseable {
                 scratch,
                 Duration.ofMillis(500),
                 new ProcessThreads("flip-test"),
-                new HostProcesses());
+                ScriptRunner.hostProcesses());
     }
 
     /** Writes a shell script that can be run. */

@@ -1,7 +1,6 @@
 package flip.agent.cli.elect;
 
 import flip.agent.driver.DriverMessage;
-import flip.agent.driver.HelperLauncher;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.io.Log;
 import flip.agent.helper.jobs.Caller;
@@ -10,6 +9,7 @@ import flip.agent.helper.jobs.JobSweeper;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
+import flip.agent.process.HelperLauncher;
 import flip.membership.protocol.Moment;
 import java.io.IOException;
 import java.time.Duration;

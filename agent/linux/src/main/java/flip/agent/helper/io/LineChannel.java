@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
+import flip.agent.process.LineSplitter;
 import flip.membership.protocol.Moment;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public final class LineChannel {
     private final Log log;
     private final int input;
     private final int output;
-    private final ByteArrayOutputStream partialLine = new ByteArrayOutputStream();
+    private final LineSplitter line = new LineSplitter(MAX_LINE_BYTES);
     private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
     private List<String> received = new ArrayList<>();
     private int receivedBytes;
@@ -99,26 +100,14 @@ public final class LineChannel {
 
     private void split(byte[] bytes) {
         receivedBytes += bytes.length;
-        int start = 0;
-        for (int at = 0; at < bytes.length; at++) {
-            if (bytes[at] == '\n') {
-                if (!append(bytes, start, at)) {
-                    return;
-                }
-                received.add(partialLine.toString(UTF_8));
-                partialLine.reset();
-                start = at + 1;
+        for (int at = 0; at < bytes.length && !closed; ) {
+            at = line.take(bytes, at, bytes.length);
+            if (line.cutBytes() > 0) {
+                fail("a line of more than " + MAX_LINE_BYTES + " bytes");
+            } else if (line.isComplete()) {
+                received.add(line.text());
             }
         }
-        append(bytes, start, bytes.length);
-    }
-
-    private boolean append(byte[] bytes, int from, int to) {
-        partialLine.write(bytes, from, to - from);
-        if (partialLine.size() > MAX_LINE_BYTES) {
-            fail("a line of more than " + MAX_LINE_BYTES + " bytes");
-        }
-        return !closed;
     }
 
     /** Queues a line of these words. Control characters become blanks. */

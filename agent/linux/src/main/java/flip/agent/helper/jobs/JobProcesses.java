@@ -1,13 +1,11 @@
 package flip.agent.helper.jobs;
 
 import flip.agent.kernel.Kernel;
-import flip.agent.os.ProcFs;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import flip.agent.process.ProcessTree;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 
 /**
  * The processes of one job. These are its first process, the members of its cgroup, the orphans with its process group
@@ -21,8 +19,8 @@ final class JobProcesses {
     private final String mark;
     private final Leash leash;
     private final Optional<Cgroup> cgroup;
-    private final Set<ProcessHandle> known = new LinkedHashSet<>();
-    private final Set<ProcessHandle> terminated = new HashSet<>();
+    private final ProcessTree tree;
+
     private OptionalInt status = OptionalInt.empty();
 
     JobProcesses(Kernel kernel, ProcessHandle first, String mark, Leash leash, Optional<Cgroup> cgroup) {
@@ -31,7 +29,7 @@ final class JobProcesses {
         this.mark = mark;
         this.leash = leash;
         this.cgroup = cgroup;
-        known.add(first);
+        tree = new ProcessTree(first);
     }
 
     ProcessHandle first() {
@@ -62,25 +60,21 @@ final class JobProcesses {
      * @param onlyJob whether no other job has processes. Then all orphans count, even those without any sign
      */
     void refresh(List<Orphan> orphans, boolean onlyJob) {
-        known.removeIf(process -> !process.isAlive());
+        List<ProcessHandle> strays = new ArrayList<>();
         for (Orphan orphan : orphans) {
             if (onlyJob || orphan.group() == first.pid() || orphan.mark().equals(mark)) {
-                known.add(orphan.process());
+                strays.add(orphan.process());
             }
         }
         if (cgroup.isPresent()) {
-            known.addAll(cgroup.get().processes());
+            strays.addAll(cgroup.get().processes());
         }
-        ProcFs.addDescendants(known, known);
+        tree.refresh(strays);
     }
 
     /** Sends TERM to each known process that has not got it yet. */
     void terminate() {
-        for (ProcessHandle process : known) {
-            if (terminated.add(process)) {
-                process.destroy();
-            }
-        }
+        tree.terminate();
     }
 
     /** Kills the process group. This never waits. */
@@ -93,15 +87,13 @@ final class JobProcesses {
         if (cgroup.isPresent()) {
             cgroup.get().kill();
         }
-        for (ProcessHandle process : known) {
-            process.destroyForcibly();
-        }
+        tree.kill();
     }
 
     /** Frees the leash and the cgroup if the last search found nothing. Returns whether it did. */
     boolean closeIfEmpty() {
         if (status.isEmpty()
-                || !known.isEmpty()
+                || !tree.isEmpty()
                 || (cgroup.isPresent() && cgroup.get().isPopulated())) {
             return false;
         }

@@ -5,6 +5,7 @@ import flip.agent.helper.io.Log;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.os.ProcFs;
+import flip.agent.process.HostProcesses;
 import flip.membership.protocol.Moment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -76,18 +76,10 @@ public final class JobSweeper {
         return prefix + ProcessHandle.current().pid() + "-" + number;
     }
 
-    /** Returns the mark in the environment of a process, or "". */
-    static String markOf(Path process) {
-        String environment = "\0" + ProcFs.environment(process) + "\0";
-        String name = "\0" + VARIABLE + "=";
-        int at = environment.indexOf(name);
-        return at < 0 ? "" : environment.substring(at + name.length(), environment.indexOf('\0', at + 1));
-    }
-
     /** Returns whether anything was left. The steps that may hang come last. */
     private boolean killRemaining() {
         boolean found = parent.isPresent() && killCgroups(parent.get());
-        found |= killMarked();
+        found |= HostProcesses.sweep(VARIABLE, prefix);
         String noted = note.map(ProcFs::text).orElse("");
         found |= noted.matches("/[ -~]+") && killCgroups(new Cgroup(Path.of(noted)));
         return found;
@@ -100,20 +92,6 @@ public final class JobSweeper {
                 each.kill();
                 found |= each.isPopulated();
                 each.remove();
-            }
-        }
-        return found;
-    }
-
-    private boolean killMarked() {
-        boolean found = false;
-        for (Path folder : ProcFs.numbered(ProcFs.ALL)) {
-            // First the handle: a process can delay the reading until its id belongs to another.
-            Optional<ProcessHandle> process = ProcFs.handle(folder);
-            if (process.isPresent() && markOf(folder).startsWith(prefix)) {
-                Set<ProcessHandle> descendants = ProcFs.descendants(process.get());
-                found |= process.get().destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
             }
         }
         return found;

@@ -3,6 +3,7 @@ package flip.agent.helper.jobs;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.os.ProcFs;
+import flip.agent.process.HostProcesses;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -36,7 +37,7 @@ record Orphan(ProcessHandle process, int group, String mark) {
                         orphans.add(new Orphan(
                                 child,
                                 status.isPresent() ? status.get().group() : 0,
-                                JobSweeper.markOf(ProcFs.folder(child))));
+                                HostProcesses.markOf(JobSweeper.VARIABLE, child)));
                     }
                 }
             }

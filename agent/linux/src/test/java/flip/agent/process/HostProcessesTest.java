@@ -1,4 +1,4 @@
-package flip.agent.script;
+package flip.agent.process;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,12 +27,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HostProcessesTest {
     private static final ProcessHandle SELF = ProcessHandle.current();
 
+    private static final String VARIABLE = "FLIP_TEST";
+
+    private final List<String> warnings = new ArrayList<>();
     private final AtomicInteger looks = new AtomicInteger();
     private final CountDownLatch over = new CountDownLatch(1);
 
     @Test
     void oneSearchServesAllEarlierCallers() throws InterruptedException {
-        HostProcesses slow = new HostProcesses(() -> {
+        HostProcesses slow = new HostProcesses(VARIABLE, warnings::add, () -> {
             if (looks.incrementAndGet() == 1) {
                 Uninterruptibles.awaitUninterruptibly(over);
             }
@@ -62,7 +65,8 @@ class HostProcessesTest {
 
     @Test
     void aLaterCallerGetsALaterSearch() {
-        HostProcesses counted = new HostProcesses(() -> Map.of("look " + looks.incrementAndGet(), List.of(SELF)));
+        HostProcesses counted = new HostProcesses(
+                VARIABLE, warnings::add, () -> Map.of("look " + looks.incrementAndGet(), List.of(SELF)));
 
         assertThat(counted.marked("look 1")).containsExactly(SELF);
         assertThat(counted.marked("look 1")).isEmpty();
@@ -72,10 +76,10 @@ class HostProcessesTest {
     @Test
     void aProcessIsFoundByItsMarkAndByItsParent() throws IOException {
         ProcessBuilder builder = new ProcessBuilder("sleep", "60");
-        builder.environment().put(HostProcesses.VARIABLE, "one of a test");
+        builder.environment().put(VARIABLE, "one of a test");
         Process process = builder.start();
         try {
-            HostProcesses processes = new HostProcesses();
+            HostProcesses processes = new HostProcesses(VARIABLE, warnings::add);
 
             assertThat(processes.marked("one of a test")).containsExactly(process.toHandle());
             assertThat(processes.marked("one of a tes")).isEmpty();
@@ -90,11 +94,11 @@ class HostProcessesTest {
     void aHugeMarkOfAnotherProcessIsNotKept() throws IOException {
         String huge = "x".repeat(100_000);
         ProcessBuilder builder = new ProcessBuilder("sleep", "60");
-        builder.environment().put(HostProcesses.VARIABLE, huge);
+        builder.environment().put(VARIABLE, huge);
         Process process = builder.start();
 
         try {
-            assertThat(new HostProcesses().marked(huge)).isEmpty();
+            assertThat(new HostProcesses(VARIABLE, warnings::add).marked(huge)).isEmpty();
         } finally {
             process.destroyForcibly();
         }
@@ -103,10 +107,10 @@ class HostProcessesTest {
     /** The second is as a setuid program that the user has started. */
     @ParameterizedTest
     @ValueSource(strings = {"--reuid=4242", "--ruid=4242"})
-    void hugeEnvironmentsOfAnotherUserAreNotAllRead(String user) throws IOException {
+    void onlyASweepReadsAllHugeEnvironmentsOfAnotherUser(String user) throws IOException {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root changes its user");
         ProcessBuilder huge = new ProcessBuilder("setpriv", user, "sh", "-p", "-c", "echo; read x");
-        huge.environment().putAll(Map.of(HostProcesses.VARIABLE, "huge", "X", "x".repeat(100_000)));
+        huge.environment().putAll(Map.of(VARIABLE, "huge", "X", "x".repeat(100_000)));
         List<Process> all = new ArrayList<>();
         try {
             while (all.size() < 12) {
@@ -114,7 +118,10 @@ class HostProcessesTest {
                 assertThat(all.get(0).getInputStream().read()).isEqualTo('\n');
             }
 
-            assertThat(new HostProcesses().marked("huge")).hasSizeBetween(1, 6);
+            assertThat(new HostProcesses(VARIABLE, warnings::add).marked("huge"))
+                    .hasSizeBetween(1, 6);
+            assertThat(HostProcesses.sweep(VARIABLE, "hug")).isTrue();
+            await().atMost(30, SECONDS).until(() -> all.stream().noneMatch(Process::isAlive));
         } finally {
             all.forEach(Process::destroy);
         }
@@ -127,10 +134,12 @@ class HostProcessesTest {
         Path pipe = Files.createDirectory(all.resolve("1")).resolve("environ");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
                 .isZero();
-        HostProcesses processes = new HostProcesses(new HostProcesses.Search(all, Optional.of(-1)));
+        HostProcesses processes = new HostProcesses(
+                VARIABLE, warnings::add, new HostProcesses.Search(all, Optional.of(-1), VARIABLE, warnings::add));
 
         assertThat(processes.marked("one")).isEmpty();
         assertThat(processes.marked("two")).isEmpty();
+        assertThat(warnings).singleElement().asString().contains("one may hang");
 
         Files.writeString(pipe, ""); // Ends the read. Without a reader, this would wait.
     }
@@ -141,8 +150,8 @@ class HostProcessesTest {
         String again = "exec /bin/sh -c \"$0\" \"$0\"";
         ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", again, again);
         String mark = "again-" + SELF.pid();
-        builder.environment().put(HostProcesses.VARIABLE, mark);
-        HostProcesses processes = new HostProcesses();
+        builder.environment().put(VARIABLE, mark);
+        HostProcesses processes = new HostProcesses(VARIABLE, warnings::add);
 
         Process process = builder.start();
         try {

@@ -1,4 +1,4 @@
-package flip.agent.script;
+package flip.agent.process;
 
 import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -18,21 +18,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Processes of this host, by the mark of their run. A search for a mark reads the environment of every process. When a
- * lease ends, many runs are ended at once, so one search serves all callers that asked before it began.
+ * Processes of this host, by their mark: the value of a variable in their environment. Thread-safe.
+ *
+ * <p>A search reads the environment of every process, and any user can make that slow, or endless. So there are two
+ * searches. {@link #marked} serves a release that cannot wait, and limits what it reads of other users. {@link #sweep}
+ * must miss nothing. When a lease ends, many runs are ended at once, so one search of the first kind serves all callers
+ * that asked before it began.
  */
-final class HostProcesses {
-    /** Environment variable that has the mark. */
-    static final String VARIABLE = "FLIP_RUN";
-
-    private static final Pattern MARK = Pattern.compile(VARIABLE + "=([^\0]{0,100})\0");
+public final class HostProcesses {
+    /** A longer value is no mark of flip's, and is not kept. */
+    private static final int MAX_MARK_LENGTH = 100;
 
     /** Limits what a search reads of all other users together: a release waits for it (I3). */
     private static final int MAX_BYTES = 512 * 1024;
@@ -48,42 +49,88 @@ final class HostProcesses {
 
     private static final Pattern GREP_MATCH = Pattern.compile("(?<![^\0])(/proc/\\d{1,9})/environ:([^\0]*\0)");
 
-    private static final Logger log = LoggerFactory.getLogger(HostProcesses.class);
-
     /** Result of one search, and its number. */
     private record Snapshot(long number, Map<String, List<ProcessHandle>> marked) {}
 
-    private final Supplier<Map<String, List<ProcessHandle>>> looking;
+    private final String variable;
+    private final Consumer<String> warnings;
+    private final Supplier<Map<String, List<ProcessHandle>>> search;
     private final Set<Account> accounts = ConcurrentHashMap.newKeySet();
     private volatile long begun;
 
     // Guarded by this.
     private Snapshot latest = new Snapshot(0, Map.of());
 
-    /** Reads the processes of this host from {@code /proc}. */
-    HostProcesses() {
-        this(new Search(ProcFs.ALL, owner(ProcFs.ALL.resolve("self"))));
+    /**
+     * Reads the processes of this host from {@code /proc}.
+     *
+     * @param variable name of the variable that has the mark
+     * @param warnings gets a sentence when a search may have missed processes
+     */
+    public HostProcesses(String variable, Consumer<String> warnings) {
+        this(variable, warnings, new Search(ProcFs.ALL, owner(ProcFs.ALL.resolve("self")), variable, warnings));
     }
 
-    HostProcesses(Supplier<Map<String, List<ProcessHandle>>> looking) {
-        this.looking = looking;
+    /** The same with another search, which returns the processes by their marks. */
+    public HostProcesses(
+            String variable, Consumer<String> warnings, Supplier<Map<String, List<ProcessHandle>>> search) {
+        this.variable = variable;
+        this.warnings = warnings;
+        this.search = search;
+    }
+
+    /**
+     * Kills each process whose mark begins with a prefix, with its descendants. It dies as soon as it is found, because
+     * the next read may wait for ever.
+     *
+     * @return whether any was left that this process may kill
+     */
+    public static boolean sweep(String variable, String prefix) {
+        boolean found = false;
+        for (Path folder : ProcFs.numbered(ProcFs.ALL)) {
+            // First the handle: a process can delay the reading until its id belongs to another.
+            Optional<ProcessHandle> process = ProcFs.handle(folder);
+            if (process.isPresent() && markOf(variable, process.get()).startsWith(prefix)) {
+                found |= new ProcessTree(process.get()).kill();
+            }
+        }
+        return found;
+    }
+
+    /** Returns the mark of one process, or "". */
+    public static String markOf(String variable, ProcessHandle process) {
+        return markIn(variable, ProcFs.environment(ProcFs.folder(process)));
+    }
+
+    private static String markIn(String variable, String environment) {
+        int at = ("\0" + environment).indexOf("\0" + variable + "=");
+        int start = at + variable.length() + 1;
+        int end = at < 0 ? -1 : environment.indexOf('\0', start);
+        return end < 0 || end - start > MAX_MARK_LENGTH ? "" : environment.substring(start, end);
+    }
+
+    /** Adds the process of a folder. A handle costs a read, so only a process with a mark gets one. */
+    private static void add(String mark, Path folder, Map<String, List<ProcessHandle>> marked) {
+        if (!mark.isEmpty()) {
+            ProcFs.handle(folder).ifPresent(marked.computeIfAbsent(mark, unused -> new CopyOnWriteArrayList<>())::add);
+        }
     }
 
     /** Has each later search also cover the processes of this user. */
-    void include(Account account) {
+    public void include(Account account) {
         if (!account.isCurrent()) {
             accounts.add(account);
         }
     }
 
     /** Returns the processes whose environment has that mark. The search begins now or later. */
-    List<ProcessHandle> marked(String mark) {
+    public List<ProcessHandle> marked(String mark) {
         long before = begun;
         return lookAfter(before).marked().getOrDefault(mark, List.of());
     }
 
     /** The same for several marks, in one search. */
-    List<ProcessHandle> marked(List<String> marks) {
+    public List<ProcessHandle> marked(List<String> marks) {
         Snapshot look = lookAfter(begun);
         return marks.stream()
                 .flatMap(it -> look.marked().getOrDefault(it, List.of()).stream())
@@ -94,7 +141,7 @@ final class HostProcesses {
         if (latest.number() <= before) {
             long number = begun + 1;
             begun = number;
-            Map<String, List<ProcessHandle>> marked = new HashMap<>(looking.get());
+            Map<String, List<ProcessHandle>> marked = new HashMap<>(search.get());
             accounts.forEach(account -> searchAs(account, marked));
             latest = new Snapshot(number, marked);
         }
@@ -105,7 +152,7 @@ final class HostProcesses {
      * Has a user read the marks of its own processes. The agent itself would need CAP_SYS_PTRACE, which opens a way out
      * of the sandbox.
      */
-    private static void searchAs(Account account, Map<String, List<ProcessHandle>> marked) {
+    private void searchAs(Account account, Map<String, List<ProcessHandle>> marked) {
         List<String> files = ProcFs.numbered(ProcFs.ALL).stream()
                 .filter(process -> owner(process).equals(Optional.of(account.uid())))
                 .map(process -> process + "/environ")
@@ -113,20 +160,20 @@ final class HostProcesses {
         if (files.isEmpty()) {
             return;
         }
-        List<String> grep = new ArrayList<>(List.of("grep", "-Hasz", "-m1", "^" + VARIABLE + "="));
+        List<String> grep = new ArrayList<>(List.of("grep", "-Hasz", "-m1", "^" + variable + "="));
         grep.addAll(files);
         // The exit code tells nothing: a process may have ended, or none may have a mark.
         String output =
                 ProcessLauncher.run(account.command(grep), ACCOUNT_TIMEOUT).output();
         if (!output.isEmpty() && !output.contains("\0")) {
-            log.warn("children of scripts of user {} may be missed: {}", account.name(), output);
+            warnings.accept("children of scripts of user " + account.name() + " may be missed: " + output);
         }
         Matcher match = GREP_MATCH.matcher(output);
         while (match.find()) {
             Path process = Path.of(match.group(1));
             // The user can tamper with grep, and must not have the agent kill for it.
             if (files.contains(process + "/environ")) {
-                Search.note(process, match.group(2), marked);
+                add(markIn(variable, match.group(2)), process, marked);
             }
         }
     }
@@ -135,11 +182,15 @@ final class HostProcesses {
     static final class Search implements Supplier<Map<String, List<ProcessHandle>>> {
         private final Path all;
         private final Optional<Object> own;
+        private final String variable;
+        private final Consumer<String> warnings;
 
         /** Reads the processes of other users. It may wait for ever. */
         private Thread reader = Threads.create("flip-processes", () -> {});
 
-        Search(Path all, Optional<Object> own) {
+        Search(Path all, Optional<Object> own, String variable, Consumer<String> warnings) {
+            this.variable = variable;
+            this.warnings = warnings;
             this.all = all;
             this.own = own;
         }
@@ -151,7 +202,7 @@ final class HostProcesses {
             // The newest first, as far as their numbers tell.
             for (Path each : Lists.reverse(ProcFs.numbered(all))) {
                 if (owner(each).equals(own) && isStartedByItsOwner(each)) {
-                    note(each, ProcFs.environment(each), marked);
+                    add(markIn(variable, ProcFs.environment(each)), each, marked);
                 } else {
                     foreign.add(each);
                 }
@@ -172,7 +223,7 @@ final class HostProcesses {
                 long bytes = 0;
                 for (int at = 0; at < foreign.size() && bytes < MAX_BYTES; at++) {
                     String environment = ProcFs.text(foreign.get(at).resolve("environ"));
-                    note(foreign.get(at), environment, marked);
+                    add(markIn(variable, environment), foreign.get(at), marked);
                     bytes += environment.length();
                 }
             };
@@ -184,21 +235,8 @@ final class HostProcesses {
             }
             Uninterruptibles.joinUninterruptibly(reader, FOREIGN_TIMEOUT);
             if (reader.isAlive()) {
-                log.warn(
-                        "the processes of other users cannot be read within {} ms: one may hang."
-                                + " Children of scripts that run as another user may be missed",
-                        FOREIGN_TIMEOUT.toMillis());
-            }
-        }
-
-        /** Notes the mark of a process, if it has one. */
-        private static void note(Path process, String environment, Map<String, List<ProcessHandle>> marked) {
-            // A search by the pattern would take much longer.
-            int at = ("\0" + environment).indexOf("\0" + VARIABLE + "=");
-            Matcher mark = MARK.matcher(environment);
-            if (at >= 0 && mark.region(at, environment.length()).lookingAt()) {
-                ProcFs.handle(process)
-                        .ifPresent(marked.computeIfAbsent(mark.group(1), its -> new CopyOnWriteArrayList<>())::add);
+                warnings.accept("the processes of other users cannot be read within " + FOREIGN_TIMEOUT.toMillis()
+                        + " ms: one may hang. Children of scripts that run as another user may be missed");
             }
         }
     }

@@ -1,4 +1,4 @@
-package flip.agent.driver;
+package flip.agent.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ public final class HelperLauncher {
     }
 
     /** Returns whether a file is this script of flip, or an unchanged copy. */
-    static boolean isShipped(Path file, String script) throws IOException {
+    public static boolean isShipped(Path file, String script) throws IOException {
         Path shipped = Path.of(home(), "scripts", script);
         return Files.isReadable(shipped) && Files.mismatch(file, shipped) < 0;
     }

@@ -1,0 +1,8 @@
+/**
+ * What the daemon, the helper and the commands all need for their children: the search for process trees, the lines of
+ * an output, and the way to start the helper.
+ */
+@NullMarked
+package flip.agent.process;
+
+import org.jspecify.annotations.NullMarked;
