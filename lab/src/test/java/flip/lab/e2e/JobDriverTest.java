@@ -150,6 +150,35 @@ class JobDriverTest {
         assertThat(detached.isAlive()).isFalse();
     }
 
+    /** If the rate of the log also held for the job, this would take minutes. */
+    @Test
+    void aJobThatPrintsMuchDoesNotWaitForTheLog() {
+        DriverSession driver = start(joinCgroup() + "; exec 2>/dev/null");
+
+        run(driver, "job", "yes 'a line of a busy job' | head -c 100000000; printf '\\nthe end'");
+
+        assertThat(driver.next()).isEqualTo("finished s job the job ended with exit code 0, and last said: the end");
+    }
+
+    @Test
+    void jobsWithEndlessOutputEndWithTheirLeaseAndLetAnotherPrint() throws IOException {
+        DriverSession driver = start(joinCgroup() + "; exec 2>/dev/null");
+        for (int job = 0; job < 20; job++) {
+            run(
+                    driver,
+                    "flood" + job,
+                    "trap '' TERM; echo $$ >new" + job + "; mv new" + job + " flood" + job + "; exec yes");
+            process("flood" + job);
+        }
+        run(driver, "other", "head -c 300000 /dev/zero; printf '\\nthe end'");
+        assertThat(driver.next()).endsWith("last said: the end");
+
+        driver.say("renew s 1");
+
+        assertThat(driver.next()).isEqualTo("released s");
+        assertThat(processes).noneMatch(ProcessHandle::isAlive);
+    }
+
     /** In a namespace whose process ids the test chooses. */
     @Test
     void aProcessThatGotTheIdOfAnEndedJobIsNotKilledWithItsOrphans() throws IOException {

@@ -39,7 +39,7 @@ public final class OutputLines {
         return lines >= MAX_LINES || bytes >= MAX_BYTES;
     }
 
-    /** Returns the last line. It mostly says why a script failed. */
+    /** Returns the last line that is no stack frame. It mostly says why a script failed. */
     String last() {
         return last;
     }
@@ -63,8 +63,11 @@ public final class OutputLines {
             return;
         }
         String text = line.text();
-        last = TextSanitizer.printable(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
-        sink.accept(last);
+        String printable = TextSanitizer.printable(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
+        if (!line.isStackFrame()) {
+            last = printable;
+        }
+        sink.accept(printable);
         lines++;
     }
 }

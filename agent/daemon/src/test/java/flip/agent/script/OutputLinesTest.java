@@ -86,6 +86,14 @@ class OutputLinesTest {
         assertThat(seen).hasSize(OutputLines.MAX_LINES).allMatch("x"::equals);
     }
 
+    @Test
+    void aStackTraceIsKnownByItsError() {
+        printAll("Error: no such file\n    at open (node:fs:3)\n\t... 11 more\n");
+
+        assertThat(lines.last()).isEqualTo("Error: no such file");
+        assertThat(seen).hasSize(3);
+    }
+
     private void printAll(String... parts) {
         print(parts);
         lines.end();

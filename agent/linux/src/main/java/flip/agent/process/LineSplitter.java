@@ -81,4 +81,21 @@ public final class LineSplitter {
     public long cutBytes() {
         return cutBytes;
     }
+
+    /** Returns whether the line is one of those that follow an error in a stack trace of Java or Node. */
+    public boolean isStackFrame() {
+        int start = 0;
+        while (start < length && (line[start] == ' ' || line[start] == '\t')) {
+            start++;
+        }
+        return start > 0 && (hasAt(start, "at ") || hasAt(start, "... "));
+    }
+
+    private boolean hasAt(int start, String ascii) {
+        int same = 0;
+        while (same < ascii.length() && start + same < length && line[start + same] == ascii.charAt(same)) {
+            same++;
+        }
+        return same == ascii.length();
+    }
 }

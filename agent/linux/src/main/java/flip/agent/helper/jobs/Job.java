@@ -8,6 +8,7 @@ import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.os.Sandbox;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,6 @@ import java.util.concurrent.CompletionException;
 
 /** One job, from its {@code alive} until it is released. It sends the answers and reports about itself. */
 final class Job {
-    /** Lines of one reading of output. The log takes no more. */
-    static final int MAX_LINES = 50;
 
     enum Phase {
         LAUNCHING,
@@ -53,13 +52,14 @@ final class Job {
             LineChannel agent,
             Request request,
             CompletableFuture<JobLauncher.Launched> launch,
-            Duration urgentGrace) {
+            Duration urgentGrace,
+            RateLimit logRate) {
         this.kernel = kernel;
         this.agent = agent;
         this.request = request;
         this.launch = launch;
         this.urgentGrace = urgentGrace;
-        output = new JobOutput(Log.toStandardError(kernel, request.name()));
+        output = new JobOutput(Log.toStandardError(kernel, request.name()), logRate);
     }
 
     static String unleasedAnswer(String system) {
@@ -155,7 +155,7 @@ final class Job {
         if (phase != Phase.GONE || !(isUnwanted() || launch.isCompletedExceptionally())) {
             return false;
         }
-        forwardOutput(MAX_LINES);
+        forwardOutput();
         closeOutput();
         for (String id : downRequests) {
             agent.send(id, "ok");
@@ -163,16 +163,16 @@ final class Job {
         return true;
     }
 
-    /** Reads output once, and logs at most so many lines. Returns their number. */
-    int forwardOutput(int maxLines) throws ErrnoException {
+    /** Reads output once. That empties a pipe of the usual size. */
+    void forwardOutput() throws ErrnoException {
         Optional<byte[]> bytes = outputFd == Kernel.CLOSED ? Optional.empty() : kernel.read(outputFd);
         if (bytes.isEmpty()) {
-            return 0;
+            return;
         }
         if (bytes.get().length == 0) {
             closeOutput();
         }
-        return output.accept(bytes.get(), maxLines);
+        output.accept(bytes.get(), kernel.now());
     }
 
     private boolean isUnwanted() {
@@ -204,7 +204,7 @@ final class Job {
     }
 
     private void reportExit(int waitStatus) throws ErrnoException {
-        forwardOutput(MAX_LINES);
+        forwardOutput();
         int signal = waitStatus & 0x7f; // WTERMSIG of wait(2)
         String how = signal == 0 ? "with exit code " + (waitStatus >> 8) : "by signal " + signal;
         String said = output.lastLine().isEmpty()

@@ -1,8 +1,9 @@
 package flip.agent.helper.jobs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import flip.agent.helper.io.Log;
+import flip.agent.process.LineSplitter;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 
 /**
  * Cuts what a job prints into lines for the log. A client of the job may choose that text, so dropped lines cost
@@ -12,45 +13,40 @@ final class JobOutput {
     static final int MAX_LINE_BYTES = 900;
 
     private final Log log;
-    private final byte[] line = new byte[MAX_LINE_BYTES];
-    private int length;
+    private final RateLimit rate;
 
-    /** Whether the buffer has a finished line. It stays there until the next one begins. */
-    private boolean complete = true;
+    // The two trade places, so that no line is copied.
+    private LineSplitter current = new LineSplitter(MAX_LINE_BYTES);
+    private LineSplitter last = new LineSplitter(MAX_LINE_BYTES);
 
-    JobOutput(Log log) {
+    /** Makes the output of one job. It logs a line for each permit of the rate, which all jobs share. */
+    JobOutput(Log log, RateLimit rate) {
         this.log = log;
+        this.rate = rate;
     }
 
-    /** Takes output, or no bytes for its end. Logs at most so many lines, and returns their number. */
-    int accept(byte[] bytes, int maxLines) {
-        int logged = 0;
-        for (byte each : bytes.length == 0 ? new byte[] {'\n'} : bytes) {
-            if (each != '\n') {
-                append(each);
-            } else if (!complete) {
-                complete = true;
-                if (logged < maxLines) {
-                    log.warn(lastLine());
-                    logged++;
+    /** Takes output, or no bytes for its end. */
+    void accept(byte[] output, Moment now) {
+        byte[] bytes = output.length == 0 ? new byte[] {'\n'} : output;
+        boolean logs = true;
+        for (int at = 0; at < bytes.length; ) {
+            at = current.take(bytes, at, bytes.length);
+            if (current.isComplete() && current.length() > 0) {
+                logs = logs && rate.tryAcquire(now);
+                if (logs) {
+                    log.warn(current.text());
+                }
+                if (!current.isStackFrame()) {
+                    LineSplitter spare = last;
+                    last = current;
+                    current = spare;
                 }
             }
         }
-        return logged;
     }
 
-    /** Returns the last line that is not empty, even if it is unfinished or was dropped. */
+    /** Returns the last line that is neither empty nor a stack frame, even if it is unfinished or was dropped. */
     String lastLine() {
-        return new String(line, 0, length, UTF_8);
-    }
-
-    private void append(byte next) {
-        if (complete) {
-            complete = false;
-            length = 0;
-        }
-        if (length < line.length) {
-            line[length++] = next;
-        }
+        return current.isUnfinished() && !current.isStackFrame() ? current.text() : last.text();
     }
 }

@@ -8,9 +8,11 @@ import flip.agent.kernel.Kernel;
 import flip.agent.os.Signals;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.RateLimit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -42,8 +45,11 @@ public final class JobSupervisor {
     /** Time between two searches for the processes of an ending job. */
     private static final Duration SCAN_PERIOD = Duration.ofMillis(20);
 
-    /** Time between two readings of output. */
-    private static final Duration OUTPUT_PERIOD = Duration.ofMillis(50);
+    /**
+     * Longest time for reading output in one turn, and the pause after it. I3: endless output must not delay a kill. A
+     * process that never sleeps would also get the processor later than one that does.
+     */
+    private static final Duration OUTPUT_SLICE = Duration.ofMillis(1);
 
     private static final int MAX_ECHO_LENGTH = 80;
     private static final Pattern REQUEST = Pattern.compile(
@@ -60,6 +66,13 @@ public final class JobSupervisor {
 
     private final Map<String, Job> jobs = new LinkedHashMap<>();
     private final Map<String, Moment> leaseEnds = new HashMap<>();
+
+    /** Lines beyond this rate are read and dropped, so that no job waits for the log. */
+    private final RateLimit logRate = new RateLimit(Duration.ofMillis(1), 50);
+
+    /** Jobs whose output waits for its turn. */
+    private final Queue<Job> readable = new ArrayDeque<>();
+
     private Duration urgentGrace = Duration.ZERO;
     private Moment nextOutput = Moment.NEVER;
     private boolean scanDue;
@@ -114,18 +127,19 @@ public final class JobSupervisor {
             advanceJobs();
             signalEndingJobs();
             releaseJobs();
+            forwardOutput();
         }
         agent.flush();
     }
 
     private void awaitWork() throws ErrnoException {
         Moment now = kernel.now();
-        boolean readsOutput = !now.isBefore(nextOutput);
-        Moment deadline = readsOutput ? Moment.FOREVER : nextOutput;
+        boolean pollsOutput = readable.isEmpty() && !now.isBefore(nextOutput);
+        Moment deadline = pollsOutput ? Moment.FOREVER : nextOutput;
         List<Integer> descriptors = new ArrayList<>(List.of(wakeUp.readEnd()));
         for (Job job : jobs.values()) {
             deadline = Moment.earlier(deadline, nextStep(job, now));
-            if (readsOutput && job.outputFd() != Kernel.CLOSED) {
+            if (pollsOutput && job.outputFd() != Kernel.CLOSED) {
                 descriptors.add(job.outputFd());
             }
         }
@@ -135,13 +149,24 @@ public final class JobSupervisor {
             kernel.read(wakeUp.readEnd());
             scanDue = true;
         }
-        int lines = Job.MAX_LINES;
         for (Job job : jobs.values()) {
             if (ready.contains(job.outputFd())) {
-                lines -= job.forwardOutput(lines);
-                nextOutput = kernel.now().plus(OUTPUT_PERIOD);
+                readable.add(job);
             }
         }
+    }
+
+    /** Reads the output of jobs in turn, for one slice of time. */
+    private void forwardOutput() throws ErrnoException {
+        Moment start = kernel.now();
+        if (readable.isEmpty() || start.isBefore(nextOutput)) {
+            return;
+        }
+        agent.flush(); // A successor may wait for an answer.
+        do {
+            readable.remove().forwardOutput();
+        } while (!readable.isEmpty() && kernel.now().since(start).compareTo(OUTPUT_SLICE) < 0);
+        nextOutput = kernel.now().plus(OUTPUT_SLICE);
     }
 
     private Moment nextStep(Job job, Moment now) {
@@ -184,7 +209,13 @@ public final class JobSupervisor {
                 JobSpec spec = JobSpec.parse(json);
                 jobs.put(
                         name,
-                        new Job(kernel, agent, new Job.Request(id, system, name, spec), launch(spec), urgentGrace));
+                        new Job(
+                                kernel,
+                                agent,
+                                new Job.Request(id, system, name, spec),
+                                launch(spec),
+                                urgentGrace,
+                                logRate));
             } catch (IllegalArgumentException e) {
                 agent.send(id, "failed " + e.getMessage());
             }
