@@ -42,6 +42,12 @@ public final class DriverProcess {
     /** Time for the last output of an ended process. */
     private static final long DRAIN_TIMEOUT_MILLIS = 1000;
 
+    /** Time for its last lines on standard error. A child may keep that open, and a release may wait. */
+    private static final long ERROR_DRAIN_TIMEOUT_MILLIS = 100;
+
+    /** Exit codes from here on stand for signals. */
+    static final int SIGNALLED = 128;
+
     /** Time to end by itself after its input was closed or its output ended. Then it is killed. */
     static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -99,10 +105,11 @@ public final class DriverProcess {
     /** Reports all events to the listener from now on. */
     void begin(String name, Listener listener) {
         Thread reader = thread(name + "-answers", () -> readAnswers(listener));
-        thread(name + "-errors", () -> readComplaints(listener)).start();
+        Thread errors = thread(name + "-errors", () -> readComplaints(listener));
+        errors.start();
         thread(name + "-requests", this::write).start();
         reader.start();
-        thread(name + "-end", () -> awaitEnd(reader, listener)).start();
+        thread(name + "-end", () -> awaitEnd(reader, errors, listener)).start();
     }
 
     private static Thread thread(String name, Runnable task) {
@@ -231,10 +238,13 @@ public final class DriverProcess {
     }
 
     /** Children of the process may keep its output open. Its last lines arrive within a moment. */
-    private void awaitEnd(Thread reader, Listener listener) {
+    private void awaitEnd(Thread reader, Thread errors, Listener listener) {
         try {
             int exitCode = process.waitFor();
             reader.join(DRAIN_TIMEOUT_MILLIS);
+            if (exitCode < SIGNALLED) {
+                errors.join(ERROR_DRAIN_TIMEOUT_MILLIS);
+            }
             unwritten.offer(END);
             flush();
             listener.ended(this, exitCode);

@@ -5,7 +5,6 @@ import flip.agent.api.EventCode;
 import flip.agent.driver.ResidentProgram.Demand;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.helper.io.Log;
-import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.script.Deadline;
 import flip.agent.script.ProcessThreads;
@@ -105,8 +104,8 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     /** Reason why no process is ready, or why the last one was ended. */
     private String trouble = "";
 
-    /** Last line on standard error from a process that is not ready. */
-    private String complaint = "";
+    /** Standard error of the process. */
+    private FirstError firstError = new FirstError();
 
     /** Abilities of the process, as in its hello. */
     private String words = "";
@@ -292,13 +291,24 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
             return;
         }
         if (phase != Phase.ENDING) {
-            trouble = "%s has ended, with exit code %d%s".formatted(name, exitCode, complaint);
+            trouble = "%s has ended, with exit code %d%s".formatted(name, exitCode, cause(exitCode));
             program.onExit(trouble);
         }
         process = Optional.empty();
         words = "";
         changedNanos = Optional.of(System.nanoTime());
         gone();
+    }
+
+    /** Returns the end of the sentence about an exit. A process that was ready and got a signal has said no reason. */
+    private String cause(int exitCode) {
+        String line = "";
+        if (phase != Phase.READY) {
+            line = firstError.ofStart();
+        } else if (exitCode < DriverProcess.SIGNALLED) {
+            line = firstError.ofCrash(new Moment(System.nanoTime()));
+        }
+        return line.isEmpty() ? "" : ": " + DriverMessage.shown(line);
     }
 
     /** No process runs. The next one is started after a pause, if one is needed. */
@@ -343,7 +353,7 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
         }
         trying = false;
         process = Optional.of(which);
-        complaint = "";
+        firstError = new FirstError();
         if (closed) {
             which.closeInput();
             return;
@@ -433,20 +443,17 @@ public final class Supervisor<P extends ResidentProgram> implements DriverProces
     public void onErrorLine(String line) {
         if (line.startsWith(INTERNAL_ERROR)) {
             Threads.report(new RemoteFailure(name, line.substring(INTERNAL_ERROR.length())));
-        } else if (isWorthALine(line)) {
+        } else if (noteErrorLine(line)) {
             output.complained(line);
         }
     }
 
     /**
-     * Returns whether a line belongs in the log. A program that fails at each start complains each time, and the log
-     * has that once.
+     * Notes a line on standard error, and returns whether it belongs in the log. A program that fails at each start
+     * complains each time, and the log has that once.
      */
-    private synchronized boolean isWorthALine(String line) {
-        if (phase == Phase.READY || phase == Phase.ENDING) {
-            return true;
-        }
-        complaint = ": " + TextSanitizer.printable(line);
-        return !backoff.isRepeated();
+    private synchronized boolean noteErrorLine(String line) {
+        firstError.accept(line, new Moment(System.nanoTime()));
+        return phase == Phase.READY || phase == Phase.ENDING || !backoff.isRepeated();
     }
 }

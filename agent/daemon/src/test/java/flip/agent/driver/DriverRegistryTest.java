@@ -376,4 +376,10 @@ class DriverRegistryTest {
                 .untilAsserted(() ->
                         assertThat(reported).extracting(Throwable::getMessage).contains("driver fake: a bug"));
     }
+
+    @Test
+    void aDriverThatDiesIsReportedByItsFirstError() {
+        assertThat(FakeDriver.reason(fake.alive("ip", "throws")))
+                .isEqualTo("driver fake has ended, with exit code 1: Error: first");
+    }
 }

@@ -50,6 +50,7 @@ public final class FakeDriver implements AutoCloseable {
                 'alive held') while [ ! -e "$here/go" ]; do sleep 0.02; done; echo "$id ok" ;;
                 'alive naps') sleep 2; echo "$id ok" ;;
                 'alive dies') exit 3 ;;
+            'alive throws') printf 'Error: first\\n\\tat it\\nError: second\\n\\t... 11 more\\n' >&2; exit 1 ;;
             'alive buggy') echo 'flip-internal-error: a bug' >&2; echo "$id ok" ;;
                 'down sticks') [ -e "$here/stuck" ] || { : >"$here/stuck"; while :; do sleep 1; done; }; echo "$id ok" ;;
                 'alive silent') ;;
