@@ -39,6 +39,7 @@ class PackageDependenciesTest {
             process       ->
             kernel        -> address
             helper.io     -> kernel process
+            helper.https  ->
             helper.jobs   -> kernel process helper.io
             helper.net    -> kernel helper.io address
             helper.driver -> kernel helper.io helper.net address
@@ -59,7 +60,7 @@ class PackageDependenciesTest {
             plugins     -> api telemetry
             host        -> api driver script config telemetry
             hooks       -> script plugins config api telemetry
-            health      -> hooks
+            health      -> hooks driver script process helper.https
             telemetry   -> api config
             election    -> api config telemetry
             runtime     -> election helper.jobs

@@ -142,6 +142,23 @@ class HealthTest {
         fixture.awaitProblem("flip2", "flip is unfit for ip: file");
     }
 
+    /** Nothing listens at the target. So the reason shows that the process for https has run, and has asked. */
+    @Test
+    void anHttpsCheckRunsBesideThePortOfJmx() {
+        fixture.documented(Timings.TOLERANT).with("ip", "{'health': [{'http': 'https://127.0.0.1:1/'}]}");
+        String jmx = " -Dcom.sun.management.jmxremote.";
+
+        fixture.agents().start("flip");
+        fixture.agents().start("flip2");
+        fixture.agents()
+                .startAfter(
+                        "flip1",
+                        "export FLIP_JAVA_OPTIONS='" + jmx + "port=9010" + jmx + "authenticate=false" + jmx
+                                + "ssl=false -Djava.rmi.server.hostname=127.0.0.1'");
+
+        fixture.awaitProblem("flip2", "flip1 is unfit for ip: http https://127.0.0.1:1/: Connection refused");
+    }
+
     /** Runs commands that were written for an installed flip, in the folder of the agents. */
     private void build(String commands) {
         Path folder = fixture.agents().folder();

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -24,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One process of a driver or of the address watch. Lines are limited in both directions. A thread of its own writes to
- * the process, so a hung process blocks no caller.
+ * One process of a {@link ResidentProgram}. Lines are limited in both directions. A thread of its own writes to the
+ * process, so a hung process blocks no caller.
  */
 public final class DriverProcess {
     /** Longest line of the protocol, as docs/reference/driver.md says. The rest is cut off. */
@@ -88,18 +89,30 @@ public final class DriverProcess {
      * @param lock file that the process should lock
      */
     static DriverProcess start(Path file, Optional<Path> lock, Path folder) throws IOException {
+        List<String> command = new ArrayList<>(List.of(file.toString()));
+        lock.ifPresent(each -> command.add(each.toString()));
+        ProcessBuilder builder =
+                inOwnSession(command, HelperLauncher.environment()).directory(folder.toFile());
+        return new DriverProcess(builder.start(), lock);
+    }
+
+    /** Starts a command that locks nothing, in the folder of this process. The variables add to those of a script. */
+    public static DriverProcess start(List<String> command, Map<String, String> variables) throws IOException {
+        return new DriverProcess(inOwnSession(command, variables).start(), Optional.empty());
+    }
+
+    private static ProcessBuilder inOwnSession(List<String> program, Map<String, String> variables) {
         List<String> command = new ArrayList<>();
         SESSION_STARTERS.stream()
                 .filter(path -> Files.isExecutable(Path.of(path)))
                 .findFirst()
                 .ifPresent(command::add);
-        command.add(file.toString());
-        lock.ifPresent(each -> command.add(each.toString()));
-        ProcessBuilder builder = ProcessLauncher.userProgram(command).directory(folder.toFile());
-        builder.environment().putAll(HelperLauncher.environment());
+        command.addAll(program);
+        ProcessBuilder builder = ProcessLauncher.userProgram(command);
+        builder.environment().putAll(variables);
         builder.environment()
                 .put("FLIP_AGENT_PID", Long.toString(ProcessHandle.current().pid()));
-        return new DriverProcess(builder.start(), lock);
+        return builder;
     }
 
     /** Reports all events to the listener from now on. */
@@ -162,7 +175,7 @@ public final class DriverProcess {
      * Kills the process with its children, because those have its lock. Once a process has ended, its number may belong
      * to another one.
      */
-    void kill() {
+    public void kill() {
         if (process instanceof EmbeddedWatch) {
             process.destroy();
         } else if (process.isAlive()) {

@@ -2,9 +2,12 @@ package flip.agent.health;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Ints;
+import flip.agent.helper.https.HttpGet;
+import flip.agent.helper.https.TlsTrust;
 import flip.agent.os.HostNameResolver;
 import flip.agent.os.Interfaces;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.HttpOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +36,7 @@ final class BuiltInCheck {
         String target = check.target();
         try {
             return switch (check.kind()) {
-                case HTTP -> HttpGet.failure(URI.create(target), check.http());
+                case HTTP -> statusFailure(HttpGet.status(URI.create(target), TlsTrust.DEFAULT), check.http());
                 case TCP -> tcp(URI.create("tcp://" + target));
                 case PROCESS -> unless(isRunning(), "no such process runs");
                 case PING ->
@@ -57,6 +60,11 @@ final class BuiltInCheck {
         } catch (IOException e) {
             return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         }
+    }
+
+    /** Returns why the status code of an answer fails a check; empty if it passes. */
+    static Optional<String> statusFailure(int status, HttpOptions options) {
+        return unless(options.accepts(status), "status " + status);
     }
 
     private static Optional<String> unless(boolean well, String reason) {

@@ -2,6 +2,7 @@ package flip.agent.health;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
+import flip.agent.helper.https.HttpGet;
 import flip.agent.hooks.HookContext;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Fitness;
@@ -29,7 +30,9 @@ public final class HealthChecks {
 
     private final Map<Key, Future<?>> running = new HashMap<>();
 
-    private final HttpsChecks https = new HttpsChecks(System.getenv().getOrDefault("FLIP_JAVA_OPTIONS", ""));
+    /** Present while there is an https check. */
+    private Optional<HttpsChecks> https = Optional.empty();
+
     private Map<String, Event.Checked> hostFindings = Map.of();
     private Optional<ConfigVersion> inUse = Optional.empty();
     private final HookContext node;
@@ -57,21 +60,22 @@ public final class HealthChecks {
             Objects.requireNonNull(running.remove(key)).cancel(true);
         }
         if (running.keySet().stream().noneMatch(HealthChecks::isHttps)) {
-            https.stop();
+            stopHttps();
         }
     }
 
     private Future<?> start(Key key) {
 
         long id = key.check().id();
-        return new RunningCheck(key.check(), isHttps(key) ? https::prepare : Optional::empty, attempt(key))
+        return new RunningCheck(key.check(), isHttps(key) ? https()::prepare : Optional::empty, attempt(key))
                 .begin(failure -> node.submit(new Event.Probed(key.system(), id, failure)));
     }
 
     private Supplier<Optional<String>> attempt(Key key) {
         HealthCheck check = key.check();
         if (isHttps(key)) {
-            return () -> https.failure(check.target(), check.http(), check.timeout());
+            HttpsChecks shared = https();
+            return () -> shared.failure(check.target(), check.http(), check.timeout());
         }
         return switch (check.kind()) {
             case COMMAND -> () -> command(key);
@@ -113,6 +117,18 @@ public final class HealthChecks {
     public void stop() {
         running.values().forEach(it -> it.cancel(true));
         running.clear();
-        https.stop();
+        stopHttps();
+    }
+
+    private HttpsChecks https() {
+        if (https.isEmpty()) {
+            https = Optional.of(new HttpsChecks());
+        }
+        return https.orElseThrow();
+    }
+
+    private void stopHttps() {
+        https.ifPresent(HttpsChecks::close);
+        https = Optional.empty();
     }
 }

@@ -1,161 +1,217 @@
 package flip.agent.health;
 
-import com.google.common.base.CharMatcher;
-import com.google.common.base.Splitter;
-import com.google.common.primitives.Longs;
-import flip.agent.os.ProcessLauncher;
+import com.google.common.primitives.Ints;
+import flip.agent.driver.DriverMessage;
+import flip.agent.driver.DriverProcess;
+import flip.agent.driver.DriverTimeouts;
+import flip.agent.driver.ResidentProgram;
+import flip.agent.driver.Supervisor;
+import flip.agent.helper.https.HttpsWorker;
+import flip.agent.helper.https.TlsTrust;
 import flip.agent.os.Threads;
+import flip.agent.process.HelperLauncher;
+import flip.agent.script.ProcessThreads;
 import flip.systems.catalog.HttpOptions;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The https checks of this host, which share a process of their own. Whoever answers for a target feeds Java's parsers
  * of certificates, and one answer can fill any heap. So the agent itself never speaks TLS. Thread-safe.
  */
-final class HttpsChecks {
+final class HttpsChecks implements AutoCloseable {
+    private static final String NAME = "the process for https";
+
     /** Time for the start, and for an answer after its timeout. Then the process is killed. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final List<String> JVM_OPTIONS = List.of(
-            "-Xms4m",
-            "-Xmx32m",
-            "-Xss256k",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:-UsePerfData",
-            "-Dfile.encoding=UTF-8");
+    /**
+     * Starts of the system properties for TLS, certificates and name look-ups. Others may claim what only one process
+     * can have, such as the port of JMX.
+     */
+    private static final List<String> INHERITED_PROPERTIES = List.of(
+            "com.redhat.fips",
+            "com.sun.net.",
+            "com.sun.security.",
+            "https.",
+            "java.net.",
+            "java.security.properties",
+            "java.security.egd",
+            "javax.net.",
+            "jdk.net.",
+            "jdk.security.",
+            "jdk.tls.",
+            "jsse.",
+            "sun.net.",
+            "sun.security.");
 
-    private static final String ENDED = "the process for https has ended";
+    private final ProcessThreads threads = new ProcessThreads("flip-https");
+    private final Supervisor<Protocol> supervisor;
 
-    private final List<String> command = new ArrayList<>();
-    private final AtomicLong ids = new AtomicLong(HttpsWorker.READY);
-
-    private volatile Optional<Worker> worker = Optional.empty();
+    /** Makes checks that start the helper of this process at their first try. */
+    HttpsChecks() {
+        this(HelperLauncher.command("https"), HelperLauncher.environment(), System.getProperties());
+    }
 
     /**
-     * Checks without a process. The first try starts it.
+     * The same with another launcher.
      *
-     * @param javaOptions of the agent; their properties name the trusted certificates
+     * @param launcher {@code bin/flip helper https}, which passes its further arguments to Java
+     * @param properties system properties of the agent
      */
-    HttpsChecks(String javaOptions) {
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        Splitter.on(CharMatcher.whitespace())
-                .splitToStream(javaOptions)
-                .filter(it -> it.startsWith("-D"))
-                .forEach(command::add);
-        command.addAll(JVM_OPTIONS);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), HttpsWorker.class.getName()));
+    HttpsChecks(List<String> launcher, Map<String, String> variables, Properties properties) {
+        List<String> command = new ArrayList<>(launcher);
+        for (String name : properties.stringPropertyNames()) {
+            if (INHERITED_PROPERTIES.stream().anyMatch(name::startsWith)) {
+                command.add("-D" + name + "=" + properties.getProperty(name));
+            }
+        }
+        supervisor = new Supervisor<>(
+                NAME,
+                new Protocol(),
+                () -> DriverProcess.start(command, variables),
+                new DriverTimeouts(TIMEOUT, TIMEOUT, DriverTimeouts.DEFAULT.exit()),
+                threads);
     }
 
     /** Starts the process if none runs, and waits for it. Returns why that fails. */
     Optional<String> prepare() {
-        try {
-            Worker present = started();
-            return present.await(present.ready, TIMEOUT);
-        } catch (IOException e) {
-            return Optional.of("the process for https cannot start: " + e.getMessage());
-        }
+        return supervisor.query(Protocol::started).join();
     }
 
     /** Returns why a check fails; empty if it passes. An interrupt does not end the wait. */
     Optional<String> failure(String url, HttpOptions options, Duration timeout) {
-        return present()
-                .map(it -> it.ask(ids.incrementAndGet(), url, options, timeout))
-                .orElse(Optional.of(ENDED));
+        return supervisor.query(it -> it.ask(url, options, timeout)).join();
     }
 
-    /** Ends the process. The event loop calls this, so it must not wait for a start that hangs. */
-    void stop() {
-        worker.ifPresent(Worker::kill);
+    /** Ends the process for good. The event loop calls this, so it does not wait. */
+    @Override
+    public void close() {
+        supervisor.close(Protocol::close).ifPresent(process -> Threads.POOL.execute(process::kill));
+        threads.shutdown();
     }
 
-    private Optional<Worker> present() {
-        return worker.filter(it -> !it.ended);
-    }
+    /** The side of the agent in the protocol of {@link HttpsWorker}. Each result is the reason of a failure. */
+    private static final class Protocol implements ResidentProgram {
+        private record Request(HttpOptions options, long dueNanos, CompletableFuture<Optional<String>> result) {}
 
-    private synchronized Worker started() throws IOException {
-        if (present().isEmpty()) {
-            worker = Optional.of(new Worker(ProcessLauncher.helper(command).start()));
-            Threads.POOL.execute(worker.orElseThrow()::read);
-        }
-        return worker.orElseThrow();
-    }
-
-    /** A process, and the answers that it owes. */
-    private static final class Worker {
-        private final Process process;
-        private final Map<Long, CompletableFuture<Optional<String>>> owed = new ConcurrentHashMap<>();
-        private final CompletableFuture<Optional<String>> ready = new CompletableFuture<>();
-        private volatile boolean ended;
-
-        Worker(Process process) {
-            this.process = process;
-            owed.put(HttpsWorker.READY, ready);
+        private enum State {
+            /** No try needs a process yet. */
+            IDLE,
+            /** Tries wait for a process. */
+            STARTING,
+            READY,
+            /** The last start has failed. Tries fail at once, and the supervisor backs off. */
+            FAILING,
+            CLOSED
         }
 
-        Optional<String> ask(long id, String url, HttpOptions options, Duration timeout) {
-            CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
-            owed.put(id, answer);
-            try {
-                String line = HttpsWorker.request(id, url, options, timeout);
-                process.getOutputStream().write(line.getBytes(StandardCharsets.UTF_8));
-                process.getOutputStream().flush();
-                return ended ? Optional.of(ENDED) : await(answer, timeout.plus(TIMEOUT));
-            } catch (IOException e) {
-                return Optional.of(ENDED);
-            } finally {
-                owed.remove(id);
+        private final Map<Long, Request> requests = new HashMap<>();
+        private final List<Directive> directives = new ArrayList<>();
+        private State state = State.IDLE;
+        private CompletableFuture<Optional<String>> start = new CompletableFuture<>();
+        private String lastExit = NAME + " has ended";
+        private long lastId;
+
+        CompletableFuture<Optional<String>> started() {
+            if (state == State.IDLE) {
+                state = State.STARTING;
+                start = new CompletableFuture<>();
             }
+            return switch (state) {
+                case IDLE, STARTING -> start;
+                case READY -> CompletableFuture.completedFuture(Optional.empty());
+                case FAILING, CLOSED -> CompletableFuture.completedFuture(Optional.of(lastExit));
+            };
         }
 
-        Optional<String> await(CompletableFuture<Optional<String>> answer, Duration limit) {
-            if (!answer.isDone()) {
-                Future<?> alarm = Threads.schedule(limit, this::kill);
-                answer.join();
-                alarm.cancel(false);
+        CompletableFuture<Optional<String>> ask(String url, HttpOptions options, Duration timeout) {
+            if (state != State.READY) {
+                return CompletableFuture.completedFuture(Optional.of(lastExit));
             }
-            return answer.join();
+            Request request = new Request(
+                    options, System.nanoTime() + timeout.plus(TIMEOUT).toNanos(), new CompletableFuture<>());
+            requests.put(++lastId, request);
+            TlsTrust trust = new TlsTrust(options.caFile(), options.insecure());
+            directives.add(new Directive.Send(HttpsWorker.request(lastId, url, trust, timeout)));
+            return request.result();
         }
 
-        /** Unlike the process, its handle does not wait for a thread that writes to the pipe. */
-        void kill() {
-            ended = true;
-            process.toHandle().destroyForcibly();
+        void close() {
+            onExit(NAME + " was stopped");
+            state = State.CLOSED;
         }
 
-        void read() {
-            String reason = ENDED;
-            try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
-                for (String line = output.readLine(); line != null; line = output.readLine()) {
-                    List<String> words = Splitter.on(' ').limit(2).splitToList(line);
-                    Long id = Longs.tryParse(words.get(0));
-                    if (id == null || words.size() < 2) {
-                        reason = ENDED + ": " + line; // Java itself has said something.
-                    } else {
-                        Optional.ofNullable(owed.get(id))
-                                .ifPresent(it ->
-                                        it.complete(Optional.of(words.get(1)).filter(why -> !why.isEmpty())));
-                    }
-                }
-            } catch (IOException e) {
-                reason = ENDED + ": " + e.getMessage();
-            } finally {
-                kill();
-                Optional<String> failure = Optional.of(reason);
-                owed.values().forEach(it -> it.complete(failure));
+        @Override
+        public Demand demand() {
+            return switch (state) {
+                case IDLE, READY, CLOSED -> Demand.OPTIONAL;
+                // A hostile target can end the process again and again. The other checks must not wait for long.
+                case STARTING -> Demand.RUN_SOON;
+                case FAILING -> Demand.RUN;
+            };
+        }
+
+        @Override
+        public void onHello(String words, long nowNanos) {
+            state = State.READY;
+            directives.add(new Directive.Ready());
+            start.complete(Optional.empty());
+        }
+
+        @Override
+        public boolean onMessage(DriverMessage message, long nowNanos) {
+            if (!(message instanceof DriverMessage.Answer answer)) {
+                return false;
             }
+            Request request = requests.remove(answer.number());
+            if (request == null) {
+                return false;
+            }
+            Integer status = answer.ok() ? Ints.tryParse(answer.rest()) : null;
+            request.result()
+                    .complete(
+                            status == null
+                                    ? Optional.of(DriverMessage.shown(answer.rest()))
+                                    : BuiltInCheck.statusFailure(status, request.options()));
+            return true;
+        }
+
+        @Override
+        public List<Directive> due(long nowNanos, String trouble) {
+            if (dueNanos() - nowNanos <= 0) {
+                directives.add(new Directive.Replace("does not answer", true));
+            }
+            List<Directive> due = List.copyOf(directives);
+            directives.clear();
+            return due;
+        }
+
+        @Override
+        public long dueNanos() {
+            long due = System.nanoTime() + Duration.ofHours(1).toNanos();
+            for (Request request : requests.values()) {
+                due = request.dueNanos() - due < 0 ? request.dueNanos() : due;
+            }
+            return due;
+        }
+
+        @Override
+        public void onExit(String reason) {
+            if (state == State.CLOSED) {
+                return;
+            }
+            state = state == State.READY ? State.IDLE : State.FAILING;
+            lastExit = reason;
+            start.complete(Optional.of(reason));
+            requests.values().forEach(it -> it.result().complete(Optional.of(reason)));
+            requests.clear();
         }
     }
 }

@@ -1,12 +1,15 @@
 package flip.agent.health;
 
 import flip.agent.fuzz.Limits;
+import flip.agent.helper.https.HttpGet;
+import flip.agent.helper.https.TlsTrust;
 import flip.agent.os.Threads;
 import flip.systems.catalog.HttpOptions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.ProtocolException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -35,6 +38,8 @@ public final class CheckFuzz {
         Optional<String> plain;
         try {
             plain = failure("http", input);
+        } catch (ProtocolException e) {
+            plain = Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new AssertionError("a complete answer is an error of the network", e);
         }
@@ -52,7 +57,9 @@ public final class CheckFuzz {
     private static Optional<String> failure(String scheme, byte[] answer) throws IOException {
         CompletableFuture<Boolean> answered = Threads.supplyAsync(() -> isAnswered(answer));
         try {
-            return HttpGet.failure(URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()), HttpOptions.DEFAULT);
+            return BuiltInCheck.statusFailure(
+                    HttpGet.status(URI.create(scheme + "://127.0.0.1:" + TARGET.getLocalPort()), TlsTrust.DEFAULT),
+                    HttpOptions.DEFAULT);
         } finally {
             answered.join();
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import flip.agent.os.Threads;
 import flip.systems.catalog.HttpOptions;
@@ -16,8 +17,13 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -34,14 +40,44 @@ class HttpsChecksTest {
     @TempDir
     private static Path folder;
 
-    private final HttpsChecks checks = new HttpsChecks(
-            "-Xmx1m -Djavax.net.ssl.trustStore=" + store() + "\n-Djavax.net.ssl.trustStorePassword=" + PASSWORD);
+    private final HttpsChecks checks = checks(Map.of("javax.net.ssl.trustStorePassword", PASSWORD));
 
     private Path serverKeys = store();
     private HttpOptions options = HttpOptions.DEFAULT;
 
     private static Path store() {
         return folder.resolve("store.p12");
+    }
+
+    /** Makes checks for an agent that trusts the store, and has these further properties. */
+    private static HttpsChecks checks(Map<String, String> more) {
+        Properties properties = new Properties();
+        properties.put("javax.net.ssl.trustStore", store().toString());
+        properties.putAll(more);
+        return new HttpsChecks(
+                List.of(System.getProperty("flip.repository", "../..") + "/bin/flip", "helper", "https"),
+                Map.of(
+                        "FLIP_JAVA",
+                        System.getProperty("java.home") + "/bin/java",
+                        "FLIP_JAR",
+                        folder.resolve("flip.jar").toString()),
+                properties);
+    }
+
+    /** The real jar is built later. This one only names the class path of the tests. */
+    @BeforeAll
+    static void makeAJar() throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().putValue("Manifest-Version", "1.0");
+        manifest.getMainAttributes()
+                .putValue(
+                        "Class-Path",
+                        Splitter.on(':')
+                                .omitEmptyStrings()
+                                .splitToStream(System.getProperty("java.class.path"))
+                                .map(it -> Path.of(it).toUri().toString())
+                                .collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(folder.resolve("flip.jar")), manifest).close();
     }
 
     @BeforeAll
@@ -65,7 +101,7 @@ class HttpsChecksTest {
 
     @AfterEach
     void noProcessIsLeft() {
-        checks.stop();
+        checks.close();
         await().atMost(LONG).until(() -> workers().isEmpty());
     }
 
@@ -103,14 +139,29 @@ class HttpsChecksTest {
     }
 
     @Test
-    void aStoreThatCannotBeReadIsTheReason() {
-        HttpsChecks locked =
-                new HttpsChecks("-Djavax.net.ssl.trustStore=" + store() + " -Djavax.net.ssl.trustStorePassword=wrong");
+    void aStoreThatCannotBeReadIsTheReasonOfEachTry() {
+        try (HttpsChecks locked = checks(Map.of("javax.net.ssl.trustStorePassword", "wrong"))) {
+            assertThat(List.of(locked.prepare(), locked.prepare()))
+                    .allSatisfy(it ->
+                            assertThat(it.orElseThrow()).contains("exit code 1: Java cannot read its certificates"));
+        }
+    }
 
-        Optional<String> failure = locked.prepare();
-        locked.stop();
+    @Test
+    void thePortOfTheAgentsJmxIsNotAskedForAgain() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0);
+                HttpsChecks beside =
+                        checks(Map.of("com.sun.management.jmxremote.port", String.valueOf(taken.getLocalPort())))) {
+            assertThat(beside.prepare()).isEmpty();
+        }
+    }
 
-        assertThat(failure.orElseThrow()).startsWith("Java cannot read its certificates");
+    @Test
+    void noTryWaitsAfterTheEnd() {
+        checks.close();
+
+        assertThat(checks.prepare()).contains("the process for https was stopped");
+        assertThat(checks.failure("https://127.0.0.1:1", options, LONG)).isPresent();
     }
 
     @Test

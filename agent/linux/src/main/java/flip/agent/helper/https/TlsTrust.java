@@ -1,6 +1,5 @@
-package flip.agent.health;
+package flip.agent.helper.https;
 
-import flip.systems.catalog.HttpOptions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,22 +20,27 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Decides which certificates an https check trusts. */
-final class TlsTrust {
-    private TlsTrust() {}
+/**
+ * Certificates that an https check trusts.
+ *
+ * @param caFile path of the trusted certificates; empty for those that Java trusts
+ * @param insecure whether any certificate is accepted, for any name
+ */
+public record TlsTrust(String caFile, boolean insecure) {
+    /** Those that Java trusts. */
+    public static final TlsTrust DEFAULT = new TlsTrust("", false);
 
     /**
      * Returns the socket factory for one try. It reads {@code ca_file} anew, so a replaced file counts at once.
      *
      * @throws IOException if that file is of no use. The message quotes nothing from the file
      */
-    static SSLSocketFactory socketFactory(HttpOptions options) throws IOException {
-        if (!options.insecure() && options.caFile().isEmpty()) {
+    SSLSocketFactory socketFactory() throws IOException {
+        if (!insecure && caFile.isEmpty()) {
             return (SSLSocketFactory) SSLSocketFactory.getDefault();
         }
         try {
-            TrustManager[] managers =
-                    options.insecure() ? new TrustManager[] {new TrustAll()} : trustManagers(Path.of(options.caFile()));
+            TrustManager[] managers = insecure ? new TrustManager[] {new TrustAll()} : trustManagers(Path.of(caFile));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, managers, null);
             return context.getSocketFactory();

@@ -1,18 +1,17 @@
-package flip.agent.health;
+package flip.agent.helper.https;
 
 import com.google.common.base.Throwables;
 import flip.agent.os.HostNameResolver;
-import flip.systems.catalog.HttpOptions;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertPathBuilderException;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
@@ -24,18 +23,23 @@ import javax.net.ssl.SSLSocketFactory;
  * The request of an http check. It may block until its thread is interrupted. Only {@link HttpsWorker} may use it for
  * https.
  */
-final class HttpGet {
+public final class HttpGet {
     private static final Pattern STATUS = Pattern.compile("HTTP/\\d\\.\\d (\\d{3})");
     private static final int STATUS_BYTES = "HTTP/1.1 200".length();
 
     private HttpGet() {}
 
-    static boolean isSecure(String url) {
+    public static boolean isSecure(String url) {
         return url.startsWith("https:");
     }
 
-    /** Returns why the check fails; empty if it passes. Reads only the status of the answer. */
-    static Optional<String> failure(URI written, HttpOptions options) throws IOException {
+    /**
+     * Returns the status code of the answer, and reads no more than that.
+     *
+     * @param trust counts only for https
+     * @throws IOException if there is no answer, or it is not HTTP. The message is for the operator
+     */
+    public static int status(URI written, TlsTrust trust) throws IOException {
         URI url = URI.create(written.toASCIIString());
         boolean secure = isSecure(url.toString());
         int usualPort = secure ? 443 : 80;
@@ -47,26 +51,25 @@ final class HttpGet {
                 + url.getRawAuthority()
                 + "\r\nUser-Agent: flip\r\nConnection: close\r\n\r\n";
         try (Socket plain = connect(url, url.getPort() < 0 ? usualPort : url.getPort())) {
-            Socket socket = secure ? secured(plain, url.getHost(), options) : plain;
+            Socket socket = secure ? secured(plain, url.getHost(), trust) : plain;
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             byte[] start = new BufferedInputStream(socket.getInputStream()).readNBytes(STATUS_BYTES);
             Matcher status = STATUS.matcher(new String(start, StandardCharsets.US_ASCII));
-            return status.matches()
-                    ? Optional.of(status.group(1))
-                            .filter(it -> !options.accepts(Integer.parseInt(it)))
-                            .map(it -> "status " + it)
-                    : Optional.of("the answer is not HTTP");
+            if (!status.matches()) {
+                throw new ProtocolException("the answer is not HTTP");
+            }
+            return Integer.parseInt(status.group(1));
         }
     }
 
     /** An interrupt closes the socket of a channel, unlike a plain one. */
-    static Socket connect(URI url, int port) throws IOException {
+    public static Socket connect(URI url, int port) throws IOException {
         InetAddress address = HostNameResolver.SYSTEM.lookUp(url.getHost()).get(0);
         return SocketChannel.open(new InetSocketAddress(address, port)).socket();
     }
 
-    private static Socket secured(Socket plain, String host, HttpOptions options) throws IOException {
-        SSLSocketFactory factory = TlsTrust.socketFactory(options);
+    private static Socket secured(Socket plain, String host, TlsTrust trust) throws IOException {
+        SSLSocketFactory factory = trust.socketFactory();
         SSLSocket socket = (SSLSocket) factory.createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
