@@ -1,6 +1,7 @@
 package flip.agent;
 
 import flip.agent.api.AdminService;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.ApiJson;
 import flip.agent.api.CommandException;
 import flip.plugin.Plugin;
@@ -22,7 +23,7 @@ record PluginContext(AdminService service) implements Plugin.Context {
     private static Optional<String> ifKnown(Supplier<String> answer) {
         try {
             return Optional.of(answer.get());
-        } catch (IllegalStateException | CommandException e) {
+        } catch (AgentUnavailableException | CommandException e) {
             return Optional.empty(); // The node does not run yet, or is in no cluster.
         }
     }

@@ -2,6 +2,7 @@ package flip.agent;
 
 import com.google.common.base.Ascii;
 import com.google.common.primitives.Longs;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
 import flip.agent.os.TextSanitizer;
@@ -89,7 +90,7 @@ final class SystemdNotifier {
      * Reports that the agent runs, with or without a quorum, and starts the heartbeats.
      *
      * @param nodeLoop event loop of the node
-     * @param status throws an {@link IllegalStateException} between two nodes
+     * @param status throws an {@link AgentUnavailableException} between two nodes
      */
     void ready(ScheduledExecutorService nodeLoop, Supplier<StatusReport> status) {
         if (socket.isPresent()) {
@@ -113,7 +114,7 @@ final class SystemdNotifier {
         String line;
         try {
             line = statusLine(status.get());
-        } catch (IllegalStateException e) {
+        } catch (AgentUnavailableException e) {
             line = TextSanitizer.printable(String.valueOf(e.getMessage()));
         }
         if (!line.equals(lastStatus)) {

@@ -7,6 +7,7 @@ import flip.systems.ConfigFilePolicy;
 import flip.systems.ConstraintTimers;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.placement.DocumentDraft;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +70,7 @@ final class SimConfigProposer {
             next = change.apply(new DocumentDraft(
                             from.get(), host.status().orElseThrow().view()))
                     .build(host.id().value(), "at " + simulation.nowNanos());
-        } catch (IllegalArgumentException refusal) {
+        } catch (RefusedChangeException refusal) {
             simulation.trace().log(simulation.nowNanos(), host.id(), () -> "refuses: " + refusal.getMessage());
             return;
         }

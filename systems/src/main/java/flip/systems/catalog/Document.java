@@ -50,7 +50,7 @@ public final class Document {
      *
      * @param file cluster spec whose configuration it has
      * @param preferenceList home and stand-ins of each group
-     * @throws IllegalArgumentException when the text would be too long
+     * @throws RefusedChangeException when the text would be too long, or the number too high
      */
     public static ClusterSpec of(
             ClusterSpec file,
@@ -73,12 +73,14 @@ public final class Document {
         ImmutableSortedMap<String, SystemSpec> systems = builder.buildOrThrow();
         ClusterConfig base = file.configuration();
         String text = filePart(base.text()) + SEPARATOR + lines(number, revision, systems);
-        return new ClusterSpec(
-                new ClusterConfig(
-                        number, Wire.digest(text), base.quorum(), base.roster(), base.timing(), text, base.file()),
-                systems,
-                file.weights(),
-                revision);
+        ClusterConfig configuration;
+        try {
+            configuration = new ClusterConfig(
+                    number, Wire.digest(text), base.quorum(), base.roster(), base.timing(), text, base.file());
+        } catch (IllegalArgumentException beyondLimit) {
+            throw new RefusedChangeException(String.valueOf(beyondLimit.getMessage()), beyondLimit);
+        }
+        return new ClusterSpec(configuration, systems, file.weights(), revision);
     }
 
     private static ImmutableList<Constraint> concerning(

@@ -28,7 +28,7 @@ public record Revision(
             throw new IllegalArgumentException("an author or a summary is one line");
         }
         if (constraints.size() > Constraint.MAX_CONSTRAINTS) {
-            throw new IllegalArgumentException("at most "
+            throw new RefusedChangeException("at most "
                     + Constraint.MAX_CONSTRAINTS
                     + " orders can be in force: end some, or write `prefer` in the configuration");
         }

@@ -16,6 +16,7 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.ManualChanges;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import java.util.function.Predicate;
 
 /**
  * The next revision of the agreed document, while it is being made. Every change takes this path: a file, a command,
- * and the end of an order. A refusal is an {@link IllegalArgumentException} with a sentence for the operator.
+ * and the end of an order. A refusal is a {@link RefusedChangeException} with a sentence for the operator.
  */
 public final class DocumentDraft {
     private final ClusterSpec inForce;
@@ -100,14 +101,14 @@ public final class DocumentDraft {
     /** Adds an order, in place of an earlier one about the same thing. */
     public DocumentDraft add(Constraint constraint) {
         whyVoid(constraint).ifPresent(why -> {
-            throw new IllegalArgumentException(why);
+            throw new RefusedChangeException(why);
         });
         constraints.removeIf(constraint::replaces);
         constraints.add(constraint);
         given.add(constraint);
         if ((constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.DRILL)
                 && inForce.revision().isPaused()) {
-            throw new IllegalArgumentException("flip is paused, so nothing would move: first run `flip resume`");
+            throw new RefusedChangeException("flip is paused, so nothing would move: first run `flip resume`");
         }
         if (constraint.kind() == Constraint.Kind.FAILBACK) {
             failbacks = system ->
@@ -219,7 +220,7 @@ public final class DocumentDraft {
     private void requireHoldersStay(ClusterSpec next) {
         for (Move move : moves(next)) {
             if (!next.configuration().roster().ids().containsAll(move.from())) {
-                throw new IllegalArgumentException(
+                throw new RefusedChangeException(
                         "flip is paused, so no server would take " + move.datum() + ": first run `flip resume`");
             }
         }
@@ -229,7 +230,7 @@ public final class DocumentDraft {
         SystemSpec spec = next.systems().get(constraint.system());
         if (constraint.isMove() && spec != null) {
             if (spec.isFollower()) {
-                throw new IllegalArgumentException(
+                throw new RefusedChangeException(
                         "system %s follows the leader of %s: to move it, stop that leader or drain its server"
                                 .formatted(
                                         spec.name(), spec.supervision().follow().orElseThrow()));
@@ -237,7 +238,7 @@ public final class DocumentDraft {
             ServerId to = new ServerId(constraint.server());
             DataGroup group = group(spec, constraint).orElseThrow();
             if (!new Placement(spec, view).eligible(group).contains(to)) {
-                throw new IllegalArgumentException(to
+                throw new RefusedChangeException(to
                         + " cannot take "
                         + spec.label(group.name())
                         + " now, because it is "
@@ -256,7 +257,7 @@ public final class DocumentDraft {
             if (isLost && !move.from().isEmpty() && !goesToNextLeader(move, next)) {
                 SystemSpec spec = next.systems().get(system);
                 boolean isOnlyPrimary = spec != null && Primaries.of(spec, view).equals(move.from());
-                throw new IllegalArgumentException("no other server is ready to take "
+                throw new RefusedChangeException("no other server is ready to take "
                         + move.datum()
                         + " from "
                         + move.from().get(0)

@@ -18,7 +18,7 @@ public interface AdminService {
     /**
      * Previews the plan with these servers down and those up, as JSON: owners by system and datum.
      *
-     * @throws IllegalArgumentException when an id is no server's, with that id
+     * @throws BadRequestException when an id is no server's, with that id
      */
     String plan(List<String> down, List<String> up);
 
@@ -37,7 +37,7 @@ public interface AdminService {
      *
      * @param lost voters that are lost for good
      * @param above highest epoch that the operator knows of; 0 for none
-     * @throws IllegalArgumentException when an id cannot be a server's
+     * @throws BadRequestException when an id cannot be a server's
      */
     RecoveryReport recover(List<String> lost, long above);
 
@@ -62,7 +62,7 @@ public interface AdminService {
     /**
      * Explains where a datum belongs.
      *
-     * @throws IllegalArgumentException when there is no such system or datum
+     * @throws BadRequestException when there is no such system or datum
      */
     Explanation explain(String system, String datum);
 

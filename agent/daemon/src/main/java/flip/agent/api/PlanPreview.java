@@ -97,7 +97,7 @@ public final class PlanPreview {
     /**
      * Previews the plan of this view, with some servers changed.
      *
-     * @throws IllegalArgumentException when an id is no server's; the message lists the servers
+     * @throws BadRequestException when an id is no server's; the message lists the servers
      */
     public static Answer answer(ClusterSpec clusterSpec, View view, List<String> down, List<String> up) {
         TreeMap<ServerId, ServerState> serverStates = new TreeMap<>(view.serverStates());

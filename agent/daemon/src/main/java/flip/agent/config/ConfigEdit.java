@@ -11,12 +11,13 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.RefusedChangeException;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
  * A valid configuration that a command changes. The result has to be checked like a file. A refusal is an
- * {@link IllegalArgumentException} with a sentence for the operator.
+ * {@link RefusedChangeException} with a sentence for the operator.
  */
 public final class ConfigEdit {
     private static final Gson GSON = new GsonBuilder()
@@ -67,7 +68,7 @@ public final class ConfigEdit {
      */
     public ConfigEdit addServer(String id, String address, List<String> systems, boolean votes) {
         if (servers().has(id)) {
-            throw new IllegalArgumentException("there is a server " + id + " already");
+            throw new RefusedChangeException("there is a server " + id + " already");
         }
         followMajority();
         List<HostAndPort> all = Splitter.on(',')
@@ -81,7 +82,7 @@ public final class ConfigEdit {
                 .distinct()
                 .toList();
         if (ports.size() > 1) {
-            throw new IllegalArgumentException(
+            throw new RefusedChangeException(
                     address + " has several ports: a server uses one port on all its addresses");
         }
         JsonObject server = new JsonObject();
@@ -101,7 +102,7 @@ public final class ConfigEdit {
         try {
             return HostAndPort.fromString(address);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
+            throw new RefusedChangeException(
                     address + " is no address: write 10.0.0.4, 10.0.0.4:2200, [2001:db8::4]:2200 or a name", e);
         }
     }
@@ -117,7 +118,7 @@ public final class ConfigEdit {
     /** Removes a server, also from each {@code prefer}. */
     public ConfigEdit removeServer(String id) {
         if (!servers().has(id)) {
-            throw new IllegalArgumentException("there is no server " + id + "; the servers are "
+            throw new RefusedChangeException("there is no server " + id + "; the servers are "
                     + servers().keySet());
         }
         followMajority();
@@ -166,7 +167,7 @@ public final class ConfigEdit {
                         && list(object, "group").asList().removeIf(isIt);
             }
             if (!found && !data.asList().removeIf(isIt)) {
-                throw new IllegalArgumentException("system " + system + " has no datum " + id);
+                throw new RefusedChangeException("system " + system + " has no datum " + id);
             }
         }
         data.asList()
@@ -178,7 +179,7 @@ public final class ConfigEdit {
 
     private JsonArray data(String name) {
         if (!systems().has(name)) {
-            throw new IllegalArgumentException("there is no system " + name + "; the systems are "
+            throw new RefusedChangeException("there is no system " + name + "; the systems are "
                     + systems().keySet());
         }
         JsonObject system = systems().getAsJsonObject(name);

@@ -36,6 +36,7 @@ import flip.systems.ConfigFilePolicy.ApplyDecision;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.RollingDrain;
@@ -49,7 +50,7 @@ import java.util.stream.Stream;
 
 /**
  * Turns one command into a change of the document in force. A wrong field is a {@link BadRequestException}. Any other
- * refusal is an {@link IllegalArgumentException} with a sentence for the operator.
+ * refusal is a {@link RefusedChangeException} with a sentence for the operator.
  */
 final class ChangeFactory {
     private static final String SERVER = "server";
@@ -139,7 +140,7 @@ final class ChangeFactory {
             String warning = "the file undoes changes that were made by command: "
                     + ConfigDifferences.sentence(decision.undone());
             if (!command.force()) {
-                throw new IllegalArgumentException(warning
+                throw new RefusedChangeException(warning
                         + ". Add them to the file; `flip config --diff FILE` shows them. To undo them, add --force");
             }
             warnings.add(warning);
@@ -171,7 +172,7 @@ final class ChangeFactory {
     private void requireCommandsAllowed() {
         Optional<String> why = whyNoCommands();
         if (why.isPresent()) {
-            throw new IllegalArgumentException(why.get());
+            throw new RefusedChangeException(why.get());
         }
     }
 
@@ -242,7 +243,7 @@ final class ChangeFactory {
         int groups = spec.groups().size();
         long added = data.stream().filter(it -> spec.groupOf(it).isEmpty()).count();
         if (spec.kind() == SystemSpec.Kind.SHARD && spec.steps().size() > 1 && groups <= 1 && groups + added > 1) {
-            throw new IllegalArgumentException("system "
+            throw new RefusedChangeException("system "
                     + spec.name()
                     + " would run its scripts or job on two servers at once."
                     + " To keep its data together, give it \"type\": \"singleton\", or put them into one \"group\"."
@@ -272,7 +273,7 @@ final class ChangeFactory {
         ClusterSpec next =
                 checked("the new configuration", edit.version(version).text());
         validator.validate(agreed, next).ifPresent(why -> {
-            throw new IllegalArgumentException("the new configuration " + why);
+            throw new RefusedChangeException("the new configuration " + why);
         });
         return next;
     }
@@ -369,7 +370,7 @@ final class ChangeFactory {
                                 || view.isStandby(it, system)
                                 || view.isExcluded(it, system, what.group()))
                         .isPresent()) {
-            throw new IllegalArgumentException("its home %s cannot take %s back now: `%s` says why"
+            throw new RefusedChangeException("its home %s cannot take %s back now: `%s` says why"
                     .formatted(home.get(), what.label(), flip("explain", system, what.datum())));
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
@@ -402,7 +403,7 @@ final class ChangeFactory {
                         && it.system().equals(system))
                 .toList();
         if (!group.isEmpty() && bans.stream().anyMatch(it -> it.group().isEmpty())) {
-            throw new IllegalArgumentException(
+            throw new RefusedChangeException(
                     "%s is banned from all of %s: `%s` ends that".formatted(id, system, flip("unban", id, system)));
         }
         draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));

@@ -30,6 +30,7 @@ import flip.agent.runtime.KeyService;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -274,7 +275,7 @@ public final class ClusterKeys implements KeyService {
             return new PlannedChange(draft, "key " + id + " is accepted already", "");
         }
         if (inForce(agreed).size() >= SharedSecrets.MAX_KEYS) {
-            throw new IllegalArgumentException(
+            throw new RefusedChangeException(
                     "a cluster has at most " + SharedSecrets.MAX_KEYS + " keys: remove one first");
         }
         if (!dryRun) {
@@ -317,7 +318,7 @@ public final class ClusterKeys implements KeyService {
         List<String> others = new ArrayList<>(inForce(agreed));
         String id = take(request.key(), others);
         if (id.equals(inForce(agreed).get(0))) {
-            throw new IllegalArgumentException("key " + id + " is in use: first `flip key add`, and `flip key use`");
+            throw new RefusedChangeException("key " + id + " is in use: first `flip key add`, and `flip key use`");
         }
         // No server can use a key that this one lacks. Such a key was lost with the one that made
         // it.
@@ -353,13 +354,13 @@ public final class ClusterKeys implements KeyService {
         Set<ServerId> servers = concerned(request, agreed);
         int voters = Sets.intersection(agreed.view().voters(), servers).size();
         if (voters < agreed.view().quorum()) {
-            throw new IllegalArgumentException("no quorum would be left: %d of %d voters, %d needed"
+            throw new RefusedChangeException("no quorum would be left: %d of %d voters, %d needed"
                     .formatted(
                             voters, agreed.view().countVoters(), agreed.view().quorum()));
         }
         List<String> lagging = lagging(servers, test, otherwise);
         if (!lagging.isEmpty()) {
-            throw new IllegalArgumentException(
+            throw new RefusedChangeException(
                     "%d of %d servers would be cut off: %s. Start or repair them, or leave each out with --without ID. It then needs a copy of %s"
                             .formatted(lagging.size(), servers.size(), String.join(", ", lagging), file()));
         }

@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import com.google.common.collect.EvictingQueue;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.net.NetworkPaths;
@@ -145,7 +146,7 @@ public final class ClusterValidator {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the agent is ending", e);
+            throw new AgentUnavailableException("the agent is ending", e);
         } finally {
             requests.values().removeIf(answers::equals);
         }

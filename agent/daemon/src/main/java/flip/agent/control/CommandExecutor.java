@@ -11,6 +11,7 @@ import flip.agent.api.AdminCommand.KeyChange;
 import flip.agent.api.AdminCommand.Reload;
 import flip.agent.api.AdminCommand.RemoveServer;
 import flip.agent.api.AdminCommand.Resume;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandException;
@@ -27,6 +28,7 @@ import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.systems.Handover;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,14 +130,26 @@ public final class CommandExecutor {
         return operations.start(request, progress -> {
             try {
                 return new Execution(request, author(caller, request.remark()), progress).run();
-            } catch (BadRequestException e) {
-                throw e;
-            } catch (IllegalArgumentException e) {
-                // The core refuses so. The request is well-formed, but does not fit the
-                // cluster's state.
+            } catch (RefusedChangeException e) {
                 throw new CommandException(CommandException.REFUSED, String.valueOf(e.getMessage()));
+            } catch (BadRequestException | CommandException | AgentUnavailableException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                throw internalError("the change may be in force, or not", e);
             }
         });
+    }
+
+    /**
+     * Reports a bug, and returns the failure for the client. That is never a refusal, which says that nothing has
+     * changed.
+     */
+    private static CommandException internalError(String outcome, RuntimeException bug) {
+        Threads.report(bug);
+        return new CommandException(
+                CommandException.UNKNOWN,
+                outcome + ": flip has met an internal error, " + TextSanitizer.printable(bug.toString())
+                        + ". See `flip config` and `flip status`, and report this bug");
     }
 
     /** The latest answer of a command that has answered early. */
@@ -244,8 +258,27 @@ public final class CommandExecutor {
             return respond(agreed, change, handover, earlier, List.of());
         }
 
-        /** Answers for a change that is agreed or previewed, after a wait for the servers. */
+        /**
+         * Answers for a change that is agreed or previewed, after a wait for the servers. Nothing is refused any more.
+         */
         private CommandResponse respond(
+                Agreed agreed,
+                PlannedChange change,
+                Handover handover,
+                List<Move> earlier,
+                List<String> restartNeeded) {
+            try {
+                return answer(agreed, change, handover, earlier, restartNeeded);
+            } catch (RuntimeException e) {
+                throw internalError(
+                        change.isEmpty() || request.dryRun()
+                                ? "the answer is lost"
+                                : "the change is in force, but what follows is not known",
+                        e);
+            }
+        }
+
+        private CommandResponse answer(
                 Agreed agreed,
                 PlannedChange change,
                 Handover handover,
@@ -282,7 +315,7 @@ public final class CommandExecutor {
             Optional<String> missing;
             try {
                 missing = await(agreed, handover, wait -> progress.accept(answer.incomplete(wait)));
-            } catch (IllegalStateException | CommandException e) {
+            } catch (AgentUnavailableException | CommandException e) {
                 missing = Optional.of("what follows is not known: " + e.getMessage());
             }
             return missing.map(it -> answer.incomplete(summary + ", but " + it + advice))

@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandException;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
@@ -20,6 +21,7 @@ import flip.systems.Handover;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.List;
@@ -198,7 +200,7 @@ public final class ConfigReconciler implements AutoCloseable {
                 postpone();
             }
             pause = agreed.flatMap(this::reconcile);
-        } catch (IllegalStateException e) {
+        } catch (AgentUnavailableException e) {
             log.debug("the node is asked again: {}", e.getMessage());
         } catch (RuntimeException | Error e) {
             Threads.report(e);
@@ -324,7 +326,7 @@ public final class ConfigReconciler implements AutoCloseable {
                     agreed,
                     planned(draft, ConfigDifferences.lines(agreed.text(), text)),
                     new Handover(next, agreed.view(), draft.moves(next)));
-        } catch (IllegalArgumentException e) {
+        } catch (RefusedChangeException e) {
             throw refused("is refused: " + e.getMessage(), CORRECT_IT);
         }
     }

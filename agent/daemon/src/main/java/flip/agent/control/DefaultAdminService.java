@@ -3,6 +3,7 @@ package flip.agent.control;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.AdminService;
+import flip.agent.api.BadRequestException;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
@@ -176,8 +177,9 @@ public final class DefaultAdminService implements AdminService {
     public RecoveryReport recover(List<String> lost, long above) {
         // No disk here may know the last epoch. But epochs grow more slowly than milliseconds.
         long floor = Math.min(Math.max(above, System.currentTimeMillis()), RecoveryOrder.MAX_FLOOR);
-        ImmutableSortedSet<ServerId> ids =
-                lost.stream().map(ServerId::new).collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
+        ImmutableSortedSet<ServerId> ids = lost.stream()
+                .map(DefaultAdminService::lostServer)
+                .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
         return link.query(present -> {
             Optional<String> refusal = present.node().node().whyNotRecover(ids);
             if (refusal.isPresent()) {
@@ -193,5 +195,13 @@ public final class DefaultAdminService implements AdminService {
     public RecoveryReport recovery() {
         return link.query(present -> RecoveryReport.of(
                 present.node().node().recovery(), present.node().status()));
+    }
+
+    private static ServerId lostServer(String id) {
+        try {
+            return new ServerId(id);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException("lost", String.valueOf(e.getMessage()));
+        }
     }
 }

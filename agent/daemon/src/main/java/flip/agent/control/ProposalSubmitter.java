@@ -1,6 +1,7 @@
 package flip.agent.control;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandException;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
@@ -105,7 +106,7 @@ final class ProposalSubmitter {
             Optional<Agreed> found;
             try {
                 found = cluster.agreed().filter(wanted);
-            } catch (IllegalStateException nodeIsGone) {
+            } catch (AgentUnavailableException nodeIsGone) {
                 return Optional.empty(); // The outcome of the proposal stands.
             }
             if (found.isPresent() || System.nanoTime() - deadline > 0) {

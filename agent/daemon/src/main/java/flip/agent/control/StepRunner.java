@@ -6,6 +6,7 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Drill;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandResponse;
@@ -21,6 +22,7 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
@@ -91,7 +93,7 @@ final class StepRunner {
                         drainNext(command, preview) ? Optional.empty() : Optional.of(finish.apply(agreed, arrived)));
             }
             return answer.get();
-        } catch (CommandException | IllegalArgumentException | IllegalStateException e) {
+        } catch (CommandException | BadRequestException | RefusedChangeException | AgentUnavailableException e) {
             if (!hasProposed || (e instanceof CommandException it && it.code().equals(CommandException.UNKNOWN))) {
                 throw e;
             }
@@ -197,7 +199,7 @@ final class StepRunner {
                             agreed.view(),
                             Lists.transform(moves, it -> new Move(it.datum(), it.to(), it.from()))),
                     title);
-        } catch (CommandException | IllegalArgumentException | IllegalStateException e) {
+        } catch (CommandException | BadRequestException | RefusedChangeException | AgentUnavailableException e) {
             if (!hasProposed) {
                 throw e;
             }
@@ -220,7 +222,7 @@ final class StepRunner {
                     .map(it -> ", but " + it)
                     .orElse("");
             return answer(message + ". Its moves are taken back" + state + "; see `flip status`", "", false);
-        } catch (CommandException | IllegalStateException e) {
+        } catch (CommandException | AgentUnavailableException e) {
             return answer(message + ". Its orders may stay until their time is over: " + e.getMessage(), undo, false);
         }
     }

@@ -1,8 +1,10 @@
 package flip.agent.http;
 
 import com.google.common.base.Strings;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
+import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.RateLimit;
 import io.netty.channel.Channel;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,9 +57,10 @@ final class Router {
 
     private Reply dispatch(Channel channel, FullHttpRequest request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+        String path = decoded(uri::path);
         HttpMethod method = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
         List<Route> ofPath =
-                routes.stream().filter(it -> it.match(uri.path()).isPresent()).toList();
+                routes.stream().filter(it -> it.match(path).isPresent()).toList();
         if (ofPath.isEmpty()) {
             return Response.error(404, "not_found", "there is no such path; /openapi.json lists the paths");
         }
@@ -77,12 +81,20 @@ final class Router {
                         request.content().toString(StandardCharsets.UTF_8)));
     }
 
+    private static <T> T decoded(Supplier<T> partOfUri) {
+        try {
+            return partOfUri.get();
+        } catch (IllegalArgumentException e) { // Half an escape, for instance.
+            throw new BadRequestException("", String.valueOf(e.getMessage()));
+        }
+    }
+
     private static Map<String, List<String>> parameters(Route route, QueryStringDecoder uri) {
         Map<String, List<String>> all = new HashMap<>(route.match(uri.path()).orElseThrow());
         if (route.permission() == Permission.PUBLIC) {
             return all; // Browsers and monitors add queries of their own.
         }
-        for (String name : uri.parameters().keySet()) {
+        for (String name : decoded(uri::parameters).keySet()) {
             if (!route.query().contains(name)) {
                 String known = route.query().isEmpty() ? "none" : String.join(" and ", route.query());
                 throw new BadRequestException(name, "there is no parameter " + name + "; this path takes " + known);
@@ -106,13 +118,13 @@ final class Router {
         if (e instanceof BadRequestException bad) {
             return Response.error(400, "bad_argument", message, Strings.emptyToNull(bad.field()));
         }
-        if (e instanceof IllegalArgumentException) { // Half an escape, for instance.
-            return Response.error(400, "bad_argument", message);
-        }
-        if (mayWarn()) {
+        if (e instanceof RuntimeException && !(e instanceof AgentUnavailableException)) {
+            Threads.report(e);
+        } else if (mayWarn()) {
             log.warn("an HTTP request failed: {}", e.toString());
         }
-        return Response.error(500, "failed", "the agent could not answer: " + e);
+        return Response.error(
+                500, "failed", "the agent could not answer: " + (e instanceof AgentUnavailableException ? message : e));
     }
 
     private synchronized boolean mayWarn() {

@@ -163,7 +163,7 @@ final class Routes {
         try {
             body = new Gson().fromJson(request.body(), RecoverRequest.class);
         } catch (JsonParseException e) {
-            throw new IllegalArgumentException(example, e);
+            throw new BadRequestException("", example);
         }
         if (body == null || body.lost() == null || body.lost().contains(null)) {
             throw new BadRequestException("lost", example);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The running node, as far as a change needs it. Each call waits for its event loop, and throws an
- * {@link IllegalStateException} while the agent starts or ends.
+ * {@link AgentUnavailableException} while the agent starts or ends.
  */
 public interface ClusterAccess {
     /**

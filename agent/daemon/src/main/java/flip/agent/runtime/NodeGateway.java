@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkPaths;
 import flip.membership.Notice;
@@ -36,9 +37,9 @@ public final class NodeGateway implements ClusterAccess {
         running = Optional.of(present);
     }
 
-    /** The node that runs now. Throws {@link IllegalStateException} before the first. */
+    /** The node that runs now. Throws {@link AgentUnavailableException} before the first. */
     public RunningNode running() {
-        return running.orElseThrow(() -> new IllegalStateException("the agent is starting; try again"));
+        return running.orElseThrow(() -> new AgentUnavailableException("the agent is starting; try again"));
     }
 
     /**
@@ -57,10 +58,10 @@ public final class NodeGateway implements ClusterAccess {
                     .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (RejectedExecutionException e) {
-            throw new IllegalStateException("the agent is ending", e);
+            throw new AgentUnavailableException("the agent is ending", e);
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException) {
-                throw new IllegalStateException("the node does not answer: see the log", e);
+                throw new AgentUnavailableException("the node does not answer: see the log", e);
             }
             throw e;
         }

@@ -39,7 +39,9 @@ public final class CommandFuzz {
                     .join());
         } catch (IllegalArgumentException | CompletionException e) {
             Throwable refusal = e instanceof CompletionException ? e.getCause() : e;
-            boolean isInWords = refusal instanceof CommandException || refusal instanceof BadRequestException;
+            boolean isInWords =
+                    (refusal instanceof CommandException it && !it.code().equals(CommandException.UNKNOWN))
+                            || refusal instanceof BadRequestException;
             if (!isInWords || !cluster.document.configuration().equals(before)) {
                 throw new AssertionError("no clean refusal of " + body, e);
             }

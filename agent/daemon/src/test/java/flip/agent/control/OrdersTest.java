@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Throwables;
 import flip.agent.api.BadRequestException;
+import flip.agent.api.CommandException;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.os.Threads;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.ConstraintTimers;
@@ -205,5 +207,38 @@ class OrdersTest {
                         .orElseThrow()
                         .expired())
                 .isEqualTo(steps);
+    }
+
+    @Test
+    void aBugAfterTheAgreementIsNoRefusal() {
+        List<Throwable> reported = new CopyOnWriteArrayList<>();
+        Threads.setFailureHandler(reported::add);
+        RuntimeException bug = new IllegalArgumentException("a bug");
+        cluster.behind = () -> {
+            throw bug;
+        };
+
+        Throwable failure = catchThrowable(() -> cluster.order(DRAIN));
+
+        assertThat(failure.getCause())
+                .hasMessageContainingAll("is in force", "internal error", "a bug")
+                .isInstanceOfSatisfying(
+                        CommandException.class, it -> assertThat(it.code()).isEqualTo(CommandException.UNKNOWN));
+        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.DRAIN);
+        assertThat(reported).contains(bug);
+    }
+
+    @Test
+    void aBugBetweenTwoStepsIsNoRefusalEither() {
+        cluster.arrival = moves -> {
+            throw new IllegalStateException("a bug");
+        };
+
+        Throwable failure = catchThrowable(() -> cluster.order(DRILL));
+
+        assertThat(failure.getCause())
+                .hasMessageContainingAll("may be in force", "internal error")
+                .isInstanceOfSatisfying(
+                        CommandException.class, it -> assertThat(it.code()).isEqualTo(CommandException.UNKNOWN));
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableList;
 import com.google.common.net.InetAddresses;
 import flip.agent.api.AdminCommand.AddKey;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandResponse;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.SharedSecrets;
@@ -88,7 +89,7 @@ class UnusualCommandsTest {
     @Test
     void aConfirmedChangeIsNoRefusalIfTheAgentEndsAfterIt() {
         cluster.arrival = moves -> {
-            throw new IllegalStateException("the agent ends");
+            throw new AgentUnavailableException("the agent ends");
         };
 
         CommandResponse answer = cluster.order("'command': 'drain', 'server': 'a', 'at_once': true");

@@ -1,5 +1,6 @@
 package flip.agent.http;
 
+import flip.agent.api.BadRequestException;
 import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
 import flip.agent.api.RecoveryReport;
@@ -36,7 +37,7 @@ public final class AdminFuzz {
         @Override
         public String plan(List<String> down, List<String> up) {
             if (!down.equals(up)) {
-                throw new IllegalArgumentException("no server " + down + up);
+                throw new BadRequestException("down", "no server " + down + up);
             }
             return "{}";
         }
@@ -132,6 +133,10 @@ public final class AdminFuzz {
         }
         if (!said.isEmpty() && !said.toString().startsWith("HTTP/1.1 ")) {
             throw new AssertionError("the response is not HTTP: " + said);
+        }
+        // That would be a problem in the status, at the wish of any client.
+        if (said.toString().startsWith("HTTP/1.1 500")) {
+            throw new AssertionError("a request counts as a bug: " + said);
         }
     }
 }

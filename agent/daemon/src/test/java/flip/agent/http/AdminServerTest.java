@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import flip.agent.api.BadRequestException;
 import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
 import flip.agent.api.RecoveryReport;
@@ -54,7 +55,7 @@ class AdminServerTest {
         @Override
         public String plan(List<String> down, List<String> up) {
             if (down.contains("nobody")) {
-                throw new IllegalArgumentException("there is no server nobody");
+                throw new BadRequestException("down", "there is no server nobody");
             }
             return "{\"down\": \"" + down + "\"}";
         }

@@ -108,9 +108,9 @@ public final class AdminClient {
             return status == 202;
         }
 
-        /** Whether the agent lost its quorum on the way, and cannot tell what has happened. */
+        /** Whether the agent cannot tell what has happened: it lost its quorum on the way, or has failed. */
         public boolean isUnknown() {
-            return status == 504;
+            return status >= 500;
         }
 
         /** The JSON of the answer, in which all control characters are escaped. */
