@@ -2,7 +2,6 @@ package flip.agent.control;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Lists;
-import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.CommandException;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.runtime.ClusterAccess;
@@ -16,14 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Waits until the servers have carried out an agreed change. */
 final class HandoverMonitor {
-    private static final Duration POLL_PERIOD = Duration.ofMillis(20);
-
-    /** Time between two looks at the other servers. Each costs as much as {@code flip status}. */
-    private static final Duration STATUS_PERIOD = Duration.ofMillis(100);
 
     private final ClusterAccess cluster;
     private final Duration baseTimeout;
@@ -64,35 +62,57 @@ final class HandoverMonitor {
      *
      * @param isPlanned whether the plan has the moves already. After a failback it has them only when the servers have
      *     ended their waits
-     * @param progress is told again and again what the wait is for
+     * @param progress is told what the wait is for
      * @return why the data have not arrived; empty if they have
      */
     Optional<String> awaitData(Handover handover, boolean isPlanned, Consumer<String> progress) {
-        Stopwatch watch = Stopwatch.createStarted();
         Duration timeout = timeout(handover);
         String what = MoveText.of(handover.moves(), handover.document(), "to move", "to go")
                 .orElse("the servers");
-        long checkedEpoch = -1;
-        while (!cluster.hasArrived(handover.moves())) {
-            Optional<Agreed> now = cluster.agreed();
-            boolean isLate = watch.elapsed().compareTo(baseTimeout) > 0;
-            if (now.isPresent() && (isPlanned || isLate) && now.get().view().epoch() != checkedEpoch) {
-                checkedEpoch = now.get().view().epoch();
-                Optional<String> failure = failure(handover, now.get());
+        progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
+        return cluster.await(new Arrival(handover, isPlanned, false), baseTimeout)
+                .or(() -> cluster.await(new Arrival(handover, true, true), handover.timeout()))
+                .orElseGet(
+                        () -> new End(Optional.of("%d s were not enough for %s".formatted(timeout.toSeconds(), what))))
+                .failure();
+    }
+
+    /** End of a wait for data. The failure is empty if they have arrived. */
+    private record End(Optional<String> failure) {}
+
+    /** Tells whether the data have arrived, or never will. */
+    private final class Arrival implements Supplier<Optional<End>> {
+        private final Handover handover;
+        private final boolean isPlanned;
+        private final boolean isLate;
+
+        /** The plan of a view is computed only once. */
+        private long checkedEpoch = -1;
+
+        Arrival(Handover handover, boolean isPlanned, boolean isLate) {
+            this.handover = handover;
+            this.isPlanned = isPlanned;
+            this.isLate = isLate;
+        }
+
+        @Override
+        public Optional<End> get() {
+            if (cluster.hasArrived(handover.moves())) {
+                return Optional.of(new End(Optional.empty()));
+            }
+            return cluster.lastAgreed().flatMap(this::whyNever).map(why -> new End(Optional.of(why)));
+        }
+
+        private Optional<String> whyNever(Agreed now) {
+            if (isPlanned && now.view().epoch() != checkedEpoch) {
+                checkedEpoch = now.view().epoch();
+                Optional<String> failure = failure(handover, now);
                 if (failure.isPresent()) {
                     return failure;
                 }
             }
-            if (isLate && now.isPresent() && !now.get().isLeased()) {
-                return Optional.of("this server has lost its quorum");
-            }
-            if (watch.elapsed().compareTo(timeout) > 0) {
-                return Optional.of("%d s were not enough for %s".formatted(timeout.toSeconds(), what));
-            }
-            progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
-            Uninterruptibles.sleepUninterruptibly(isLate ? STATUS_PERIOD : POLL_PERIOD);
+            return isLate && !now.isLeased() ? Optional.of("this server has lost its quorum") : Optional.empty();
         }
-        return Optional.empty();
     }
 
     private static Optional<String> failure(Handover handover, Agreed now) {
@@ -115,35 +135,28 @@ final class HandoverMonitor {
      * @return who still does; empty if nobody
      */
     Optional<String> awaitServers(long epoch, Duration releaseTimeout, Consumer<String> progress) {
-        Stopwatch watch = Stopwatch.createStarted();
         Duration timeout = baseTimeout.plus(releaseTimeout);
-        while (true) {
-            String behind = ConfigDifferences.sentence(Lists.transform(cluster.behind(epoch), ServerId::value));
-            if (behind.isEmpty()) {
-                return Optional.empty();
-            }
-            if (watch.elapsed().compareTo(timeout) > 0) {
-                return Optional.of(behind + " may still act on the former configuration");
-            }
-            progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), behind));
-            Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
-        }
+        AtomicReference<String> behind = new AtomicReference<>("");
+        boolean done = cluster.awaitTrue(
+                () -> {
+                    behind.set(ConfigDifferences.sentence(Lists.transform(cluster.behind(epoch), ServerId::value)));
+                    if (behind.get().isEmpty()) {
+                        return true;
+                    }
+                    progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), behind));
+                    return false;
+                },
+                timeout);
+        return done ? Optional.empty() : Optional.of(behind + " may still act on the former configuration");
     }
 
     /** Waits until all data are held as the plan says. Returns why they are not; empty if they are. */
     Optional<String> awaitAll(Duration acquireTimeout, Consumer<String> progress) {
-        Stopwatch watch = Stopwatch.createStarted();
         Duration timeout = baseTimeout.plus(acquireTimeout);
-        while (cluster.agreed()
-                .filter(it -> cluster.hasArrived(Move.ofAll(it.clusterSpec(), it.view())))
-                .isEmpty()) {
-            if (watch.elapsed().compareTo(timeout) > 0) {
-                return Optional.of("not everything has arrived yet");
-            }
-            progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
-            Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
-        }
-        return Optional.empty();
+        progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
+        return awaitAgreed(it -> cluster.hasArrived(Move.ofAll(it.clusterSpec(), it.view())), timeout)
+                ? Optional.empty()
+                : Optional.of("not everything has arrived yet");
     }
 
     /** Waits until the data that have lost their leader belong to the next one. Returns those that do not. */
@@ -151,19 +164,18 @@ final class HandoverMonitor {
         Stopwatch watch = Stopwatch.createStarted();
         for (SystemSpec spec : handover.leaderless()) {
             String path = spec.supervision().follow().orElseThrow();
-            while (cluster.agreed()
-                    .filter(it ->
-                            Placement.of(spec, it.view()).values().stream().noneMatch(List::isEmpty))
-                    .isEmpty()) {
-                if (watch.elapsed().compareTo(baseTimeout) > 0) {
-                    return Optional.of("system %s is on no server, because %s has no leader on a fit one"
-                            .formatted(spec.name(), path));
-                }
-                progress.accept(
-                        "waiting up to %d s for the next leader of %s".formatted(baseTimeout.toSeconds(), path));
-                Uninterruptibles.sleepUninterruptibly(STATUS_PERIOD);
+            progress.accept("waiting up to %d s for the next leader of %s".formatted(baseTimeout.toSeconds(), path));
+            Predicate<Agreed> isPlaced =
+                    it -> Placement.of(spec, it.view()).values().stream().noneMatch(List::isEmpty);
+            if (!awaitAgreed(isPlaced, baseTimeout.minus(watch.elapsed()))) {
+                return Optional.of("system %s is on no server, because %s has no leader on a fit one"
+                        .formatted(spec.name(), path));
             }
         }
         return Optional.empty();
+    }
+
+    private boolean awaitAgreed(Predicate<Agreed> wanted, Duration timeout) {
+        return cluster.await(() -> cluster.lastAgreed().filter(wanted), timeout).isPresent();
     }
 }

@@ -3,7 +3,7 @@ package flip.agent.control;
 import static flip.agent.os.ShellQuoting.flip;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.runtime.ClusterAccess;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -30,13 +33,15 @@ final class KeyExchange {
     /** Most questions that are remembered as answered. A command asks 40 at most. */
     private static final int MAX_QUESTIONS = 4096;
 
+    private record Answer(ServerId server, List<String> secrets) {}
+
     private final ServerId self;
     private final ClusterAccess cluster;
     private final Duration timeout;
     private final Supplier<List<String>> secrets;
 
     /** Answers to each open question, by its nonce. So a recorded answer counts for nothing. */
-    private final Map<Long, Map<ServerId, List<String>>> questions = new ConcurrentHashMap<>();
+    private final Map<Long, BlockingQueue<Answer>> questions = new ConcurrentHashMap<>();
 
     /** Nonces of the questions that this server has answered, the oldest first. */
     private final Set<Long> answered = new LinkedHashSet<>();
@@ -54,7 +59,8 @@ final class KeyExchange {
             return Optional.of(new Message.KeysOffered(wanted.nonce(), ImmutableList.copyOf(secrets.get())));
         }
         if (body instanceof Message.KeysOffered offer && !offer.secrets().isEmpty()) {
-            Optional.ofNullable(questions.get(offer.nonce())).ifPresent(answers -> answers.put(from, offer.secrets()));
+            Optional.ofNullable(questions.get(offer.nonce()))
+                    .ifPresent(answers -> answers.offer(new Answer(from, offer.secrets())));
         }
         return Optional.empty();
     }
@@ -74,23 +80,36 @@ final class KeyExchange {
      */
     Map<ServerId, List<String>> ask(Set<ServerId> servers, Predicate<Map<ServerId, List<String>>> isEnough) {
         SecureRandom random = new SecureRandom();
-        Map<ServerId, List<String>> answers = new ConcurrentHashMap<>();
+        Map<ServerId, List<String>> answers = new TreeMap<>();
+        // A stranger may replay answers. One that finds no room is asked for again.
+        BlockingQueue<Answer> arrivals = new ArrayBlockingQueue<>(2 * servers.size() + 1);
         List<Long> nonces = new ArrayList<>();
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long askAt = System.nanoTime();
+        long deadline = askAt + timeout.toNanos();
         try {
             while (true) {
                 answers.put(self, secrets.get());
-                if (isEnough.test(answers) || System.nanoTime() - deadline > 0) {
-                    return new TreeMap<>(answers);
+                long now = System.nanoTime();
+                if (isEnough.test(answers) || now - deadline > 0) {
+                    return answers;
                 }
-                long nonce = random.nextLong();
-                nonces.add(nonce);
-                questions.put(nonce, answers);
-                servers.stream()
-                        .filter(it -> !it.equals(self))
-                        .forEach(it -> cluster.send(it, new Message.KeysWanted(nonce)));
-                Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
+                if (now - askAt >= 0) {
+                    askAt = now + RETRY_DELAY.toNanos();
+                    long nonce = random.nextLong();
+                    nonces.add(nonce);
+                    questions.put(nonce, arrivals);
+                    servers.stream()
+                            .filter(it -> !it.equals(self))
+                            .forEach(it -> cluster.send(it, new Message.KeysWanted(nonce)));
+                }
+                Answer answer = arrivals.poll(askAt - now, TimeUnit.NANOSECONDS);
+                if (answer != null) {
+                    answers.put(answer.server(), answer.secrets());
+                }
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AgentUnavailableException("the agent is ending", e);
         } finally {
             nonces.forEach(questions::remove);
         }

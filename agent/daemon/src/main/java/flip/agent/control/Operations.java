@@ -1,6 +1,5 @@
 package flip.agent.control;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import flip.agent.api.AdminCommand;
@@ -11,6 +10,7 @@ import flip.agent.os.Threads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,28 +43,23 @@ final class Operations {
 
     private static final class Operation {
         final String id = UUID.randomUUID().toString();
-        final Stopwatch age = Stopwatch.createStarted();
         final CommandRequest request;
         final CompletableFuture<CommandResponse> first = new CompletableFuture<>();
-        volatile CompletableFuture<CommandResponse> latest = first;
+
+        // Guarded by the Operations.
+        CompletableFuture<CommandResponse> latest = first;
+        Optional<CommandResponse> progress = Optional.empty();
+        boolean isLong;
 
         Operation(CommandRequest request) {
             this.request = request;
-        }
-
-        void report(CommandResponse progress) {
-            if (age.elapsed().compareTo(EARLY_ANSWER_DELAY) >= 0) {
-                CommandResponse answer = progress.withOperation(id);
-                latest = CompletableFuture.completedFuture(answer);
-                first.complete(answer);
-            }
         }
     }
 
     /**
      * Starts a command, and returns its first answer. A repeated drain follows the one that runs.
      *
-     * @param work reports its progress again and again, and returns the final answer
+     * @param work reports what it waits for, and returns the final answer
      */
     synchronized CompletableFuture<CommandResponse> start(
             CommandRequest request, Function<Consumer<CommandResponse>, CommandResponse> work) {
@@ -80,8 +75,11 @@ final class Operations {
         }
         Operation operation = new Operation(request);
         running.put(operation.id, operation);
-        CompletableFuture<CommandResponse> result = Threads.supplyAsync(() -> work.apply(operation::report));
+        CompletableFuture<CommandResponse> result =
+                Threads.supplyAsync(() -> work.apply(progress -> report(operation, progress)));
+        Future<?> timer = Threads.schedule(EARLY_ANSWER_DELAY, () -> answerEarly(operation));
         Future<?> unused = result.whenComplete((answer, failure) -> {
+            timer.cancel(false);
             end(operation, result);
             if (failure == null) {
                 operation.first.complete(answer);
@@ -90,6 +88,22 @@ final class Operations {
             }
         });
         return operation.first.copy();
+    }
+
+    private synchronized void report(Operation operation, CommandResponse progress) {
+        operation.progress = Optional.of(progress);
+        if (operation.isLong) {
+            answerEarly(operation);
+        }
+    }
+
+    private synchronized void answerEarly(Operation operation) {
+        operation.isLong = true;
+        if (running.containsKey(operation.id) && operation.progress.isPresent()) {
+            CommandResponse answer = operation.progress.get().withOperation(operation.id);
+            operation.latest = CompletableFuture.completedFuture(answer);
+            operation.first.complete(answer);
+        }
     }
 
     private synchronized void end(Operation operation, CompletableFuture<CommandResponse> result) {

@@ -23,8 +23,6 @@ final class ProposalSubmitter {
     /** Longest wait for a document that is on its way, or for another proposal to end. */
     private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration POLL_PERIOD = Duration.ofMillis(10);
-
     private final ClusterAccess cluster;
     private final Lock turn = new ReentrantLock();
 
@@ -101,18 +99,10 @@ final class ProposalSubmitter {
     }
 
     private Optional<Agreed> await(Predicate<Agreed> wanted) {
-        long deadline = System.nanoTime() + BUSY_TIMEOUT.toNanos();
-        while (true) {
-            Optional<Agreed> found;
-            try {
-                found = cluster.agreed().filter(wanted);
-            } catch (AgentUnavailableException nodeIsGone) {
-                return Optional.empty(); // The outcome of the proposal stands.
-            }
-            if (found.isPresent() || System.nanoTime() - deadline > 0) {
-                return found;
-            }
-            Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
+        try {
+            return cluster.await(() -> cluster.lastAgreed().filter(wanted), BUSY_TIMEOUT);
+        } catch (AgentUnavailableException nodeIsGone) {
+            return Optional.empty(); // The outcome of the proposal stands.
         }
     }
 }

@@ -8,10 +8,13 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.Move;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * The running node, as far as a change needs it. Each call waits for its event loop, and throws an
@@ -45,6 +48,22 @@ public interface ClusterAccess {
         return agreed();
     }
 
+    /**
+     * Waits until a question has an answer. It is asked at once, and after each snapshot of the node. A status then
+     * shows what the question has seen.
+     *
+     * @param question runs on the calling thread. It may use {@link #lastAgreed}, {@link #hasArrived} and
+     *     {@link #behind}. Other calls force a snapshot, and so would end each wait at once
+     * @return empty after the timeout
+     */
+    <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout);
+
+    /** The same for a condition. Returns whether it came true. */
+    default boolean awaitTrue(BooleanSupplier condition, Duration timeout) {
+        return await(() -> Optional.of(true).filter(unused -> condition.getAsBoolean()), timeout)
+                .isPresent();
+    }
+
     /** Reason why that document would be refused now; empty when there is none. */
     Optional<String> whyNot(ClusterSpec next);
 
@@ -57,7 +76,7 @@ public interface ClusterAccess {
     /** Returns whether all these data are held where they were to go. */
     boolean hasArrived(List<Move> moves);
 
-    /** Servers that are up, and have not said that they act on the view of that epoch. */
+    /** Servers that are up, and have not said that they act on the view of that epoch, as of the latest snapshot. */
     List<ServerId> behind(long epoch);
 
     /** Servers that hold data with other settings than those in force. */

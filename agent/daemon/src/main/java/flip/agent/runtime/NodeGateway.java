@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The way from other threads to the node that runs now. It is asked on its own event loop. */
 public final class NodeGateway implements ClusterAccess {
@@ -47,14 +48,16 @@ public final class NodeGateway implements ClusterAccess {
      * the effect of a command that has ended.
      */
     public <T> T query(Function<RunningNode, T> question) {
+        return ask(present -> {
+            present.node().snapshots().flush();
+            return question.apply(present);
+        });
+    }
+
+    private <T> T ask(Function<RunningNode, T> question) {
         RunningNode present = running();
         try {
-            return CompletableFuture.supplyAsync(
-                            () -> {
-                                present.node().snapshots().flush();
-                                return question.apply(present);
-                            },
-                            present.node()::execute)
+            return CompletableFuture.supplyAsync(() -> question.apply(present), present.node()::execute)
                     .orTimeout(REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (RejectedExecutionException e) {
@@ -88,6 +91,37 @@ public final class NodeGateway implements ClusterAccess {
         return inForce(new Agreed(snapshot.view(), snapshot.clusterSpec(), leased));
     }
 
+    @Override
+    public <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        SnapshotPublisher snapshots = running().node().snapshots();
+        snapshots.addWaiter();
+        try {
+            query(RunningNode::snapshot);
+            while (true) {
+                CompletableFuture<Boolean> next = snapshots.next(); // Before the question, so that none is missed.
+                Optional<T> answer = question.get();
+                if (answer.isPresent()) {
+                    query(RunningNode::snapshot);
+                    return answer;
+                }
+                long left = deadline - System.nanoTime();
+                if (left <= 0) {
+                    return Optional.empty();
+                }
+                awaitSnapshot(next, left);
+            }
+        } finally {
+            snapshots.removeWaiter();
+        }
+    }
+
+    private static void awaitSnapshot(CompletableFuture<Boolean> next, long nanos) {
+        if (!next.copy().completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS).join()) {
+            throw new AgentUnavailableException("the agent is ending");
+        }
+    }
+
     private static Optional<Agreed> inForce(Agreed agreed) {
         return Optional.of(agreed)
                 .filter(it -> it.view().isFormed() && ClusterSpecCache.isOf(it.view(), it.clusterSpec()));
@@ -119,7 +153,7 @@ public final class NodeGateway implements ClusterAccess {
     public boolean hasArrived(List<Move> moves) {
         List<Move> placed = moves.stream().filter(it -> !it.to().isEmpty()).toList();
         ImmutableSet<DatumName> names = placed.stream().map(Move::datum).collect(ImmutableSet.toImmutableSet());
-        return query(present -> {
+        return ask(present -> {
             Node node = present.node().node();
             return placed.stream().allMatch(it -> node.plan().owners(it.datum()).equals(it.to()))
                     && node.held(names).size() == names.size();
@@ -128,7 +162,7 @@ public final class NodeGateway implements ClusterAccess {
 
     @Override
     public List<ServerId> behind(long epoch) {
-        return query(RunningNode::snapshot).status().get().behind(epoch);
+        return running().snapshot().status().get().behind(epoch);
     }
 
     @Override

@@ -4,24 +4,31 @@ import flip.agent.os.Threads;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
  * Publishes snapshots of the node, so that no reader waits for it.
  *
  * <p>A snapshot is taken in a task of its own: right after a change of view or data, within {@link #MAX_DELAY} of any
- * other step, and at least twice in ping_timeout. Only {@link #latest} may be called off the event loop.
+ * other step, and at least twice in ping_timeout. Only on the event loop, except where a method says otherwise.
  */
 final class SnapshotPublisher {
     private static final Duration MAX_DELAY = Duration.ofMillis(100);
+
+    /** The same while a command waits. */
+    private static final Duration AWAITED_DELAY = Duration.ofMillis(20);
 
     /** While thousands of data change, a pause of so many times its cost follows each snapshot. */
     private static final int PAUSE_FACTOR = 20;
 
     private final EventLoop loop;
     private final Supplier<NodeSnapshot> capture;
+    private final AtomicInteger waiters = new AtomicInteger();
     private volatile NodeSnapshot latest;
+    private volatile CompletableFuture<Boolean> next = new CompletableFuture<>();
     private Future<?> timer;
     private long dueNanos;
     private long costNanos;
@@ -36,8 +43,23 @@ final class SnapshotPublisher {
         timer = loop.newSucceededFuture(null);
     }
 
+    /** Any thread may call this. */
     NodeSnapshot latest() {
         return latest;
+    }
+
+    /** Completed with true by the next snapshot. It is false once the node has stopped. Any thread may call this. */
+    CompletableFuture<Boolean> next() {
+        return next;
+    }
+
+    /** Has snapshots follow each step sooner, until {@link #removeWaiter}. Any thread may call both. */
+    void addWaiter() {
+        waiters.incrementAndGet();
+    }
+
+    void removeWaiter() {
+        waiters.decrementAndGet();
     }
 
     /**
@@ -48,7 +70,7 @@ final class SnapshotPublisher {
     void stepped(boolean urgent) {
         outdated = true;
         long now = System.nanoTime();
-        long delay = MAX_DELAY.toNanos();
+        long delay = (waiters.get() > 0 ? AWAITED_DELAY : MAX_DELAY).toNanos();
         if (urgent) {
             delay = Math.min(delay, Math.max(0, latest.nanos() + PAUSE_FACTOR * costNanos - now));
         }
@@ -67,6 +89,7 @@ final class SnapshotPublisher {
     void stop() {
         stopped = true;
         timer.cancel(false);
+        wakeWaiters();
     }
 
     private void publish() {
@@ -80,6 +103,13 @@ final class SnapshotPublisher {
         }
         costNanos = System.nanoTime() - start;
         schedule(latest.maxAge().toNanos() / 2);
+        wakeWaiters();
+    }
+
+    private void wakeWaiters() {
+        CompletableFuture<Boolean> awaited = next;
+        next = stopped ? CompletableFuture.completedFuture(false) : new CompletableFuture<>();
+        awaited.complete(true);
     }
 
     private void schedule(long delayNanos) {

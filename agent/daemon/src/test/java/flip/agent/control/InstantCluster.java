@@ -1,7 +1,5 @@
 package flip.agent.control;
 
-import static org.awaitility.Awaitility.await;
-
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
@@ -30,8 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 
 /**
  * The command executor of server a, in a cluster that is up and agrees to everything at once. The other servers have
@@ -48,6 +48,8 @@ final class InstantCluster implements ClusterAccess {
             """;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration SNAPSHOT_PERIOD = Duration.ofMillis(10);
 
     final Settings settings;
     final ClusterKeys keys;
@@ -88,7 +90,8 @@ final class InstantCluster implements ClusterAccess {
                 .join();
         return first.operation().isEmpty()
                 ? first
-                : await().atMost(Duration.ofMinutes(1))
+                : Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
                         .until(
                                 () -> commandExecutor.operation(first.operation()),
                                 it -> it.operation().isEmpty());
@@ -107,6 +110,18 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public Optional<Agreed> agreed() {
         return Optional.of(now());
+    }
+
+    /** This cluster has no steps, so it has a snapshot every few milliseconds. */
+    @Override
+    public <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Optional<T> answer = question.get();
+        while (answer.isEmpty() && deadline - System.nanoTime() > 0) {
+            LockSupport.parkNanos(SNAPSHOT_PERIOD.toNanos());
+            answer = question.get();
+        }
+        return answer;
     }
 
     @Override

@@ -70,6 +70,10 @@ public final class SingleNodeFixture {
         return agreed;
     }
 
+    NodeGateway gateway() {
+        return link;
+    }
+
     StepRecorder stepRecorder() {
         return stepRecorder;
     }
