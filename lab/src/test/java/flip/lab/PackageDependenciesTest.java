@@ -27,9 +27,11 @@ class PackageDependenciesTest {
             membership          -> membership.protocol membership.wire
             systems.catalog     -> membership.protocol membership.wire
             systems.placement   -> membership.protocol membership.wire systems.catalog
+            systems.health      -> membership.protocol systems.catalog systems.placement
+            systems.command     -> membership.protocol systems.catalog systems.placement
             systems.election    -> membership.protocol membership.wire
             systems             -> membership.protocol membership systems.catalog systems.placement
-            systems             -> systems.election
+            systems             -> systems.election systems.health
             """;
 
     /** Each may also use {@code os}, and {@code membership.protocol} for its {@code Moment}. */
@@ -66,7 +68,13 @@ class PackageDependenciesTest {
             runtime     -> election helper.jobs
             runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net
-            control     -> metrics runtime api config config.json disk driver dump net script telemetry
+            control.change  -> runtime api config net script telemetry
+            control.keys    -> control.change runtime api config config.json disk net telemetry
+            control.file    -> control.change control.keys runtime api config config.json disk telemetry
+            control.status  -> runtime api config driver net
+            control.command -> control.change control.keys control.file control.status
+            control.command -> runtime api config config.json disk telemetry
+            control         -> control.command control.status runtime api driver dump metrics telemetry
             http        -> api config telemetry
             """;
 

@@ -7,6 +7,7 @@ import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Step;
+import flip.systems.health.LinkProbe;
 import java.util.Optional;
 
 /** Event that a node takes. Events are records, so that they can be queued, logged and replayed. */

@@ -2,6 +2,7 @@ package flip.systems;
 
 import flip.membership.protocol.Moment;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;

@@ -22,6 +22,7 @@ import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.election.NodeState;
+import flip.systems.health.LinkProbe;
 import flip.systems.placement.Plan;
 import java.util.ArrayDeque;
 import java.util.List;

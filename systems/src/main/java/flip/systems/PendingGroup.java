@@ -3,6 +3,7 @@ package flip.systems;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Backoff;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 

@@ -16,6 +16,8 @@ import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.LinkProbe;
+import flip.systems.health.Links;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
@@ -177,10 +179,10 @@ final class Reconciler {
         } else if (event instanceof Event.Found found) {
             found(new DatumName(found.system(), found.datum()));
         } else if (event instanceof Event.Checked checked) {
-            wantedExclusions.fitness(checked.system()).health().hostChecked(checked);
+            wantedExclusions.fitness(checked.system()).health().hostChecked(checked.fitness(), checked.reason());
             trigger.change();
         } else if (event instanceof Event.Probed probed
-                && wantedExclusions.fitness(probed.system()).health().probed(probed)) {
+                && wantedExclusions.fitness(probed.system()).health().probed(probed.check(), probed.failure())) {
             trigger.change();
         } else if (event instanceof Event.LocksChanged locks) {
             wantedExclusions.locksChanged(locks.paths());

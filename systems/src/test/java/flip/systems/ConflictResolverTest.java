@@ -14,6 +14,7 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;

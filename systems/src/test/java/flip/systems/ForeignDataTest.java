@@ -7,6 +7,7 @@ import static flip.systems.Given.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Server;
+import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import java.util.List;

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.Notice;
 import flip.membership.protocol.Server;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;

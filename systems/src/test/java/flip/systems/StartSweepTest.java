@@ -12,6 +12,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;

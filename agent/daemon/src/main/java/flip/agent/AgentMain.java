@@ -5,7 +5,7 @@ import flip.agent.config.DefaultPaths;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
-import flip.agent.control.LastValidFile;
+import flip.agent.control.file.LastValidFile;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;

@@ -178,7 +178,7 @@ class MutantControlsTest {
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
                         "a constraint that expires only by the time of day",
-                        Mutant.of("flip.systems.ConstraintTimers", "length.minusNanos(knownNanos)", "length"),
+                        Mutant.of("flip.systems.command.ConstraintTimers", "length.minusNanos(knownNanos)", "length"),
                         () -> SMALL.always(Fault.ORDERS).only(CRASH),
                         11),
                 of(

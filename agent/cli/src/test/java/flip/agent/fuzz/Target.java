@@ -1,7 +1,7 @@
 package flip.agent.fuzz;
 
 import flip.agent.cli.migrate.ImportFuzz;
-import flip.agent.control.CommandFuzz;
+import flip.agent.control.command.CommandFuzz;
 import flip.agent.disk.PromiseFuzz;
 import flip.agent.driver.DriverFuzz;
 import flip.agent.election.LinesFuzz;

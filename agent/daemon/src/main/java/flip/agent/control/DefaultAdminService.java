@@ -19,6 +19,8 @@ import flip.agent.api.Problem;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
 import flip.agent.api.Subscription;
+import flip.agent.control.command.CommandExecutor;
+import flip.agent.control.status.StatusReader;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
 import flip.agent.metrics.MetricsExporter;

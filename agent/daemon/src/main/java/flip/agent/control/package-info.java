@@ -1,4 +1,4 @@
-/** Implements the management API: status, commands, reloads of the file, and keys (docs/guides/changes.md). */
+/** Implements the management API. Each subject has a package below this one. */
 @NullMarked
 package flip.agent.control;
 

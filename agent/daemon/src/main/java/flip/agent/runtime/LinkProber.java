@@ -8,7 +8,7 @@ import flip.agent.net.SealedEndpoint;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
-import flip.systems.LinkProbe;
+import flip.systems.health.LinkProbe;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,6 +3,7 @@ package flip.agent.http;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.EventRecord;
 import flip.agent.api.FakeAgent;
+import flip.agent.api.MetricsResponse;
 import flip.agent.api.RecoveryReport;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
@@ -15,6 +16,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,11 @@ public final class AdminFuzz {
         @Override
         public List<EventRecord> events(long afterId) {
             return List.of();
+        }
+
+        @Override
+        public MetricsResponse metrics(String accept) {
+            return new MetricsResponse("text/plain", ByteBuffer.allocate(0));
         }
 
         @Override

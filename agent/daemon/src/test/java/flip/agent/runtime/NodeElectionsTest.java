@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flip.agent.config.Settings;
-import flip.agent.control.ConfigReconciler;
+import flip.agent.control.file.ConfigReconciler;
 import flip.agent.election.LineClient;
 import flip.agent.script.ScriptResolver;
 import java.io.ByteArrayInputStream;

@@ -1,6 +1,6 @@
 package flip.agent.telemetry;
 
-import flip.agent.control.SideFiles;
+import flip.agent.control.command.SideFiles;
 import flip.agent.fuzz.Folder;
 import flip.agent.script.ProgramAllowlist;
 import java.io.IOException;

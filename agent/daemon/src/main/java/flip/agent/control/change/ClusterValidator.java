@@ -1,0 +1,213 @@
+package flip.agent.control.change;
+
+import com.google.common.collect.EvictingQueue;
+import flip.agent.api.AgentUnavailableException;
+import flip.agent.api.EventCode;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.net.NetworkPaths;
+import flip.agent.os.IpAddress;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.telemetry.Events;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Has a new configuration checked on each server that is up and carries a system, before it is proposed. The server on
+ * which it is typed may be an arbiter, which has none of the interfaces and programs. Thread-safe.
+ */
+public final class ClusterValidator {
+    /** Longest wait for the answers. A silent server must not block the change that would remove it. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /** Most requests that are remembered as answered. */
+    private static final int MAX_ANSWERED = 1024;
+
+    private record Answer(ServerId server, String refusal) {}
+
+    private final HostValidator host;
+    private final ClusterAccess cluster;
+    private final Map<Long, BlockingQueue<Answer>> requests = new ConcurrentHashMap<>();
+
+    /** A stranger may replay a request, so each is answered once. Only on the event loop. */
+    private final Queue<Long> answered = EvictingQueue.create(MAX_ANSWERED);
+
+    /** One check at a time, because each has a whole configuration in memory. */
+    private final Semaphore checking = new Semaphore(1);
+
+    public ClusterValidator(HostValidator host, ClusterAccess cluster) {
+        this.host = host;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Checks a configuration here and on the other servers. Blocks for a few seconds at most.
+     *
+     * @return reason for a refusal, to follow the name of the configuration; empty if nobody refuses it
+     */
+    public Optional<String> validate(Agreed agreed, ClusterSpec next) {
+        return validate(agreed, next, false);
+    }
+
+    /**
+     * The same.
+     *
+     * @param atStart whether servers that are not up are asked, too. They may all be starting
+     */
+    public Optional<String> validate(Agreed agreed, ClusterSpec next, boolean atStart) {
+        Roster before = agreed.clusterSpec().configuration().roster();
+        List<Server> servers = next.configuration().roster().servers();
+        Set<ServerId> asked = new TreeSet<>();
+        next.systems().values().forEach(spec -> asked.addAll(spec.servers()));
+        servers.stream()
+                .filter(it -> !before.servers().contains(it))
+                .map(Server::id)
+                .forEach(asked::add);
+        asked.removeIf(it -> it.equals(host.self())
+                || before.find(it).isEmpty()
+                || !(atStart || agreed.view().isUp(it)));
+        return host.whyNotOffered(agreed.clusterSpec(), next)
+                .or(() -> askOthers(asked, next))
+                .or(() -> whyQuorumIsLost(agreed, servers))
+                .or(() -> whyNoPathIsLeft(servers));
+    }
+
+    /**
+     * An agent listens on a new address or port only after its restart. Without a quorum, nobody could undo the change.
+     */
+    private static Optional<String> whyQuorumIsLost(Agreed agreed, List<Server> next) {
+        Roster before = agreed.clusterSpec().configuration().roster();
+        List<String> moved = next.stream()
+                .filter(now -> before.find(now.id())
+                        .filter(was -> was.voter()
+                                && (was.port() != now.port() || Collections.disjoint(was.hosts(), now.hosts())))
+                        .isPresent())
+                .map(it -> it.id().value())
+                .toList();
+        int spare = agreed.view().countVoters() - agreed.view().quorum();
+        return moved.size() <= Math.max(1, spare)
+                ? Optional.empty()
+                : Optional.of(
+                        "changes the `ip` or `port` of "
+                                + String.join(", ", moved)
+                                + ", and is refused: no quorum would be left. Change one server at a time, and restart its agent");
+    }
+
+    private Optional<String> whyNoPathIsLeft(List<Server> next) {
+        List<NetworkPaths.LostPath> lost = cluster.lostPaths();
+        return next.stream()
+                .filter(server -> server.hosts().stream().allMatch(it -> isLost(server.id(), it, lost)))
+                .findFirst()
+                .map(server -> "leaves "
+                        + server.id()
+                        + " only network paths that are lost, and is refused: repair one first");
+    }
+
+    private static boolean isLost(ServerId server, String address, List<NetworkPaths.LostPath> lost) {
+        return IpAddress.parse(address)
+                .filter(it -> lost.contains(new NetworkPaths.LostPath(server, it.inetAddress())))
+                .isPresent();
+    }
+
+    private Optional<String> askOthers(Set<ServerId> servers, ClusterSpec next) {
+        Set<ServerId> silent = new TreeSet<>(servers);
+        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        try {
+            send(silent, next, answers);
+            while (!silent.isEmpty() && System.nanoTime() - deadline < 0) {
+                Answer answer = answers.poll(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+                if (answer == null) {
+                    send(silent, next, answers);
+                } else if (silent.remove(answer.server()) && !answer.refusal().isEmpty()) {
+                    return Optional.of(TextSanitizer.printable(answer.refusal()));
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AgentUnavailableException("the agent is ending", e);
+        } finally {
+            requests.values().removeIf(answers::equals);
+        }
+        silent.forEach(server -> Events.of(EventCode.CONFIG_UNCHECKED)
+                .with("server", server)
+                .publish("{} has not said whether the new configuration works there", server));
+        return Optional.empty();
+    }
+
+    private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {
+        long nonce = new SecureRandom().nextLong();
+        requests.put(nonce, answers);
+        servers.forEach(server -> cluster.send(
+                server,
+                new Message.ValidationRequest(nonce, next.configuration().text())));
+    }
+
+    /** Takes a request or a result, and ignores other messages. Only on the event loop. Does not block. */
+    public void received(ServerId from, Message.Body body) {
+        if (body instanceof Message.ValidationResult result) {
+            Optional.ofNullable(requests.get(result.nonce()))
+                    .ifPresent(answers -> answers.add(new Answer(from, result.refusal())));
+        } else if (body instanceof Message.ValidationRequest request
+                && !answered.contains(request.nonce())
+                && checking.tryAcquire()) {
+            answered.add(request.nonce());
+            Threads.reportIfFails(Threads.supplyAsync(() -> check(request.text()))
+                    .whenComplete((refusal, fault) -> {
+                        checking.release();
+                        if (fault == null) {
+                            cluster.send(from, new Message.ValidationResult(request.nonce(), refusal));
+                        } else {
+                            Events.of(EventCode.CONFIG_UNCHECKED)
+                                    .with("server", from)
+                                    .publish("the new configuration of {} is not checked: {}", from, fault.toString());
+                        }
+                    }));
+        }
+    }
+
+    /** Returns why a text cannot work on this server; empty if it can. */
+    public String check(String text) {
+        ClusterSpec before =
+                cluster.agreed().map(Agreed::clusterSpec).orElse(host.settings().clusterSpec());
+        String refusal;
+        try {
+            ClusterSpec next = new AgreedSpecReader(host.self()).read(text);
+            // The reader leaves out what it does not know. Under such a configuration, this server
+            // could hold nothing.
+            refusal = next.configuration().text().equals(text)
+                    ? host.whyNotOffered(before, next).orElse("")
+                    : "is refused by "
+                            + host.self()
+                            + ", whose version of flip does not know all that is in it: upgrade that server first";
+        } catch (IllegalArgumentException e) {
+            refusal = "is refused by " + host.self() + ", which may run another version of flip: " + e.getMessage();
+        }
+        // A code point has at most four bytes.
+        int[] start = refusal.codePoints()
+                .limit(Message.ValidationResult.MAX_REFUSAL_BYTES / 4)
+                .toArray();
+        return new String(start, 0, start.length);
+    }
+}

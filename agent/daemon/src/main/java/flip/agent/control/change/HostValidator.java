@@ -1,0 +1,123 @@
+package flip.agent.control.change;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.agent.config.HostAddress;
+import flip.agent.config.Settings;
+import flip.agent.config.WatchedAddresses;
+import flip.agent.os.Account;
+import flip.agent.os.Interfaces;
+import flip.agent.os.IpAddress;
+import flip.agent.script.ProgramAllowlist;
+import flip.agent.script.ScriptResolver.Found;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.RunAs;
+import flip.systems.catalog.SystemSpec;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Checks a new configuration against this host. A mistyped name would make all servers give up their data.
+ *
+ * @param settings as at the start of the agent
+ * @param programs looks for the program of a check, job or hook
+ */
+public record HostValidator(Settings settings, Function<Program, Found> programs) {
+
+    public ServerId self() {
+        return settings.self();
+    }
+
+    /** Reason why this host refuses a configuration, to follow its name; empty if none. */
+    public Optional<String> whyNotOffered(ClusterSpec before, ClusterSpec next) {
+        List<String> known = ownAddresses(before);
+        List<String> foreign = ownAddresses(next).stream()
+                .filter(it -> !known.contains(it) && isForeign(it))
+                .toList();
+        // Behind NAT, a server is not reached at an address of its own.
+        if (!foreign.isEmpty() && !known.stream().allMatch(HostValidator::isForeign)) {
+            return Optional.of(
+                    "gives %s the `ip` %s, which that host does not have, and is refused: correct it, or first add it there"
+                            .formatted(self(), String.join(", ", foreign)));
+        }
+        Set<String> interfaces = Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
+        if (!interfaces.isEmpty()) {
+            return Optional.of(
+                    "names the interface %s, which %s does not have, and is refused: nothing changes. For that server alone, write another one in `servers.%s.config`"
+                            .formatted(String.join(", ", interfaces), self(), self()));
+        }
+        Set<String> paths = ProgramAllowlist.pathsIn(next);
+        paths.removeAll(ProgramAllowlist.pathsIn(settings.clusterSpec()));
+        paths.removeAll(ProgramAllowlist.pathsIn(before));
+        paths.removeIf(settings.scriptsDirs()::offers);
+        if (!paths.isEmpty()) {
+            return Optional.of("names "
+                    + String.join(", ", paths)
+                    + ", and is refused by "
+                    + self()
+                    + ": first list it in \"programs\" on every server, and restart the agents");
+        }
+        Set<String> missing = new LinkedHashSet<>(Sets.difference(missingPrograms(next), missingPrograms(before)));
+        Sets.difference(users(next), users(before))
+                .forEach(user -> Account.launchError(user.toString()).ifPresent(missing::add));
+        return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", missing))
+                .filter(it -> !missing.isEmpty());
+    }
+
+    private List<String> ownAddresses(ClusterSpec of) {
+        return of.configuration().roster().find(self()).map(Server::hosts).orElse(ImmutableList.of());
+    }
+
+    private static boolean isForeign(String host) {
+        return IpAddress.parse(host)
+                        .filter(it -> !it.inetAddress().isLoopbackAddress())
+                        .isPresent()
+                && !HostAddress.isOfThisHost(host);
+    }
+
+    private ImmutableSet<String> unknownInterfaces(ClusterSpec of) {
+        return WatchedAddresses.all(of, self()).stream()
+                .filter(WatchedAddresses.Watched::ours)
+                .map(WatchedAddresses.Watched::place)
+                .distinct()
+                .filter(place -> Interfaces.main(place).isEmpty())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private ImmutableSet<String> missingPrograms(ClusterSpec of) {
+        return of.systems().values().stream()
+                .filter(spec -> spec.servers().contains(self()))
+                .flatMap(HostValidator::programsOf)
+                .flatMap(it -> programs.apply(it) instanceof Found.Missing nothing
+                        ? Stream.of(nothing.reason())
+                        : Stream.empty())
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private ImmutableSet<RunAs> users(ClusterSpec of) {
+        ImmutableSet.Builder<RunAs> users = ImmutableSet.builder();
+        for (SystemSpec spec : of.systems().values()) {
+            if (spec.servers().contains(self())) {
+                spec.supervision().user().ifPresent(users::add);
+                spec.supervision().health().forEach(check -> check.user().ifPresent(users::add));
+            }
+        }
+        return users.build();
+    }
+
+    private static Stream<Program> programsOf(SystemSpec spec) {
+        Stream<Program> scripts = spec.toolNames().stream()
+                .filter(name -> !name.equals(ResourceAgent.JOBS))
+                .map(name -> new Program(ImmutableList.of(name)));
+        return Stream.concat(scripts, spec.supervision().programs().stream());
+    }
+}

@@ -1,0 +1,35 @@
+package flip.agent.control.change;
+
+import flip.systems.placement.DocumentDraft;
+import java.util.List;
+
+/**
+ * A command, as a draft of the next document.
+ *
+ * @param summary what it does, as a statement
+ * @param undo command that takes it back; empty if there is none
+ * @param hint what the operator does next; empty if nothing
+ * @param differences of the configuration, a line each
+ * @param warnings for the operator, before the change is made
+ */
+public record PlannedChange(
+        DocumentDraft draft,
+        String summary,
+        String undo,
+        String hint,
+        List<String> differences,
+        List<String> warnings) {
+    /** A change without warnings. */
+    public PlannedChange(DocumentDraft draft, String summary, String undo, String hint, List<String> differences) {
+        this(draft, summary, undo, hint, differences, List.of());
+    }
+
+    /** A change of the orders or keys alone. */
+    public PlannedChange(DocumentDraft draft, String summary, String undo) {
+        this(draft, summary, undo, "", List.of());
+    }
+
+    public boolean isEmpty() {
+        return differences.isEmpty() && !draft.hasOtherConstraintsOrKeys() && !draft.endsManualChanges();
+    }
+}

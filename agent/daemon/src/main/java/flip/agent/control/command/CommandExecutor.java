@@ -1,0 +1,408 @@
+package flip.agent.control.command;
+
+import com.google.common.base.Ascii;
+import flip.agent.api.AdminCommand;
+import flip.agent.api.AdminCommand.Apply;
+import flip.agent.api.AdminCommand.Ban;
+import flip.agent.api.AdminCommand.Drain;
+import flip.agent.api.AdminCommand.Drill;
+import flip.agent.api.AdminCommand.Failback;
+import flip.agent.api.AdminCommand.KeyChange;
+import flip.agent.api.AdminCommand.Reload;
+import flip.agent.api.AdminCommand.RemoveServer;
+import flip.agent.api.AdminCommand.Resume;
+import flip.agent.api.AgentUnavailableException;
+import flip.agent.api.BadRequestException;
+import flip.agent.api.Caller;
+import flip.agent.api.CommandException;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
+import flip.agent.api.ConfigReport;
+import flip.agent.api.Explanation;
+import flip.agent.api.KeyReport;
+import flip.agent.config.ConfigEdit;
+import flip.agent.control.change.ClusterValidator;
+import flip.agent.control.change.HostValidator;
+import flip.agent.control.change.PlannedChange;
+import flip.agent.control.change.ProposalSubmitter;
+import flip.agent.control.file.ConfigReconciler;
+import flip.agent.control.file.ConfigReloader;
+import flip.agent.control.file.LocalConfigFile;
+import flip.agent.control.keys.ClusterKeys;
+import flip.agent.control.status.Redundancy;
+import flip.agent.disk.DataDirException;
+import flip.agent.os.TextSanitizer;
+import flip.agent.os.Threads;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.RefusedChangeException;
+import flip.systems.command.Handover;
+import flip.systems.placement.Move;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
+public final class CommandExecutor {
+    /** Wait for the servers after an agreement, in addition to the time that their scripts may take. */
+    private static final Duration ARRIVAL_TIMEOUT = Duration.ofSeconds(8);
+
+    /** Most questions about the keys at a time. */
+    private static final int MAX_KEY_QUERIES = 4;
+
+    private static final int MAX_USER_LENGTH = 64;
+
+    private final Semaphore keyQueries = new Semaphore(MAX_KEY_QUERIES);
+    private final Operations operations = new Operations();
+    private final ProposalSubmitter proposals;
+    private final HostValidator host;
+    private final UndoFiles undoFiles;
+    private final ClusterValidator validator;
+    private final ClusterKeys keys;
+    private final ConfigReconciler configReconciler;
+    private final ConfigReloader configReloader;
+    private final LocalConfigFile ownFile;
+    private final HandoverMonitor monitor;
+
+    /**
+     * Makes the executor.
+     *
+     * @param file this server's configuration
+     */
+    public CommandExecutor(Path file, HostValidator host, ClusterAccess cluster, ClusterKeys keys) {
+        this(file, host, cluster, keys, ARRIVAL_TIMEOUT);
+    }
+
+    CommandExecutor(Path file, HostValidator host, ClusterAccess cluster, ClusterKeys keys, Duration arrivalTimeout) {
+        ownFile = new LocalConfigFile(file, host.settings());
+        this.host = host;
+        undoFiles = new UndoFiles(host.settings().dataDir());
+        this.keys = keys;
+        monitor = new HandoverMonitor(cluster, arrivalTimeout);
+        proposals = new ProposalSubmitter(cluster);
+        validator = new ClusterValidator(host, cluster);
+        configReconciler = new ConfigReconciler(ownFile, host, validator, cluster, proposals, keys);
+        configReloader = new ConfigReloader(file, host.settings(), configReconciler);
+    }
+
+    /** Reader of this server's file. */
+    public ConfigReloader configReloader() {
+        return configReloader;
+    }
+
+    /** Maker of the changes that no command asks for. */
+    public ConfigReconciler configReconciler() {
+        return configReconciler;
+    }
+
+    public ClusterValidator validator() {
+        return validator;
+    }
+
+    public ConfigReport config() {
+        Agreed agreed = proposals.lastAgreed();
+        configReconciler.scheduleReconcile();
+        ClusterSpec clusterSpec = agreed.clusterSpec();
+        return new ConfigReport(
+                agreed.revision(),
+                clusterSpec.revision().summary().isEmpty()
+                        ? ""
+                        : clusterSpec.revision().sentence(),
+                host.self().value(),
+                ownFile.path().toAbsolutePath().toString(),
+                new ConfigEdit(agreed.text()).json(),
+                ConfigReport.sentences(
+                        clusterSpec.revision().constraints(),
+                        clusterSpec.systems().values()));
+    }
+
+    public Explanation explain(String system, String datum) {
+        Agreed agreed = proposals.lastAgreed();
+        return Explanation.of(agreed.clusterSpec(), agreed.view(), system, datum);
+    }
+
+    public CompletableFuture<KeyReport> keys() {
+        if (!keyQueries.tryAcquire()) {
+            throw new CommandException(CommandException.REFUSED, "too many clients ask for the keys: try again");
+        }
+        return Threads.supplyAsync(() -> keys.report(proposals.agreed()))
+                .whenComplete((result, fault) -> keyQueries.release());
+    }
+
+    /** Starts a command, and returns its first answer. That names an operation if the command goes on. */
+    public CompletableFuture<CommandResponse> execute(CommandRequest request, Caller caller) {
+        return operations.start(request, progress -> {
+            try {
+                return new Execution(request, author(caller, request.remark()), progress).run();
+            } catch (RefusedChangeException e) {
+                throw new CommandException(CommandException.REFUSED, String.valueOf(e.getMessage()));
+            } catch (BadRequestException | CommandException | AgentUnavailableException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                throw internalError("the change may be in force, or not", e);
+            }
+        });
+    }
+
+    /**
+     * Reports a bug, and returns the failure for the client. That is never a refusal, which says that nothing has
+     * changed.
+     */
+    private static CommandException internalError(String outcome, RuntimeException bug) {
+        Threads.report(bug);
+        return new CommandException(
+                CommandException.UNKNOWN,
+                outcome + ": flip has met an internal error, " + TextSanitizer.printable(bug.toString())
+                        + ". See `flip config` and `flip status`, and report this bug");
+    }
+
+    /** The latest answer of a command that has answered early. */
+    public CommandResponse operation(String id) {
+        return operations.latest(id);
+    }
+
+    private String author(Caller caller, String remark) {
+        if (remark.length() > MAX_USER_LENGTH
+                || !TextSanitizer.printable(remark).equals(remark)) {
+            throw new BadRequestException(
+                    "author", "author must be one line of at most " + MAX_USER_LENGTH + " characters");
+        }
+        String known = Ascii.truncate(TextSanitizer.printable(caller.name()), MAX_USER_LENGTH, "") + "@" + host.self();
+        return remark.isEmpty() || remark.equals(caller.name()) ? known : known + " (remark: " + remark + ")";
+    }
+
+    private String undo(PlannedChange change, Agreed before) {
+        if (change.undo().equals(undoFiles.command(before.revision()))) {
+            try {
+                undoFiles.keep(before.revision(), before.text());
+            } catch (DataDirException e) {
+                return "none, as the former configuration is not kept: " + e.getMessage();
+            }
+        }
+        return change.undo();
+    }
+
+    /** One command, from its checks to its final answer. */
+    private final class Execution {
+        private final CommandRequest request;
+        private final AdminCommand command;
+        private final String author;
+        private final Consumer<CommandResponse> progress;
+
+        Execution(CommandRequest request, String author, Consumer<CommandResponse> progress) {
+            this.request = request;
+            this.command = request.command();
+            this.author = author;
+            this.progress = progress;
+        }
+
+        CommandResponse run() {
+            if (command instanceof Reload) {
+                return reload();
+            }
+            Agreed agreed = proposals.agreed();
+            if (request.revision().filter(seen -> seen != agreed.revision()).isPresent()) {
+                throw proposals.overtaken(agreed);
+            }
+            proposals.requireAgreeable(agreed.clusterSpec());
+            StepRunner steps = new StepRunner(proposals, monitor, agreed, host.self(), author, progress);
+            if (command instanceof Drill drill) {
+                return steps.drill(drill, request.dryRun());
+            }
+            if (command instanceof Drain drain && !drain.atOnce() && !request.dryRun()) {
+                return steps.drain(drain, now -> check(now, plan(now)), this::carryOut);
+            }
+            return carryOut(agreed, List.of());
+        }
+
+        /** Unlike other commands, a reload needs no quorum unless the file changes something. */
+        private CommandResponse reload() {
+            if (request.revision().isPresent()) {
+                throw new BadRequestException("revision", "a reload takes no revision");
+            }
+            ConfigReloader.Result result = configReloader.reloadAndWait(request.dryRun());
+            ConfigReconciler.FileChange it = result.change();
+            return respond(it.before(), it.change(), it.handover(), List.of(), result.restartNeeded());
+        }
+
+        private PlannedChange plan(Agreed agreed) {
+            return new ChangeFactory(request, agreed, author, host, validator, keys, ownFile).make();
+        }
+
+        /** Makes the next document, or refuses it. */
+        private Handover check(Agreed agreed, PlannedChange change) {
+            if (change.isEmpty()) {
+                return new Handover(agreed.clusterSpec(), agreed.view(), List.of());
+            }
+            ClusterSpec next = change.draft().build(author, TextSanitizer.printable(change.summary()));
+            proposals.requireAgreeable(next);
+            List<Move> moves = change.draft().moves(next);
+            boolean evicts = command instanceof Drain
+                    || command instanceof AdminCommand.Move
+                    || command instanceof Ban
+                    || command instanceof RemoveServer;
+            // In a pause, new settings have not been tried yet.
+            if (evicts && !next.revision().isPaused()) {
+                monitor.requireCurrentSettings(moves);
+            }
+            return new Handover(next, agreed.view(), moves);
+        }
+
+        /**
+         * Makes the command's change, and waits for the servers.
+         *
+         * @param earlier what the steps of a drain have moved
+         */
+        private CommandResponse carryOut(Agreed agreed, List<Move> earlier) {
+            PlannedChange change = plan(agreed);
+            Handover handover = check(agreed, change);
+            if (!change.isEmpty() && !request.dryRun()) {
+                proposals.propose(agreed, handover.document());
+            }
+            return respond(agreed, change, handover, earlier, List.of());
+        }
+
+        /**
+         * Answers for a change that is agreed or previewed, after a wait for the servers. Nothing is refused any more.
+         */
+        private CommandResponse respond(
+                Agreed agreed,
+                PlannedChange change,
+                Handover handover,
+                List<Move> earlier,
+                List<String> restartNeeded) {
+            try {
+                return answer(agreed, change, handover, earlier, restartNeeded);
+            } catch (RuntimeException e) {
+                throw internalError(
+                        change.isEmpty() || request.dryRun()
+                                ? "the answer is lost"
+                                : "the change is in force, but what follows is not known",
+                        e);
+            }
+        }
+
+        private CommandResponse answer(
+                Agreed agreed,
+                PlannedChange change,
+                Handover handover,
+                List<Move> earlier,
+                List<String> restartNeeded) {
+            ClusterSpec next = handover.document();
+            List<Move> moves =
+                    Stream.concat(earlier.stream(), handover.moves().stream()).toList();
+            boolean proposes = !change.isEmpty() && !request.dryRun();
+            String summary =
+                    change.isEmpty() && command instanceof Apply ? "this configuration is in force" : change.summary();
+            String advice = proposes ? advice(change, next) + unchecked(agreed, change, next) : "";
+            List<String> warnings = new ArrayList<>(change.warnings());
+            warnings.addAll(Redundancy.losses(agreed.clusterSpec(), next));
+            warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
+            warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
+            CommandResponse answer = new CommandResponse(
+                    change.isEmpty()
+                            ? CommandResponse.UNCHANGED
+                            : proposes ? CommandResponse.DONE : CommandResponse.PREVIEW,
+                    request.dryRun() ? agreed.revision() : next.configuration().version(),
+                    change.isEmpty() ? "nothing to do: " + summary : message(summary, moves, next) + advice,
+                    proposes ? undo(change, agreed) : "",
+                    change.differences(),
+                    MoveText.moved(moves, next),
+                    warnings,
+                    restartNeeded,
+                    true,
+                    "");
+            if (request.dryRun() || (command instanceof Reload && change.isEmpty())) {
+                return answer;
+            }
+            // A command with nothing to do waits, too: its first run may still be incomplete.
+            Optional<String> missing;
+            try {
+                missing = await(agreed, handover, wait -> progress.accept(answer.incomplete(wait)));
+            } catch (AgentUnavailableException | CommandException e) {
+                missing = Optional.of("what follows is not known: " + e.getMessage());
+            }
+            return missing.map(it -> answer.incomplete(summary + ", but " + it + advice))
+                    .orElse(answer);
+        }
+
+        private String message(String summary, List<Move> moves, ClusterSpec next) {
+            Optional<String> clause;
+            if (next.revision().isPaused()) {
+                clause = MoveText.of(moves, next, "will move", "will go").map(it -> it + " after `flip resume`");
+            } else if (request.dryRun()) {
+                clause = MoveText.of(moves, next, "would move", "would go");
+            } else {
+                clause = MoveText.of(moves, next, "moved", "went");
+                if (command instanceof AdminCommand.Move && moves.size() == 1 && clause.isPresent()) {
+                    return clause.get() + ", and is kept there";
+                }
+            }
+            return (request.dryRun() ? "dry run: " : "")
+                    + summary
+                    + clause.map(it -> ": " + it).orElse("");
+        }
+
+        /** Names the servers that were not asked whether a new file can work there. */
+        private String unchecked(Agreed before, PlannedChange change, ClusterSpec next) {
+            List<String> absent = next.systems().values().stream()
+                    .flatMap(it -> it.servers().stream())
+                    .distinct()
+                    .filter(before.clusterSpec().configuration().roster().ids()::contains)
+                    .filter(it -> !it.equals(host.self()) && !before.view().isUp(it))
+                    .map(it -> it.value())
+                    .toList();
+            boolean isFile = command instanceof Apply || command instanceof Reload;
+            return !isFile || change.differences().isEmpty() || absent.isEmpty()
+                    ? ""
+                    : ". Not checked on "
+                            + String.join(", ", absent)
+                            + ", which "
+                            + (absent.size() == 1 ? "is" : "are")
+                            + " not up";
+        }
+
+        private static String advice(PlannedChange change, ClusterSpec next) {
+            return (next.revision().isPaused() && !change.differences().isEmpty()
+                            ? ". Held data keep their former settings until `flip resume`"
+                            : "")
+                    + (change.hint().isEmpty() ? "" : ". " + change.hint());
+        }
+
+        /** Waits until the servers have acted on the agreement. Returns what is still missing. */
+        private Optional<String> await(Agreed before, Handover handover, Consumer<String> waits) {
+            ClusterSpec next = handover.document();
+            if (command instanceof KeyChange change && !next.revision().keyIds().isEmpty()) {
+                return Optional.of(String.join(", ", keys.awaitSpread(change, new Agreed(before.view(), next, true))))
+                        .filter(it -> !it.isEmpty());
+            }
+            boolean isPaused = next.revision().isPaused();
+            if (isPaused && before.clusterSpec().revision().isPaused()) {
+                return Optional.empty(); // Servers keep data that the plan gives to others, so they do not
+                // settle.
+            }
+            // An earlier change may have begun the moves that these two commands promise.
+            boolean promisesAll = command instanceof Drain || command instanceof Resume;
+            Duration extra = promisesAll ? Handover.longestRun(next) : Duration.ZERO;
+            Optional<String> missing =
+                    isPaused ? Optional.empty() : monitor.awaitData(handover, !(command instanceof Failback), waits);
+            if (missing.isEmpty()) {
+                missing = monitor.awaitServers(proposals.awaitAgreed().view().epoch(), extra, waits);
+            }
+            if (missing.isEmpty() && !isPaused) {
+                missing = monitor.awaitLeaders(handover, waits);
+            }
+            if (missing.isEmpty() && promisesAll) {
+                missing = monitor.awaitAll(extra, waits);
+            }
+            return missing.map(it -> it + ": see `flip status`");
+        }
+    }
+}

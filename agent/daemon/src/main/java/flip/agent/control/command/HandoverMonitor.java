@@ -1,0 +1,181 @@
+package flip.agent.control.command;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Lists;
+import flip.agent.api.CommandException;
+import flip.agent.config.ConfigDifferences;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.command.Handover;
+import flip.systems.placement.Move;
+import flip.systems.placement.Placement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Waits until the servers have carried out an agreed change. */
+final class HandoverMonitor {
+
+    private final ClusterAccess cluster;
+    private final Duration baseTimeout;
+
+    /**
+     * Makes the monitor.
+     *
+     * @param baseTimeout time for the servers to hear of a change, without that of their scripts
+     */
+    HandoverMonitor(ClusterAccess cluster, Duration baseTimeout) {
+        this.cluster = cluster;
+        this.baseTimeout = baseTimeout;
+    }
+
+    Duration timeout(Handover handover) {
+        return baseTimeout.plus(handover.timeout());
+    }
+
+    /** Refuses to take data from a server on which only their former settings work. No other server has those. */
+    void requireCurrentSettings(List<Move> moves) {
+        Set<ServerId> outdated = cluster.outdated();
+        for (Move move : moves) {
+            if (move.isHandover() && outdated.contains(move.from().get(0))) {
+                throw new CommandException(
+                        CommandException.REFUSED,
+                        ("%s could end up on no server: %s still runs on former settings, and %s has only the new ones."
+                                        + " Correct the configuration first; `flip status` on %2$s says what has failed")
+                                .formatted(
+                                        move.datum(),
+                                        move.from().get(0),
+                                        move.to().get(0)));
+            }
+        }
+    }
+
+    /**
+     * Waits until the data are held by their new owners.
+     *
+     * @param isPlanned whether the plan has the moves already. After a failback it has them only when the servers have
+     *     ended their waits
+     * @param progress is told what the wait is for
+     * @return why the data have not arrived; empty if they have
+     */
+    Optional<String> awaitData(Handover handover, boolean isPlanned, Consumer<String> progress) {
+        Duration timeout = timeout(handover);
+        String what = MoveText.of(handover.moves(), handover.document(), "to move", "to go")
+                .orElse("the servers");
+        progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
+        return cluster.await(new Arrival(handover, isPlanned, false), baseTimeout)
+                .or(() -> cluster.await(new Arrival(handover, true, true), handover.timeout()))
+                .orElseGet(
+                        () -> new End(Optional.of("%d s were not enough for %s".formatted(timeout.toSeconds(), what))))
+                .failure();
+    }
+
+    /** End of a wait for data. The failure is empty if they have arrived. */
+    private record End(Optional<String> failure) {}
+
+    /** Tells whether the data have arrived, or never will. */
+    private final class Arrival implements Supplier<Optional<End>> {
+        private final Handover handover;
+        private final boolean isPlanned;
+        private final boolean isLate;
+
+        /** The plan of a view is computed only once. */
+        private long checkedEpoch = -1;
+
+        Arrival(Handover handover, boolean isPlanned, boolean isLate) {
+            this.handover = handover;
+            this.isPlanned = isPlanned;
+            this.isLate = isLate;
+        }
+
+        @Override
+        public Optional<End> get() {
+            if (cluster.hasArrived(handover.moves())) {
+                return Optional.of(new End(Optional.empty()));
+            }
+            return cluster.lastAgreed().flatMap(this::whyNever).map(why -> new End(Optional.of(why)));
+        }
+
+        private Optional<String> whyNever(Agreed now) {
+            if (isPlanned && now.view().epoch() != checkedEpoch) {
+                checkedEpoch = now.view().epoch();
+                Optional<String> failure = failure(handover, now);
+                if (failure.isPresent()) {
+                    return failure;
+                }
+            }
+            return isLate && !now.isLeased() ? Optional.of("this server has lost its quorum") : Optional.empty();
+        }
+    }
+
+    private static Optional<String> failure(Handover handover, Agreed now) {
+        if (now.clusterSpec().revision().isPaused()) {
+            return Optional.of("flip was paused meanwhile");
+        }
+        Optional<Move> failed = handover.failed(now.view());
+        if (failed.isPresent()) {
+            return failed.map(it ->
+                    it.to().get(0) + " has failed to acquire " + it.datum().datum());
+        }
+        return handover.diverted(now.clusterSpec(), now.view())
+                .map(it -> it.datum().datum() + " no longer goes to " + it.to().get(0));
+    }
+
+    /**
+     * Waits until no server that is up acts on an earlier view.
+     *
+     * @param releaseTimeout extra time for releases that no new owner has waited for
+     * @return who still does; empty if nobody
+     */
+    Optional<String> awaitServers(long epoch, Duration releaseTimeout, Consumer<String> progress) {
+        Duration timeout = baseTimeout.plus(releaseTimeout);
+        AtomicReference<String> behind = new AtomicReference<>("");
+        boolean done = cluster.awaitTrue(
+                () -> {
+                    behind.set(ConfigDifferences.sentence(Lists.transform(cluster.behind(epoch), ServerId::value)));
+                    if (behind.get().isEmpty()) {
+                        return true;
+                    }
+                    progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), behind));
+                    return false;
+                },
+                timeout);
+        return done ? Optional.empty() : Optional.of(behind + " may still act on the former configuration");
+    }
+
+    /** Waits until all data are held as the plan says. Returns why they are not; empty if they are. */
+    Optional<String> awaitAll(Duration acquireTimeout, Consumer<String> progress) {
+        Duration timeout = baseTimeout.plus(acquireTimeout);
+        progress.accept("waiting up to %d s for earlier moves".formatted(timeout.toSeconds()));
+        return awaitAgreed(it -> cluster.hasArrived(Move.ofAll(it.clusterSpec(), it.view())), timeout)
+                ? Optional.empty()
+                : Optional.of("not everything has arrived yet");
+    }
+
+    /** Waits until the data that have lost their leader belong to the next one. Returns those that do not. */
+    Optional<String> awaitLeaders(Handover handover, Consumer<String> progress) {
+        Stopwatch watch = Stopwatch.createStarted();
+        for (SystemSpec spec : handover.leaderless()) {
+            String path = spec.supervision().follow().orElseThrow();
+            progress.accept("waiting up to %d s for the next leader of %s".formatted(baseTimeout.toSeconds(), path));
+            Predicate<Agreed> isPlaced =
+                    it -> Placement.of(spec, it.view()).values().stream().noneMatch(List::isEmpty);
+            if (!awaitAgreed(isPlaced, baseTimeout.minus(watch.elapsed()))) {
+                return Optional.of("system %s is on no server, because %s has no leader on a fit one"
+                        .formatted(spec.name(), path));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean awaitAgreed(Predicate<Agreed> wanted, Duration timeout) {
+        return cluster.await(() -> cluster.lastAgreed().filter(wanted), timeout).isPresent();
+    }
+}

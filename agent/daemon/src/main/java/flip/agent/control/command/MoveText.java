@@ -1,0 +1,163 @@
+package flip.agent.control.command;
+
+import com.google.common.collect.Lists;
+import flip.agent.api.CommandResponse;
+import flip.agent.api.Resource;
+import flip.agent.config.ConfigDifferences;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Move;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Describes moves for the answer of a command. */
+final class MoveText {
+    /** Most data that are named. More are counted. */
+    private static final int MAX_NAMED = 3;
+
+    private MoveText() {}
+
+    /**
+     * A clause such as "10.0.0.50 moved from web1 to web2"; empty if no server gets anything.
+     *
+     * @param move the verb if the data leave a server
+     * @param go the verb if they do not
+     */
+    static Optional<String> of(List<Move> moves, ClusterSpec document, String move, String go) {
+        List<Move> gains =
+                moves.stream().filter(it -> !it.from().containsAll(it.to())).toList();
+        if (gains.isEmpty()) {
+            return Optional.empty();
+        }
+        String what = gains.size() <= MAX_NAMED
+                ? String.join(", ", Lists.transform(gains, it -> it.datum().datum()))
+                : gains.size() + " " + plural(gains, document);
+        String verb = gains.stream().allMatch(Move::isHandover)
+                ? move + " from " + names(gains.stream().flatMap(it -> it.from().stream()))
+                : go;
+        return Optional.of(what
+                + " "
+                + verb
+                + " to "
+                + names(gains.stream()
+                        .flatMap(it -> it.to().stream().filter(to -> !it.from().contains(to)))));
+    }
+
+    /** Warns of the moves that only an election or later reports decide. */
+    static List<String> followerWarnings(List<Move> moves, ClusterSpec before, ClusterSpec next) {
+        List<String> warnings = new ArrayList<>();
+        for (SystemSpec spec : next.systems().values()) {
+            Optional<String> path = spec.supervision().follow();
+            Optional<String> formerPath = Optional.ofNullable(before.systems().get(spec.name()))
+                    .flatMap(it -> it.supervision().follow());
+            SystemSpec former = before.systems().get(spec.name());
+            if (spec.hasRoleCheck() != (former != null && former.hasRoleCheck())) {
+                warnings.add("after this change, system "
+                        + spec.name()
+                        + (spec.hasRoleCheck() ? " goes to its primary, or to no server" : " may leave its primary"));
+            }
+            if (!path.equals(formerPath)) {
+                warnings.add("after this change, system "
+                        + spec.name()
+                        + path.map(it -> " goes to the leader of " + it + ", or to no server")
+                                .orElse(" leaves its leader for its usual servers"));
+            } else if (path.isPresent() && moves.stream().anyMatch(it -> it.unassigns(spec))) {
+                warnings.add("after this change, system %s is on no server until %s has another leader"
+                        .formatted(spec.name(), path.get()));
+            }
+        }
+        return warnings;
+    }
+
+    /** Warns of the data with several steps that stay on their server, but are interrupted there. */
+    static List<String> restartWarnings(List<Move> moves, ClusterSpec before, ClusterSpec next) {
+        Map<DatumName, ConfiguredDatum> staying = configuredData(before);
+        moves.stream().filter(it -> Collections.disjoint(it.from(), it.to())).forEach(it -> staying.remove(it.datum()));
+        List<String> reacquired = new ArrayList<>();
+        List<String> restarted = new ArrayList<>();
+        for (ConfiguredDatum datum : configuredData(next).values()) {
+            ConfiguredDatum former = staying.get(datum.name());
+            if (former == null
+                    || (former.spec().steps().size() == 1
+                            && datum.spec().steps().size() == 1)) {
+                continue;
+            }
+            if (!former.worksLike(datum)) {
+                reacquired.add(datum.name().toString());
+            } else if (!former.runsLike(datum)) {
+                restarted.add(datum.name().toString());
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        if (!reacquired.isEmpty()) {
+            warnings.add("all steps of " + firstOf(reacquired) + " are released and acquired again");
+        }
+        if (!restarted.isEmpty()) {
+            warnings.add("the job of " + firstOf(restarted) + " restarts");
+        }
+        return warnings;
+    }
+
+    private static Map<DatumName, ConfiguredDatum> configuredData(ClusterSpec document) {
+        Map<DatumName, ConfiguredDatum> data = new TreeMap<>();
+        for (SystemSpec spec : document.systems().values()) {
+            spec.groups().stream()
+                    .flatMap(group -> group.data().stream())
+                    .map(it -> new ConfiguredDatum(document.configuration().text(), spec, it))
+                    .forEach(it -> data.put(it.name(), it));
+        }
+        return data;
+    }
+
+    private static String firstOf(List<String> names) {
+        int omitted = names.size() - MAX_NAMED;
+        return omitted > 0
+                ? String.join(", ", names.subList(0, MAX_NAMED)) + " and " + omitted + " more"
+                : String.join(", ", names);
+    }
+
+    private static String plural(List<Move> moves, ClusterSpec document) {
+        List<Resource> kinds = document.systems().values().stream()
+                .filter(spec ->
+                        moves.stream().anyMatch(it -> it.datum().system().equals(spec.name())))
+                .map(Resource::of)
+                .distinct()
+                .toList();
+        if (kinds.contains(Resource.DATUM)) {
+            return "data";
+        }
+        return String.join(" and ", Lists.transform(kinds, it -> it == Resource.JOB ? "jobs" : "addresses"));
+    }
+
+    private static String names(Stream<ServerId> servers) {
+        return ConfigDifferences.sentence(
+                servers.map(ServerId::value).distinct().sorted().toList());
+    }
+
+    /** The moves as the API has them. */
+    static List<CommandResponse.Moved> moved(List<Move> moves, ClusterSpec next) {
+        Map<DatumName, String> groups = new TreeMap<>();
+        for (SystemSpec spec : next.systems().values()) {
+            for (DataGroup group : spec.groups()) {
+                group.data().forEach(it -> groups.put(new DatumName(spec.name(), it.id()), group.name()));
+            }
+        }
+        return moves.stream()
+                .map(it -> new CommandResponse.Moved(
+                        it.datum().system(),
+                        it.datum().datum(),
+                        groups.getOrDefault(it.datum(), ""),
+                        Lists.transform(it.from(), ServerId::value),
+                        Lists.transform(it.to(), ServerId::value)))
+                .toList();
+    }
+}

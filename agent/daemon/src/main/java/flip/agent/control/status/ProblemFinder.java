@@ -1,0 +1,502 @@
+package flip.agent.control.status;
+
+import com.google.common.base.Joiner;
+import com.google.common.collect.Streams;
+import flip.agent.api.ConfigReport;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.Resource;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.control.status.StatusReportBuilder.AgentPart;
+import flip.agent.net.NetworkPaths;
+import flip.agent.os.ShellQuoting;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
+import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.DatumStatus;
+import flip.systems.NodeStatus.GroupStatus;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.NodeStatus.Outage;
+import flip.systems.NodeStatus.ServerStatus;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
+import flip.systems.placement.Primaries;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Finds the problems in the status of a node. */
+final class ProblemFinder {
+    /** Time that a server has to act on an agreement, before that is a problem. */
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Most data that are named for one code. Thousands may fail for one reason. */
+    private static final int MAX_DATA_PER_CODE = 10;
+
+    private final NodeStatus status;
+    private final ServerId self;
+    private final AgentPart agent;
+    private final Map<String, Resource> resources;
+    private final List<Problem> problems = new ArrayList<>();
+    private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
+
+    /** By system, because the search takes too long for each of thousands of data. */
+    private final Map<String, Optional<Vacancy>> vacancies = new TreeMap<>();
+
+    private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
+        this.status = status;
+        this.self = status.self();
+        this.agent = agent;
+        this.resources = resources;
+    }
+
+    /** Returns all problems and warnings, with those of the agent. The worst come first. */
+    static List<Problem> find(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
+        return new ProblemFinder(status, agent, resources).find();
+    }
+
+    private List<Problem> find() {
+        agent.orders().forEach(this::addOrder);
+        addQuorum();
+        if (status.view().isFormed()) {
+            addServers();
+        }
+        status.systems().forEach((name, system) -> system.groups().values().forEach(it -> addGroup(name, it)));
+        status.view().conditions().forEach(this::addConditions);
+        agent.systems().forEach(this::addPrimaries);
+        status.view().exclusions().forEach(this::addExclusion);
+        addHost();
+        agent.drivers().forEach(this::addDriver);
+        agent.layers().forEach(this::addKernelLease);
+        dataByCode.forEach(this::addOmitted);
+        problems.sort(Comparator.comparing(Problem::severity).thenComparing(Problem::code));
+        return problems;
+    }
+
+    private void addOrder(Constraint order) {
+        String sentence = ConfigReport.sentence(order, agent.systems());
+        switch (order.kind()) {
+            case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
+            case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
+                add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
+                        .withRemedy(
+                                order.kind() == Constraint.Kind.DRILL
+                                        ? "It ends by itself."
+                                        : "To end that, run `" + undo(order) + "`.")
+                        .with("server", order.server()));
+            case FAILBACK -> {} // It acts once, and does not last.
+        }
+    }
+
+    private String undo(Constraint order) {
+        String datum = agent.systems().stream()
+                .filter(it -> it.name().equals(order.system()))
+                .map(it -> it.displayName(order.group()))
+                .findFirst()
+                .orElse(order.group());
+        Stream<String> words = switch (order.kind()) {
+            case DRAIN, DRAIN_STEP -> Stream.of("undrain", order.server());
+            case BAN -> Stream.of("unban", order.server(), order.system(), datum);
+            default -> Stream.of("failback", order.system(), datum);
+        };
+        return "flip " + ShellQuoting.line(words.filter(it -> !it.isEmpty()).toArray(String[]::new));
+    }
+
+    private boolean hasQuorum() {
+        return status.view().isFormed() && status.reachedVoters() >= status.quorum();
+    }
+
+    private void addQuorum() {
+        if (!status.view().isFormed()) {
+            add(Problem.of(
+                    ProblemCode.NO_CLUSTER, "waiting: " + status.waitingFor().orElse("the cluster is not formed yet")));
+            return;
+        }
+        status.waitingFor().ifPresent(why -> addHere(Problem.of(ProblemCode.NOT_JOINED, "waiting: " + why)));
+        if (!hasQuorum()) {
+            add(Problem.of(
+                    ProblemCode.NO_QUORUM,
+                    "no quorum: %d of %d voters reached, %d needed"
+                            .formatted(status.reachedVoters(), status.voters(), status.quorum())));
+        } else if (!status.leased() && status.view().isUp(self)) {
+            add(ProblemCode.NO_LEASE, self, "has no lease");
+        }
+    }
+
+    private void addServers() {
+        if (status.servers().values().stream()
+                .filter(it -> !it.inOtherCluster())
+                .anyMatch(it -> it.reached() && it.settled() > status.view().epoch())) {
+            add(ProblemCode.SERVER_BEHIND, self, "has not heard of the last agreement");
+        }
+        List<ServerId> behind = status.behind(status.view().epoch());
+        status.servers().forEach((id, server) -> addServer(id, server, behind.contains(id)));
+    }
+
+    private void addServer(ServerId id, ServerStatus server, boolean isBehind) {
+        if (server.inOtherCluster()) {
+            add(ProblemCode.OTHER_CLUSTER, id, "runs in another cluster, so data may have two owners");
+        } else if (!server.state().equals("up")) {
+            add(ProblemCode.SERVER_DOWN, id, "is " + server.state());
+        } else if (server.suspected()) {
+            add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
+        } else {
+            // In a pause, a server keeps what the plan gives to others.
+            if (isBehind && !isPaused() && hasHadTime(server, server.behind())) {
+                add(ProblemCode.SERVER_BEHIND, id, "has not carried out the last agreement");
+            }
+            if (!id.equals(self) && server.reached() && !server.leased() && hasHadTime(server, server.since())) {
+                add(ProblemCode.NO_LEASE, id, "has no lease");
+            }
+            server.problems().forEach(told -> addTold(id, told));
+        }
+    }
+
+    /** Only an answer from after the timeout tells that a server is late. */
+    private static boolean hasHadTime(ServerStatus server, Duration elapsed) {
+        return elapsed.minus(server.silent()).compareTo(SETTLE_TIMEOUT) > 0;
+    }
+
+    /** Adds a problem that a server tells all others. Of some of its own, this server knows more. */
+    private void addTold(ServerId id, Header.Problem told) {
+        boolean own = id.equals(self);
+        switch (told) {
+            case DATA_MISSING -> {} // Each datum gets a problem of its own.
+            case DISK -> {
+                if (!own) {
+                    add(ProblemCode.DISK_FAILED, id, "cannot write to its disk: its vote is missing");
+                }
+            }
+            case OUTDATED_SETTINGS -> {
+                if (!own) {
+                    add(
+                            ProblemCode.OUTDATED_SETTINGS,
+                            id,
+                            "holds data with former settings: `flip status` there says why");
+                }
+            }
+            case OTHER_FILE -> {
+                if (!own) {
+                    add(
+                            ProblemCode.CONFIG_DRIFT,
+                            id,
+                            "has a configuration file that is not in force: `flip status` there says why");
+                }
+            }
+            case SLOW_DISK ->
+                add(
+                        ProblemCode.DISK_SLOW,
+                        id,
+                        "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers");
+            case LEAVING -> add(ProblemCode.SERVER_LEAVING, id, "is leaving, and still releases data");
+            case DETOUR -> add(ProblemCode.DETOUR, id, "reaches another server only through a third: a link is cut");
+        }
+    }
+
+    private void addGroup(String system, GroupStatus group) {
+        group.data().forEach((datum, here) -> {
+            DatumName name = new DatumName(system, datum);
+            addPlacement(name, group);
+            addFailure(name, here);
+        });
+    }
+
+    private void addPlacement(DatumName name, GroupStatus group) {
+        // Without a quorum, all data may be on no server. One problem says that already.
+        boolean isOutage = group.outage() != Outage.NONE && hasQuorum();
+        if (isOutage && group.owners().isEmpty()) {
+            add(unowned(name));
+        }
+        for (ServerId owner : group.owners()) {
+            if (isOutage || (!group.holders().contains(owner) && isLacking(owner))) {
+                Cause cause = cause(name, group, owner);
+                String verb = group.outage() == Outage.CERTAIN ? "is" : "may be";
+                String where = isOutage ? verb + " on no server: " : "is not on " + owner + ": ";
+                ProblemCode code = isOutage ? ProblemCode.OUTAGE : ProblemCode.NOT_HELD;
+                Problem problem = cause.partial()
+                        ? problem(code, name, cause.text()).with("partial", "true")
+                        : problem(code, name, where + cause.text());
+                add(problem.with("server", owner).with("cause", cause.label()).withRemedy(cause.remedy()));
+            }
+        }
+    }
+
+    private void addPrimaries(SystemSpec spec) {
+        List<ServerId> primaries = Primaries.of(spec, status.view());
+        if (primaries.size() > 1 && spec.kind() != SystemSpec.Kind.REPLICATE) {
+            String message = "%s has %d primaries: %s"
+                    .formatted(spec.name(), primaries.size(), Joiner.on(", ").join(primaries));
+            add(Problem.of(ProblemCode.MULTIPLE_PRIMARIES, message).with("system", spec.name()));
+        }
+    }
+
+    private Problem unowned(DatumName name) {
+        return vacancies
+                .computeIfAbsent(name.system(), system -> vacancy(name))
+                .map(why -> problem(ProblemCode.NO_ELIGIBLE_SERVER, name, "is on no server: " + why.text())
+                        .withRemedy(why.remedy()))
+                .orElseGet(() -> Problem.of(ProblemCode.NO_ELIGIBLE_SERVER, "nobody can hold " + describe(name))
+                        .withDatum(name));
+    }
+
+    /** Why no leader or primary has a datum. */
+    private record Vacancy(String text, String remedy) {}
+
+    private Optional<Vacancy> vacancy(DatumName name) {
+        return agent.systems().stream()
+                .filter(spec -> spec.name().equals(name.system()))
+                .findFirst()
+                .flatMap(spec -> spec.groupOf(name.datum()).flatMap(it -> vacancy(spec, it)));
+    }
+
+    private Optional<Vacancy> vacancy(SystemSpec spec, DataGroup group) {
+        if (spec.hasRoleCheck()) {
+            return Optional.of(new Vacancy(
+                    Primaries.whyUnowned(spec, status.view(), group),
+                    "Bring the primary back, or promote a standby. `flip explain` has the result of each check."));
+        }
+        String remedy = "Run a candidate on a fit server of the system. Stop a leader on any other server.";
+        return Leadership.whyUnowned(spec, status.view(), group).map(why -> new Vacancy(why, remedy));
+    }
+
+    /** Returns whether a server says that it lacks data. Its silence is another problem. */
+    private boolean isLacking(ServerId id) {
+        ServerStatus server = status.servers().get(id);
+        return id.equals(self)
+                || (server != null && !server.suspected() && server.problems().contains(Header.Problem.DATA_MISSING));
+    }
+
+    /**
+     * Why an owner lacks a datum.
+     *
+     * @param partial whether some steps may be held. Then the text says itself where the datum is
+     */
+    private record Cause(String label, String text, String remedy, boolean partial) {
+        Cause(String label, String text, String remedy) {
+            this(label, text, remedy, false);
+        }
+    }
+
+    private Cause cause(DatumName name, GroupStatus group, ServerId owner) {
+        ServerStatus server = status.servers().get(owner);
+        if (server == null || server.suspected()) {
+            return new Cause("unreachable", owner + " does not answer", "Check " + owner + ", and the network to it.");
+        }
+        if (!server.leased()) {
+            return new Cause(
+                    "no_lease", owner + " has no lease", "Check that " + owner + " reaches a quorum of voters.");
+        }
+        if (isPaused()) {
+            return new Cause("paused", "flip is paused", "Run `flip resume`.");
+        }
+        if (!group.releasing().isEmpty()
+                && withSteps(name.system()).filter(it -> it.has(Step.SCRIPTS)).isPresent()) {
+            ServerId stuck = group.releasing().get(0);
+            return new Cause(
+                    "release",
+                    "waits to leave %s for %s: `down` fails on %1$s, or a step is slow to end".formatted(stuck, owner),
+                    ("`flip status` on %s shows which. Make `down` exit 0 there. Or make sure that the service has stopped,"
+                                    + " and `kill -9` that agent: the move goes on, after the fence if there is one.")
+                            .formatted(stuck),
+                    true);
+        }
+        Optional<ServerId> former = Stream.concat(group.releasing().stream(), group.blockedBy().stream())
+                .findFirst();
+        if (former.isPresent()) {
+            return new Cause(
+                    "release",
+                    former.get() + " has not released it",
+                    "If this lasts, look for a slow or failing `down` on " + former.get() + ".");
+        }
+        if (Objects.requireNonNull(status.systems().get(name.system())).awaitsFence()) {
+            return new Cause(
+                    "fence",
+                    "the fence of a lost server has not succeeded",
+                    "Look for the output of `fence` in the logs.");
+        }
+        if (withSteps(name.system()).isPresent()) {
+            return new Cause(
+                    "acquire",
+                    missingStep(name, group, owner),
+                    "`flip status` on " + owner + " shows each step.",
+                    true);
+        }
+        return new Cause(
+                "acquire", "`alive` has not succeeded on " + owner, "If this lasts, read the log of " + owner + ".");
+    }
+
+    /** Finds a system, if it has several steps. */
+    private Optional<SystemSpec> withSteps(String system) {
+        return agent.systems().stream()
+                .filter(it -> it.name().equals(system) && it.steps().size() > 1)
+                .findFirst();
+    }
+
+    /** Only the owner knows which step it lacks. */
+    private String missingStep(DatumName name, GroupStatus group, ServerId owner) {
+        DatumStatus here = Objects.requireNonNull(group.data().get(name.datum()));
+        if (owner.equals(self) && here.steps().values().asList().indexOf(HoldingState.ALIVE) == 0) {
+            return "is on %s, but its %s %s"
+                    .formatted(owner, pendingStep(here), here.failures() > 0 ? "fails" : "is not ready");
+        }
+        return "is not fully held by " + owner + ": a step is slow, or fails";
+    }
+
+    /** Names the step that the others wait for: the last to release, or else the first to acquire. */
+    private static String pendingStep(DatumStatus here) {
+        Stream<Step> releasing = here.steps().descendingKeySet().stream()
+                .filter(it -> here.steps().get(it) == HoldingState.RELEASING);
+        Stream<Step> missing =
+                here.steps().keySet().stream().filter(it -> here.steps().get(it) != HoldingState.ALIVE);
+        Stream<Step> failed =
+                here.steps().keySet().stream().filter(it -> here.steps().get(it) == HoldingState.FAILED);
+        return switch (Streams.concat(releasing, failed, missing).findFirst().orElse(Step.SCRIPTS)) {
+            case DRIVER -> "driver";
+            case SCRIPTS -> "script";
+            case JOB -> "job";
+        };
+    }
+
+    private void addFailure(DatumName name, DatumStatus here) {
+        if (here.failures() > 0) {
+            String step = pendingStep(here);
+            String message = "the %s of %s failed here %d %s%s"
+                    .formatted(
+                            step,
+                            describe(name),
+                            here.failures(),
+                            here.failures() == 1 ? "time" : "times",
+                            here.lastFailure().map(why -> ": " + why).orElse(""));
+            Problem problem = Problem.of(ProblemCode.SCRIPT_FAILED, message).withDatum(name);
+            addHere(problem.withRemedy(problem.remedy().replace("script", step)));
+        } else if (here.outdated()) {
+            String why = here.lastFailure()
+                    .map(it -> ", because the new ones failed: " + it)
+                    .orElse("");
+            addHere(problem(ProblemCode.OUTDATED_SETTINGS, name, "is still held here with its former settings" + why));
+        }
+    }
+
+    private void addConditions(ServerId server, ServerConditions conditions) {
+        conditions.health().forEach((system, health) -> addHealth(server, system, health));
+        for (String system : conditions.failed()) {
+            String message = "%s is not given to %s, which cannot hold it now".formatted(system, server);
+            add(Problem.of(ProblemCode.EXCLUDED, message).with("server", server).with("system", system));
+        }
+    }
+
+    private void addHealth(ServerId server, String system, HealthCondition health) {
+        if (health.fitness() == Fitness.FIT) {
+            return; // The report only says whether the server is a leader or a primary.
+        }
+        ProblemCode code = health.fitness() == Fitness.WAITING ? ProblemCode.FAILBACK_WAITING : ProblemCode.UNFIT;
+        add(Problem.of(code, health.sentence(server, system))
+                .with("server", server)
+                .with("system", system)
+                .with("fitness", health.fitness().word()));
+    }
+
+    /** The view has only the worst check of a system, and only with a quorum. */
+    private void addOwnCheck(String system, HealthCondition check) {
+        if (!check.reason()
+                .equals(status.view().conditionsOf(self).healthOf(system).reason())) {
+            addHealth(self, system, check.withPenalty(0));
+        }
+    }
+
+    private void addExclusion(Exclusion exclusion) {
+        Optional<GroupStatus> group = Optional.ofNullable(status.systems().get(exclusion.system()))
+                .map(system -> system.groups().get(exclusion.group()));
+        Set<String> data = group.<Set<String>>map(it -> it.data().keySet()).orElse(Set.of(exclusion.group()));
+        boolean stays = withSteps(exclusion.system()).isPresent()
+                && group.filter(it -> it.owners().contains(exclusion.server())).isPresent();
+        String predicate = stays
+                ? "failed on " + exclusion.server() + ", but no other server can take it"
+                : "is not given to " + exclusion.server() + ", because it failed there";
+        for (String datum : data) {
+            add(problem(ProblemCode.EXCLUDED, new DatumName(exclusion.system(), datum), predicate)
+                    .with("server", exclusion.server()));
+        }
+    }
+
+    private void addHost() {
+        status.rivals()
+                .forEach((name, rival) ->
+                        addHere(problem(ProblemCode.ADDRESS_CONFLICT, name, "is also claimed by " + rival)));
+        for (NetworkPaths.LostPath path : agent.probes().lostPaths()) {
+            add(Problem.of(ProblemCode.PATH_LOST, path.sentence()).with("server", path.server()));
+        }
+        agent.probes().failingChecks().forEach(this::addOwnCheck);
+        agent.probes().silentLinks().forEach(why -> addHere(Problem.of(ProblemCode.LINK_SILENT, why)));
+        agent.diskTrouble().ifPresent(why -> addHere(Problem.of(ProblemCode.DISK_FAILED, why)));
+        agent.problems().forEach(this::addHere);
+    }
+
+    private void addDriver(String name, DriverReport driver) {
+        boolean needed =
+                agent.layers().values().stream().anyMatch(it -> it.driver().equals(name));
+        if (needed && !driver.state().equals(DriverReport.READY)) {
+            String why = driver.trouble().isEmpty() ? "" : ": " + driver.trouble();
+            addHere(Problem.of(ProblemCode.DRIVER_NOT_READY, "driver " + name + " is " + driver.state() + why)
+                    .with("driver", name));
+        }
+    }
+
+    private void addKernelLease(String system, LayersReport layers) {
+        if (layers.kernelLease().equals(LayersReport.NONE)) {
+            String message = "%s should have a kernel lease, but driver %s has none".formatted(system, layers.driver());
+            addHere(Problem.of(ProblemCode.KERNEL_LEASE_MISSING, message).with("system", system));
+        }
+    }
+
+    private void addOmitted(ProblemCode code, int count) {
+        int omitted = count - MAX_DATA_PER_CODE;
+        if (omitted > 0) {
+            problems.add(
+                    Problem.of(code, "and " + omitted + " more of this kind").with("omitted", omitted));
+        }
+    }
+
+    private String describe(DatumName name) {
+        return resources.getOrDefault(name.system(), Resource.DATUM).describe(name);
+    }
+
+    private Problem problem(ProblemCode code, DatumName name, String predicate) {
+        return Problem.of(code, describe(name) + " " + predicate).withDatum(name);
+    }
+
+    private void addHere(Problem problem) {
+        add(problem.with("server", self));
+    }
+
+    private void add(ProblemCode code, ServerId server, String predicate) {
+        add(Problem.of(code, server + " " + predicate).with("server", server));
+    }
+
+    private void add(Problem problem) {
+        if (!problem.fields().containsKey("datum")
+                || dataByCode.merge(problem.code(), 1, Integer::sum) <= MAX_DATA_PER_CODE) {
+            problems.add(problem);
+        }
+    }
+
+    private boolean isPaused() {
+        return agent.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+    }
+}

@@ -1,0 +1,129 @@
+package flip.agent.control.status;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.config.ConfigDifferences;
+import flip.agent.driver.DriverStatus;
+import flip.agent.os.FlipVersion;
+import flip.agent.runtime.NodeSnapshot;
+import flip.agent.runtime.RunningNode;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.ServerId;
+import flip.systems.NodeStatus;
+import flip.systems.catalog.ClusterSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the status from the node's latest snapshot, on the thread of the caller. Thread-safe. */
+public final class StatusReader {
+    /** Time for which callers share the report of one snapshot. It also has what the agent adds. */
+    private static final Duration CACHE_TTL = Duration.ofMillis(100);
+
+    private record Cached(long snapshotNanos, long builtNanos, List<Problem> agentProblems, StatusReport report) {}
+
+    private final long startedNanos = System.nanoTime();
+    private final List<Supplier<List<Problem>>> problemSources = new ArrayList<>();
+    private @Nullable Cached cached;
+
+    public synchronized void addProblemSource(Supplier<List<Problem>> source) {
+        problemSources.add(source);
+    }
+
+    public synchronized StatusReport read(
+            RunningNode node, Supplier<Map<String, DriverStatus>> drivers, Supplier<ElectionReport> elections) {
+        NodeSnapshot snapshot = node.snapshot();
+        // Before the report is built, or a slow reader would look like a stalled node.
+        Duration age = snapshot.age();
+        // Never from the cache: the status after a reload must show what that has found.
+        List<Problem> agentProblems =
+                problemSources.stream().flatMap(source -> source.get().stream()).toList();
+        Cached last = cached;
+        if (last == null
+                || !last.agentProblems().equals(agentProblems)
+                || last.snapshotNanos() != snapshot.nanos()
+                || System.nanoTime() - last.builtNanos() > CACHE_TTL.toNanos()) {
+            StatusReport report = build(node, snapshot, drivers.get(), elections.get(), agentProblems);
+            last = new Cached(snapshot.nanos(), System.nanoTime(), agentProblems, report);
+            cached = last;
+        }
+        return last.report().aged(age, snapshot.maxAge(), node.node().remainingLease());
+    }
+
+    private StatusReport build(
+            RunningNode node,
+            NodeSnapshot snapshot,
+            Map<String, DriverStatus> states,
+            ElectionReport elections,
+            List<Problem> agentProblems) {
+        NodeStatus status = snapshot.status().get();
+        ClusterSpec spec = snapshot.clusterSpec();
+        Map<String, DriverReport> drivers = ImmutableMap.copyOf(Maps.transformValues(states, StatusReader::toReport));
+        List<Problem> problems = new ArrayList<>(node.hostProblems());
+        problems.addAll(agentProblems);
+        problems.addAll(ElectionStalls.find(elections, spec.configuration().timing()));
+        NodeStatus.ServerStatus self = status.servers().get(status.self());
+        if (self != null
+                && self.problems().contains(Header.Problem.OTHER_FILE)
+                && !snapshot.ownFile().file().equals(spec.configuration().file())
+                && problems.stream().noneMatch(it -> it.code() == ProblemCode.CONFIG_DRIFT)) {
+            problems.add(drift(status.self(), snapshot.ownFile(), spec.configuration()));
+        }
+        return StatusReportBuilder.report(
+                status,
+                new StatusReportBuilder.AgentPart(
+                        new StatusReport.AgentProcess(
+                                FlipVersion.ofJar(),
+                                ProcessHandle.current().pid(),
+                                (System.nanoTime() - startedNanos) / 1_000_000),
+                        counts(node),
+                        drivers,
+                        SafetyLayers.of(spec, status.self(), drivers, status.outdatedSystems()),
+                        node.node().disk().problem(),
+                        problems,
+                        snapshot.probes(),
+                        spec.configuration().roster().servers(),
+                        snapshot.time(),
+                        spec.configuration().file().version(),
+                        spec.revision().constraints(),
+                        spec.systems().values(),
+                        elections.abridged()));
+    }
+
+    /** Says why this server's own file is not in force. */
+    private static Problem drift(ServerId self, ClusterConfig file, ClusterConfig inForce) {
+        long version = file.file().version();
+        String why = version > inForce.file().version()
+                ? "no quorum has agreed to its version " + version
+                : "it changes %s, but its `version` is still %d"
+                        .formatted(ConfigDifferences.between(inForce.text(), file.text()), version);
+        return Problem.of(ProblemCode.CONFIG_DRIFT, self + " has a configuration file that is not in force: " + why);
+    }
+
+    private static Map<String, Long> counts(RunningNode present) {
+        Map<String, Long> all = new TreeMap<>();
+        present.endpoint().counters().forEach((event, count) -> all.put(event.label(), count));
+        return all;
+    }
+
+    private static DriverReport toReport(DriverStatus status) {
+        return new DriverReport(
+                Ascii.toLowerCase(status.phase().name()),
+                status.age().toMillis(),
+                status.pid(),
+                status.capabilities(),
+                status.hasLastWill(),
+                status.problem());
+    }
+}

@@ -1,0 +1,271 @@
+package flip.agent.control.status;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableCollection;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.Problem;
+import flip.agent.api.Resource;
+import flip.agent.api.Severity;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.CheckReport;
+import flip.agent.api.StatusReport.DatumReport;
+import flip.agent.api.StatusReport.Disk;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.Health;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.api.StatusReport.Lease;
+import flip.agent.api.StatusReport.LinkReport;
+import flip.agent.api.StatusReport.OrderReport;
+import flip.agent.api.StatusReport.OutageReport;
+import flip.agent.api.StatusReport.Quorum;
+import flip.agent.api.StatusReport.ServerReport;
+import flip.agent.api.StatusReport.SystemReport;
+import flip.agent.net.NetworkPaths;
+import flip.agent.os.IpAddress;
+import flip.agent.runtime.NodeSnapshot;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.Outage;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.SystemSpec;
+import java.net.InetAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Builds the status report from the status of the node and what only the agent knows. */
+public final class StatusReportBuilder {
+
+    private StatusReportBuilder() {}
+
+    /**
+     * What the agent adds to the status of its node.
+     *
+     * @param agent the process
+     * @param counters of events, by name
+     * @param drivers by name
+     * @param layers protection of each system that this server carries
+     * @param diskTrouble why the persistent state cannot be written
+     * @param problems of this server that only the agent sees
+     * @param probes what this server has found by itself
+     * @param servers in force
+     * @param time of day of the status
+     * @param fileVersion {@code version} of the configuration in force
+     * @param orders in force
+     * @param systems in force
+     * @param elections as the status shows them
+     */
+    public record AgentPart(
+            StatusReport.AgentProcess agent,
+            Map<String, Long> counters,
+            Map<String, DriverReport> drivers,
+            Map<String, LayersReport> layers,
+            Optional<String> diskTrouble,
+            List<Problem> problems,
+            NodeSnapshot.Probes probes,
+            Collection<Server> servers,
+            Instant time,
+            long fileVersion,
+            List<Constraint> orders,
+            Collection<SystemSpec> systems,
+            ElectionReport elections) {}
+
+    /** Builds the report. */
+    public static StatusReport report(NodeStatus status, AgentPart agentPart) {
+        Map<String, Resource> resources = new TreeMap<>();
+        agentPart.systems().forEach(spec -> resources.put(spec.name(), Resource.of(spec)));
+        List<Problem> problems = ProblemFinder.find(status, agentPart, resources);
+        Map<String, Long> counters = new TreeMap<>(agentPart.counters());
+        counters.put("contested", status.contested());
+        boolean paused = agentPart.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+
+        return new StatusReport(
+                status.self().value(),
+                time(agentPart.time().toEpochMilli()),
+                0,
+                agentPart.agent(),
+                health(problems),
+                outages(status),
+                problems.stream().filter(it -> !it.isWarning()).toList(),
+                problems.stream().filter(Problem::isWarning).toList(),
+                agentPart.orders().stream()
+                        .filter(it -> it.kind() != Constraint.Kind.FAILBACK)
+                        .map(StatusReportBuilder::order)
+                        .toList(),
+                lower(status.phase()),
+                hex(status.incarnation().identity()),
+                status.incarnation().number(),
+                hex(status.view().clusterId()),
+                status.view().generation(),
+                status.view().epoch(),
+                status.settled(),
+                agentPart.fileVersion(),
+                new Quorum(status.quorum(), status.reachedVoters(), status.voters()),
+                paused ? 0 : Redundancy.failuresTolerated(status, agentPart.systems()),
+                new Lease(status.leased(), status.leaseLeft().toMillis()),
+                status.waitingFor().orElse(""),
+                servers(status, agentPart),
+                systems(status, resources),
+                agentPart.drivers(),
+                Collections.unmodifiableMap(agentPart.layers()),
+                Collections.unmodifiableMap(counters),
+                new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")),
+                agentPart.elections());
+    }
+
+    private static Health health(List<Problem> problems) {
+        if (problems.stream().anyMatch(it -> it.severity().compareTo(Severity.CRITICAL) <= 0)) {
+            return Health.CRITICAL;
+        }
+        return problems.stream().allMatch(Problem::isWarning) ? Health.HEALTHY : Health.DEGRADED;
+    }
+
+    private static List<OutageReport> outages(NodeStatus status) {
+        List<OutageReport> outages = new ArrayList<>();
+        for (Map.Entry<String, NodeStatus.SystemStatus> system :
+                status.systems().entrySet()) {
+            for (NodeStatus.GroupStatus group : system.getValue().groups().values()) {
+                if (group.outage() != Outage.NONE) {
+                    boolean certain = group.outage() == Outage.CERTAIN;
+                    for (String datum : group.data().keySet()) {
+                        outages.add(new OutageReport(system.getKey(), datum, certain));
+                    }
+                }
+            }
+        }
+        return List.copyOf(outages);
+    }
+
+    private static OrderReport order(Constraint order) {
+        Constraint.Metadata note = order.note();
+        return new OrderReport(
+                lower(order.kind()),
+                order.server(),
+                order.system(),
+                order.group(),
+                note.author(),
+                note.reason(),
+                time(note.atMillis()),
+                note.untilMillis() == 0 ? null : time(note.untilMillis()));
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+
+    private static Map<String, ServerReport> servers(NodeStatus status, AgentPart agentPart) {
+        Map<String, ServerReport> servers = new LinkedHashMap<>();
+        status.servers().forEach((id, server) -> servers.put(id.value(), server(id, server, status, agentPart)));
+        return Collections.unmodifiableMap(servers);
+    }
+
+    private static List<LinkReport> interfaces(AgentPart agentPart) {
+        return agentPart.probes().links().entrySet().stream()
+                .map(it -> new LinkReport(it.getKey(), it.getValue()))
+                .toList();
+    }
+
+    private static List<LinkReport> paths(ServerId id, NodeStatus.ServerStatus server, AgentPart agentPart) {
+        // Two servers without a vote seldom talk, so silence alone means nothing.
+        boolean answers = server.reached() || (server.state().equals("up") && !server.suspected());
+        List<InetAddress> lost = agentPart.probes().lostPaths().stream()
+                .filter(it -> it.server().equals(id))
+                .map(NetworkPaths.LostPath::from)
+                .toList();
+        return agentPart.servers().stream()
+                .filter(it -> it.id().equals(id))
+                .flatMap(it -> it.hosts().stream())
+                .map(host -> new LinkReport(host, answers && !isAmong(host, lost)))
+                .toList();
+    }
+
+    private static boolean isAmong(String host, List<InetAddress> addresses) {
+        return IpAddress.ofDatum(host)
+                .filter(it -> addresses.contains(it.inetAddress()))
+                .isPresent();
+    }
+
+    private static ServerReport server(
+            ServerId id, NodeStatus.ServerStatus server, NodeStatus status, AgentPart agentPart) {
+        Map<String, CheckReport> checks = new TreeMap<>();
+        for (SystemSpec spec : agentPart.systems()) {
+            if (spec.servers().contains(id)) {
+                HealthCondition health = status.view().conditionsOf(id).healthOf(spec.name());
+                String fitness =
+                        health.fitness() == Fitness.FIT && health.standby() && health.role() != ServiceRole.PRIMARY
+                                ? "standby"
+                                : health.fitness().word();
+                String role = health.role() == ServiceRole.UNKNOWN ? "" : lower(health.role());
+                checks.put(spec.name(), new CheckReport(fitness, health.reasonOf(id), role, health.penalty()));
+            }
+        }
+        return new ServerReport(
+                server.state(),
+                server.since().toMillis(),
+                server.sinceExact(),
+                server.incarnation(),
+                server.voter(),
+                server.reached(),
+                server.silent().toMillis(),
+                server.roundTrip().toNanos() / 1000,
+                server.leased(),
+                server.problems().stream().map(StatusReportBuilder::lower).toList(),
+                server.settled(),
+                server.suspected(),
+                server.voter() && checks.isEmpty() && !agentPart.systems().isEmpty(),
+                Collections.unmodifiableMap(checks),
+                id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart));
+    }
+
+    private static Map<String, SystemReport> systems(NodeStatus status, Map<String, Resource> resources) {
+        Map<String, SystemReport> systems = new LinkedHashMap<>();
+        status.systems()
+                .forEach((name, system) ->
+                        systems.put(name, system(system, resources.getOrDefault(name, Resource.DATUM))));
+        return Collections.unmodifiableMap(systems);
+    }
+
+    private static SystemReport system(NodeStatus.SystemStatus system, Resource resource) {
+        Map<String, DatumReport> data = new LinkedHashMap<>();
+        system.groups()
+                .forEach((name, group) -> group.data().forEach((id, it) -> data.put(id, datum(name, group, it))));
+        return new SystemReport(
+                lower(system.kind()), resource, lower(system.policy()), Collections.unmodifiableMap(data));
+    }
+
+    private static DatumReport datum(String name, NodeStatus.GroupStatus group, NodeStatus.DatumStatus datum) {
+        Map<String, String> steps = new LinkedHashMap<>();
+        datum.steps().forEach((step, state) -> steps.put(lower(step), lower(state)));
+        return new DatumReport(
+                name,
+                names(group.owners()),
+                names(group.holders()),
+                lower(datum.state()),
+                datum.failures(),
+                datum.lastFailure().orElse(""),
+                names(group.blockedBy()),
+                Collections.unmodifiableMap(steps));
+    }
+
+    private static List<String> names(ImmutableCollection<ServerId> ids) {
+        return ids.stream().map(ServerId::value).toList();
+    }
+
+    private static String lower(Enum<?> value) {
+        return Ascii.toLowerCase(value.name());
+    }
+
+    private static String hex(long value) {
+        return String.format("%016x", value);
+    }
+}

@@ -1,0 +1,178 @@
+package flip.agent.control.command;
+
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.Caller;
+import flip.agent.api.CommandRequest;
+import flip.agent.api.CommandResponse;
+import flip.agent.api.PlanPreview;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
+import flip.agent.config.Settings;
+import flip.agent.control.change.HostValidator;
+import flip.agent.control.keys.ClusterKeys;
+import flip.agent.control.keys.KeyExchange;
+import flip.agent.net.KeyRing;
+import flip.agent.net.NetworkPaths;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.script.ScriptResolver;
+import flip.membership.Notice.ProposalEnded;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Move;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+
+/**
+ * The command executor of server a, in a cluster that is up and agrees to everything at once. The other servers have
+ * the keys that a has.
+ */
+final class InstantCluster implements ClusterAccess {
+    static final String FILE = """
+            {"key": "a key of sixteen or more", "data_dir": "%s",
+             "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["job"]},
+                         "b": {"ip": "127.0.0.1", "port": 2, "systems": ["job"]},
+                         "c": {"ip": "127.0.0.1", "port": 3, "systems": ["job"]}},
+             "cluster": {"system": {"job": {"alive": "up", "down": "down",
+                 "data": ["1", {"id": "2", "prefer": "b"}, {"id": "g", "group": ["3", "4"]}]}}}}
+            """;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration SNAPSHOT_PERIOD = Duration.ofMillis(10);
+
+    final Settings settings;
+    final ClusterKeys keys;
+    final CommandExecutor commandExecutor;
+    volatile ClusterSpec document;
+    volatile List<NetworkPaths.LostPath> lostPaths = List.of();
+
+    volatile Set<ServerId> outdated = Set.of();
+    volatile Map<ServerId, ServerConditions> conditions = Map.of();
+
+    /** Answers whether moves are complete. */
+    volatile Predicate<List<Move>> arrival = moves -> true;
+
+    /** Answers which servers have not acted on the agreement. */
+    volatile Supplier<List<ServerId>> behind = List::of;
+
+    private final Map<ServerId, KeyExchange> others = new TreeMap<>();
+
+    InstantCluster(Path folder) {
+        this(folder, "127.0.0.1");
+    }
+
+    InstantCluster(Path folder, String address) {
+        Path file = folder.resolve("flip.json");
+        ReadResult read = ConfigurationFile.read(
+                FILE.replace("127.0.0.1", address).formatted(folder), file, new LocalIdSource.Named("a"), false);
+        settings = ((ReadResult.Accepted) read).settings();
+        document = DocumentDraft.first(settings.clusterSpec());
+        keys = new ClusterKeys(settings, this, TIMEOUT);
+        HostValidator host = new HostValidator(settings, it -> new ScriptResolver.Found.Missing("none here"));
+        commandExecutor = new CommandExecutor(file, host, this, keys, TIMEOUT);
+    }
+
+    /** Gives an order. Its fields have apostrophes for quotes. */
+    CommandResponse order(String fields) {
+        CommandResponse first = commandExecutor
+                .execute(CommandRequest.of("{" + fields.replace('\'', '"') + "}"), new Caller("ann"))
+                .join();
+        return first.operation().isEmpty()
+                ? first
+                : Awaitility.await()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(
+                                () -> commandExecutor.operation(first.operation()),
+                                it -> it.operation().isEmpty());
+    }
+
+    /** Has a server keep its present keys, whatever is agreed later. */
+    synchronized void keepKeys(ServerId server) {
+        List<String> kept = keys.secrets();
+        others.put(server, new KeyExchange(server, this, () -> kept, TIMEOUT));
+    }
+
+    Agreed now() {
+        return new Agreed(PlanPreview.allUp(document).with(ImmutableSortedSet.of(), conditions), document, true);
+    }
+
+    @Override
+    public Optional<Agreed> agreed() {
+        return Optional.of(now());
+    }
+
+    /** This cluster has no steps, so it has a snapshot every few milliseconds. */
+    @Override
+    public <T> Optional<T> await(Supplier<Optional<T>> question, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        Optional<T> answer = question.get();
+        while (answer.isEmpty() && deadline - System.nanoTime() > 0) {
+            LockSupport.parkNanos(SNAPSHOT_PERIOD.toNanos());
+            answer = question.get();
+        }
+        return answer;
+    }
+
+    @Override
+    public Optional<String> whyNot(ClusterSpec next) {
+        return Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<ProposalEnded> propose(long base, ClusterSpec next) {
+        document = next;
+        keys.follow(now());
+        return CompletableFuture.completedFuture(
+                new ProposalEnded(next.configuration().configVersion(), ProposalEnded.Outcome.CONFIRMED, ""));
+    }
+
+    @Override
+    public void fileRead(ClusterSpec file) {}
+
+    @Override
+    public List<ServerId> behind(long epoch) {
+        return behind.get();
+    }
+
+    @Override
+    public Set<ServerId> outdated() {
+        return outdated;
+    }
+
+    @Override
+    public boolean hasArrived(List<Move> moves) {
+        return arrival.test(moves);
+    }
+
+    @Override
+    public synchronized void send(ServerId to, Message.Body body) {
+        if (body instanceof Message.ValidationRequest request) {
+            commandExecutor.validator().received(to, new Message.ValidationResult(request.nonce(), ""));
+        }
+        others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))
+                .received(settings.self(), body)
+                .ifPresent(answer -> keys.received(to, answer));
+    }
+
+    @Override
+    public List<NetworkPaths.LostPath> lostPaths() {
+        return lostPaths;
+    }
+
+    @Override
+    public void useKeys(KeyRing ring) {}
+}

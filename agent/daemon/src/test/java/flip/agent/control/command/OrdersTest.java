@@ -1,0 +1,244 @@
+package flip.agent.control.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.google.common.base.Throwables;
+import flip.agent.api.BadRequestException;
+import flip.agent.api.CommandException;
+import flip.agent.api.CommandResponse;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.os.Threads;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Constraint.Kind;
+import flip.systems.command.ConstraintTimers;
+import flip.systems.placement.DocumentDraft;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands as the API takes them: their fields, their steps, and their answers. */
+class OrdersTest {
+    private static final String DRAIN = "'command': 'drain', 'server': 'a'";
+    private static final String DRILL = "'command': 'drill', 'datum': '1'";
+
+    private final InstantCluster cluster;
+    private final Path folder;
+
+    OrdersTest(@TempDir Path folder) {
+        this.folder = folder;
+        cluster = new InstantCluster(folder);
+    }
+
+    private List<Constraint> orders() {
+        return cluster.document.revision().constraints();
+    }
+
+    /** Gives server a the data 1 and 2. */
+    private List<Constraint> loadA() {
+        cluster.order("'command': 'move', 'datum': '2', 'server': 'a'");
+        return orders();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+                    command | there is no command dance | 'dance'
+                    server | is missing | 'drain'
+                    server | must be text | 'drain', 'server': 7
+                    server | there is no server x | 'drain', 'server': 'x'
+                    dryrun | has no field dryrun | 'pause', 'dryrun': true
+                    for | soon is no duration | 'pause', 'for': 'soon'
+                    reason | one line | 'pause', 'reason': 'a\\nb'
+                    author | one line | 'pause', 'author': 'a\\nb'
+                    revision | whole number | 'pause', 'revision': 9999999999999999999
+                    system | there is no system ip | 'ban', 'server': 'a', 'system': 'ip'
+                    datum | no datum 9 | 'move', 'server': 'a', 'datum': '9'
+                    datum | is missing | 'drill'
+                    data | twice | 'data add', 'system': 'job', 'data': ['1']
+                    data | no datum 9 | 'data remove', 'system': 'job', 'data': ['9']
+                    address | port | 'server add', 'server': 'd', 'address': 'x:0'
+                    server | already | 'server add', 'server': 'b', 'address': 'x'
+                    key | there is no key | 'key use', 'key': '12345678'
+                    configuration | servers | 'apply', 'configuration': '{}'
+                    """)
+    void aWrongRequestNamesItsField(String field, String words, String command) {
+        Throwable failure = catchThrowable(() -> cluster.order("'command': " + command));
+
+        assertThat(Throwables.getRootCause(failure))
+                .hasMessageContaining(words)
+                .isInstanceOfSatisfying(
+                        BadRequestException.class, it -> assertThat(it.field()).isEqualTo(field));
+        assertThat(cluster.now().revision())
+                .isEqualTo(cluster.settings.clusterSpec().configuration().version());
+    }
+
+    @Test
+    void aDrainMovesOneGroupAtATimeAndLeavesOnlyItself() {
+        loadA();
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        cluster.arrival = moves -> sizes.add(moves.size());
+
+        CommandResponse answer = cluster.order(DRAIN);
+
+        assertThat(sizes).startsWith(1, 1, 0);
+        assertThat(answer.message()).startsWith("a is drained: 1, 2 moved from a to ");
+        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.MOVE, Kind.DRAIN);
+    }
+
+    @Test
+    void manyGroupsAreDrainedTogether() {
+        cluster.order("'command': 'data add', 'system': 'job', 'data': "
+                + IntStream.range(0, 120).mapToObj(it -> "'x" + it + "'").toList());
+        long before = cluster.now().revision();
+
+        assertThat(cluster.order(DRAIN).revision()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void anUndrainStopsADrainThatIsUnderWay() {
+        List<Constraint> before = loadA();
+        cluster.arrival = moves -> {
+            cluster.arrival = later -> true;
+            return cluster.order("'command': 'undrain', 'server': 'a'").complete();
+        };
+
+        CommandResponse answer = cluster.order(DRAIN);
+
+        assertThat(answer.complete()).isFalse();
+        assertThat(answer.message()).contains("cancelled");
+        assertThat(orders()).isEqualTo(before);
+    }
+
+    @Test
+    void aBanOutlastsADrainWhateverItsReason() {
+        cluster.order("'command': 'ban', 'server': 'a', 'datum': '2', 'reason': 'a step of its drain'");
+        cluster.order(DRAIN);
+
+        assertThat(cluster.order("'command': 'undrain', 'server': 'a'").message())
+                .matches("a is back in service: 1 moved from . to a");
+        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.BAN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'move', 'datum': '1', 'server': 'c'", "'drain', 'server': 'a'"})
+    void aDrillReturnsToTheOwnerAndKeepsTheOperatorsOrder(String order) {
+        cluster.order("'command': " + order);
+        List<Constraint> before = orders();
+        List<String> owner = cluster.commandExecutor.explain("", "1").owners();
+        List<List<String>> owners = new CopyOnWriteArrayList<>();
+        List<Constraint> seen = new CopyOnWriteArrayList<>();
+        cluster.arrival = moves -> seen.addAll(orders())
+                && owners.add(cluster.commandExecutor.explain("", "1").owners());
+
+        assertThat(cluster.order(DRILL).complete()).isTrue();
+
+        assertThat(owners).hasSize(2).doesNotHaveDuplicates().last().isEqualTo(owner);
+        assertThat(orders()).isEqualTo(before);
+        assertThat(seen)
+                .filteredOn(it -> it.kind() == Kind.DRILL)
+                .singleElement()
+                .matches(it -> it.note().untilMillis() > 0, "ends by itself");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                DRAIN,
+                DRILL,
+                "'command': 'move', 'datum': '1', 'server': 'b'",
+                "'command': 'ban', 'server': 'a', 'system': 'job'"
+            })
+    void nothingIsTakenFromAServerThatRunsOnFormerSettings(String order) {
+        cluster.outdated = Set.of(new ServerId("a"));
+
+        assertThatThrownBy(() -> cluster.order(order)).hasMessageContaining("job/1 could end up on no server");
+        assertThat(orders()).isEmpty();
+        assertThat(cluster.order("'command': 'drain', 'server': 'b'").complete())
+                .isTrue();
+    }
+
+    @Test
+    void aSingletonGoesByItsDatumAndASharedNameNeedsItsSystem() {
+        String singleton =
+                "\"z\": {\"type\": \"singleton\", \"alive\": \"up\", \"down\": \"down\", \"data\": [\"db\", \"g\"]}, ";
+        String file = InstantCluster.FILE
+                .formatted(folder)
+                .replace("[\"job\"]", "[\"job\", \"z\"]")
+                .replace("\"job\": {", singleton + "\"job\": {");
+        cluster.document = DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(file));
+
+        CommandResponse answer = cluster.order("'command': 'move', 'datum': 'db', 'server': 'c'");
+
+        assertThat(answer.message()).startsWith("z/db is moved to c");
+        assertThat(answer.undo()).isEqualTo("flip failback z db");
+        assertThatThrownBy(() -> cluster.order("'command': 'failback', 'datum': 'g'"))
+                .hasMessageContaining("name one of [job, z]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DRAIN, DRILL})
+    void theStepsOfACommandEndWithItsAgent(String command) {
+        List<String> documents = new CopyOnWriteArrayList<>();
+        cluster.arrival =
+                moves -> documents.add(cluster.document.configuration().text());
+        cluster.order(command);
+        ServerId agent = new ServerId("a");
+        List<Constraint> steps =
+                new AgreedSpecReader(agent).read(documents.get(0)).revision().constraints();
+        long given = steps.get(0).note().atMillis();
+
+        assertThat(new ConstraintTimers()
+                        .check(agent, cluster.now().view(), steps, given, 0)
+                        .orElseThrow()
+                        .expired())
+                .isEmpty();
+        assertThat(new ConstraintTimers()
+                        .check(new ServerId("b"), View.NONE, steps, given, 0)
+                        .orElseThrow()
+                        .expired())
+                .isEqualTo(steps);
+    }
+
+    @Test
+    void aBugAfterTheAgreementIsNoRefusal() {
+        List<Throwable> reported = new CopyOnWriteArrayList<>();
+        Threads.setFailureHandler(reported::add);
+        RuntimeException bug = new IllegalArgumentException("a bug");
+        cluster.behind = () -> {
+            throw bug;
+        };
+
+        Throwable failure = catchThrowable(() -> cluster.order(DRAIN));
+
+        assertThat(failure.getCause())
+                .hasMessageContainingAll("is in force", "internal error", "a bug")
+                .isInstanceOfSatisfying(
+                        CommandException.class, it -> assertThat(it.code()).isEqualTo(CommandException.UNKNOWN));
+        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.DRAIN);
+        assertThat(reported).contains(bug);
+    }
+
+    @Test
+    void aBugBetweenTwoStepsIsNoRefusalEither() {
+        cluster.arrival = moves -> {
+            throw new IllegalStateException("a bug");
+        };
+
+        Throwable failure = catchThrowable(() -> cluster.order(DRILL));
+
+        assertThat(failure.getCause())
+                .hasMessageContainingAll("may be in force", "internal error")
+                .isInstanceOfSatisfying(
+                        CommandException.class, it -> assertThat(it.code()).isEqualTo(CommandException.UNKNOWN));
+    }
+}

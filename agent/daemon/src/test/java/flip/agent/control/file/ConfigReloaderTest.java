@@ -1,0 +1,119 @@
+package flip.agent.control.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import flip.agent.config.Settings;
+import flip.agent.disk.StateFile;
+import flip.agent.runtime.RunningNode;
+import flip.agent.runtime.SingleNodeFixture;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A file that is read again while one node ends and the next one starts. */
+class ConfigReloaderTest {
+    private final SingleNodeFixture one;
+    private Optional<ConfigReconciler> configReconciler = Optional.empty();
+
+    ConfigReloaderTest(@TempDir Path folder) {
+        one = new SingleNodeFixture(folder);
+    }
+
+    private ConfigReloader reload(Settings started) {
+        configReconciler = Optional.of(one.commandExecutor(started).configReconciler());
+        return new ConfigReloader(one.file(), started, configReconciler.orElseThrow());
+    }
+
+    @AfterEach
+    void end() {
+        configReconciler.ifPresent(ConfigReconciler::close);
+    }
+
+    @Test
+    void aFileReadWhileANodeEndsIsProposedByTheNext() throws Exception {
+        Settings started = one.settings(1);
+        ConfigReloader configReloader = reload(started);
+
+        one.live(started, running -> {
+            configReconciler.orElseThrow().nodeStarted();
+            awaitVersion(running, 1);
+            assertThat(running.stopAndFinishDisk()).isTrue();
+            one.settings(2);
+            configReloader.run();
+        });
+        assertNextProposes(2, started);
+    }
+
+    /** The node leaves its cluster, and the next node knows nothing of its proposal. */
+    @Test
+    void aProposalOfANodeThatEndedIsMadeAgainByTheNext() throws Exception {
+        Settings started = one.settings(1);
+        ConfigReloader configReloader = reload(started);
+
+        one.live(started, running -> {
+            configReconciler.orElseThrow().nodeStarted();
+            awaitVersion(running, 1);
+            one.settings(2);
+            configReloader.run();
+            awaitVersion(running, 2);
+        });
+        try (StateFile file = StateFile.open(started.dataDir())) {
+            file.setAside("this server starts anew in another cluster", Optional.empty());
+        }
+        assertNextProposes(2, started);
+    }
+
+    /** All servers would give up their addresses for it. */
+    @Test
+    void aFileWithAnInterfaceThatThisHostLacksIsRefused() throws Exception {
+        Settings started = one.settings(1);
+        ConfigReloader configReloader = reload(started);
+        String text = """
+                {"version": 2, "id": "a", "key": "a key of sixteen or more",
+                 "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
+                 "cluster": {"system": {"ip": {"driver": "ip_driver",
+                   "config": {"interface": "nosuch0"}, "data": ["10.0.0.7"]}}}}
+                """;
+        FileTime before = Files.getLastModifiedTime(one.file());
+        Files.setLastModifiedTime(Files.writeString(one.file(), text), before);
+
+        one.live(started, running -> {
+            awaitVersion(running, 1);
+            configReloader.run();
+            await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
+                    .until(() -> configReloader
+                            .problems()
+                            .toString()
+                            .contains("names the interface nosuch0, which a does not have"));
+        });
+    }
+
+    private void assertNextProposes(long version, Settings started) throws Exception {
+        one.live(started, running -> {
+            configReconciler.orElseThrow().nodeStarted();
+            awaitVersion(running, version);
+        });
+
+        assertThat(one.broken()).isEmpty();
+    }
+
+    private static void awaitVersion(RunningNode running, long version) {
+        await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS)).until(() -> version(running) == version);
+    }
+
+    private static long version(RunningNode running) {
+        return CompletableFuture.supplyAsync(
+                        () -> running.node().view().isFormed()
+                                ? running.node().view().configVersion().version()
+                                : -1,
+                        running.node()::execute)
+                .join();
+    }
+}

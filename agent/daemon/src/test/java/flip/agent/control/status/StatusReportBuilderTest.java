@@ -1,0 +1,477 @@
+package flip.agent.control.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.Reports;
+import flip.agent.api.StatusReport;
+import flip.agent.api.StatusReport.DriverReport;
+import flip.agent.api.StatusReport.Health;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.control.command.StepsCommandsTest;
+import flip.agent.runtime.NodeSnapshot;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
+import flip.systems.NodeStatus;
+import flip.systems.NodeStatus.DatumStatus;
+import flip.systems.NodeStatus.GroupStatus;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.NodeStatus.ServerStatus;
+import flip.systems.NodeStatus.SystemStatus;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The verdict of a status report, and its reasons. */
+class StatusReportBuilderTest {
+    private static final ServerId SELF = new ServerId("flip");
+    private static final ServerId OTHER = new ServerId("flip1");
+
+    private boolean formed = true;
+    private boolean othersLeased = true;
+    private Duration since = Duration.ofSeconds(4);
+    private Duration behind = Duration.ZERO;
+    private long settled = 9;
+    private int reached = 2;
+    private boolean leased = true;
+    private String otherState = "up";
+    private List<Constraint> orders = List.of();
+    private List<SystemSpec> systems = List.of();
+    private boolean suspected;
+    private NodeStatus.Outage outage = NodeStatus.Outage.NONE;
+    private boolean inOtherCluster;
+    private ImmutableSortedMap<DatumName, String> rivals = ImmutableSortedMap.of();
+    private ImmutableSet<Header.Problem> told = ImmutableSet.of();
+    private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
+    private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
+    private ImmutableList<ServerId> releasing = ImmutableList.of();
+    private DatumStatus here = new DatumStatus(HoldingState.ALIVE, 0, Optional.empty(), false, ImmutableSortedMap.of());
+    private Optional<String> waitingFor = Optional.empty();
+    private Optional<String> diskTrouble = Optional.empty();
+
+    private StatusReport report() {
+        NodeStatus status = new NodeStatus(
+                SELF,
+                new Incarnation(0x1234, 5),
+                NodeStatus.Phase.RUNNING,
+                view(),
+                3,
+                2,
+                2,
+                reached,
+                leased,
+                Duration.ofMillis(700),
+                9,
+                ImmutableSortedMap.of(
+                        SELF, server("up", false, ImmutableSet.of()), OTHER, server(otherState, suspected, told)),
+                ImmutableSortedMap.of(
+                        "ip",
+                        new SystemStatus(
+                                SystemSpec.Kind.SHARD,
+                                SystemSpec.NoQuorumPolicy.STOP,
+                                false,
+                                ImmutableSortedMap.of(
+                                        "group",
+                                        new GroupStatus(
+                                                intended,
+                                                here.state() == HoldingState.ALIVE
+                                                        ? ImmutableList.of(SELF)
+                                                        : ImmutableList.of(),
+                                                releasing,
+                                                ImmutableSortedMap.of("10.0.0.1", here),
+                                                ImmutableSortedSet.of(),
+                                                outage)))),
+                waitingFor,
+                0,
+                4,
+                rivals);
+        return StatusReportBuilder.report(
+                status,
+                new StatusReportBuilder.AgentPart(
+                        new StatusReport.AgentProcess("1", 2, 3),
+                        Map.of("x", 1L),
+                        drivers,
+                        layers,
+                        diskTrouble,
+                        List.of(),
+                        new NodeSnapshot.Probes(ImmutableListMultimap.of(), Map.of(), List.of(), List.of()),
+                        List.of(),
+                        Instant.EPOCH,
+                        status.configurationVersion(),
+                        orders,
+                        systems,
+                        ElectionReport.NONE));
+    }
+
+    private View view() {
+        if (!formed) {
+            return View.NONE;
+        }
+        ServerState up = new ServerState(new Incarnation(1, 5), ServerState.State.UP, true);
+        return new View(
+                77,
+                1,
+                9,
+                new ConfigVersion(3, 1),
+                Duration.ZERO,
+                2,
+                ImmutableSortedMap.of(SELF, up, OTHER, up),
+                exclusions);
+    }
+
+    private ServerStatus server(String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
+        return new ServerStatus(
+                state,
+                since,
+                true,
+                5,
+                true,
+                true,
+                Duration.ofMillis(12),
+                Duration.ofNanos(345_678),
+                othersLeased,
+                problems,
+                settled,
+                behind,
+                suspected,
+                inOtherCluster);
+    }
+
+    private Map<String, DriverReport> drivers = Map.of();
+    private Map<String, LayersReport> layers = Map.of();
+
+    @Test
+    void aDriverThatIsNotReadyIsAProblemWhereItIsNeededHere() {
+        drivers = Map.of(
+                "ready", new DriverReport("ready", 1, 2, "will", false, ""),
+                "needless", new DriverReport("gone", 1, 0, "", false, ""),
+                "needed", new DriverReport("starting", 1, 2, "", false, "it waits"));
+        layers = Map.of(
+                "a", new LayersReport("ready", true, "nftables"),
+                "b", new LayersReport("needed", false, ""),
+                "c", new LayersReport("", false, ""));
+
+        StatusReport report = report();
+
+        assertThat(report.problems())
+                .extracting(Problem::message)
+                .containsExactly("driver needed is starting: it waits");
+        assertThat(report.health()).isEqualTo(Health.DEGRADED);
+        assertThat(StatusReport.fromJson(report.toJson())).isEqualTo(report);
+    }
+
+    @Test
+    void aMissingKernelLeaseIsAProblem() {
+        drivers = Map.of("d", new DriverReport("ready", 1, 2, "kernel_lease=none", false, ""));
+        layers = Map.of("ip", new LayersReport("d", false, LayersReport.NONE));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .singleElement()
+                .asString()
+                .contains("ip should have a kernel lease", "driver d has none");
+    }
+
+    @Test
+    void aClusterWithEachDatumInItsPlaceIsHealthy() {
+        StatusReport report = report();
+
+        assertThat(report.health()).isEqualTo(Health.HEALTHY);
+        assertThat(report.problems()).isEmpty();
+        assertThat(report.identity()).isEqualTo("0000000000001234");
+        assertThat(report.quorum()).isEqualTo(new StatusReport.Quorum(2, 2, 2));
+        assertThat(report.systems().keySet()).containsExactly("ip");
+        assertThat(StatusReport.fromJson(report.toJson())).isEqualTo(report);
+    }
+
+    @Test
+    void theJsonHasTheNamesThatProgramsRead() {
+        assertThat(report().toJson())
+                .contains("\"health\": \"healthy\"")
+                .contains("\"configuration_version\": 3")
+                .contains("\"no_quorum_policy\": \"stop\"")
+                .contains("\"round_trip_us\": 345")
+                .contains("\"here\": \"alive\"")
+                .contains("\"left_ms\": 700");
+    }
+
+    @Test
+    void aServerThatIsDownDegrades() {
+        otherState = "down";
+
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 is down");
+    }
+
+    @Test
+    void anotherServerWithoutALeaseIsAProblemUnlessItHasJustComeUp() {
+        othersLeased = false;
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 has no lease");
+
+        since = Duration.ofSeconds(2);
+        assertThat(report().problems()).isEmpty();
+    }
+
+    @Test
+    void aSuspicionDegrades() {
+        suspected = true;
+
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 does not answer flip");
+    }
+
+    @Test
+    void inAPauseNoServerIsBlamedForKeepingItsData() {
+        behind = Duration.ofSeconds(3);
+        settled = 8;
+        orders = List.of(new Constraint(Constraint.Kind.PAUSE, "", "", "", new Constraint.Metadata("ann", 0, 0, "")));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .singleElement()
+                .asString()
+                .contains("flip is paused");
+    }
+
+    @Test
+    void aServerThatStaysBehindTheViewIsAProblem() {
+        behind = Duration.ofSeconds(3);
+        assertThat(report().problems()).isEmpty();
+
+        settled = 8;
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .contains("flip1 has not carried out the last agreement");
+
+        behind = Duration.ofSeconds(2);
+        assertThat(report().problems()).isEmpty();
+    }
+
+    @Test
+    void aServerInAnotherClusterIsNamedAndItsViewsDoNotCount() {
+        settled = 10;
+        inOtherCluster = true;
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .anyMatch(it -> it.startsWith("flip1 runs in another cluster"))
+                .noneMatch(it -> it.contains("last agreement"));
+    }
+
+    @Test
+    void aServerKnowsThatAnotherActsOnALaterView() {
+        settled = 10;
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .contains("flip has not heard of the last agreement");
+    }
+
+    @Test
+    void everyServerShowsTheProblemsOfTheOthers() {
+        told = ImmutableSet.copyOf(Header.Problem.values());
+
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactlyInAnyOrder(
+                        "flip1 reaches another server only through a third: a link is cut",
+                        "flip1 has a configuration file that is not in force: `flip status` there says why",
+                        "flip1 cannot write to its disk: its vote is missing",
+                        "flip1 has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers",
+                        "flip1 is leaving, and still releases data",
+                        "flip1 holds data with former settings: `flip status` there says why");
+    }
+
+    @Test
+    void aDatumThatAnotherServerLacksIsNamedWithTheCause() {
+        intended = ImmutableList.of(OTHER);
+        here = new DatumStatus(HoldingState.RELEASING, 0, Optional.empty(), false, ImmutableSortedMap.of());
+        releasing = ImmutableList.of(SELF);
+        told = ImmutableSet.of(Header.Problem.DATA_MISSING);
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("ip/10.0.0.1 is not on flip1: flip has not released it");
+        assertThat(report().problems().get(0).fields())
+                .isEqualTo(Map.of("system", "ip", "datum", "10.0.0.1", "server", "flip1", "cause", "release"));
+        assertThat(report().toJson()).contains("\"code\": \"not_held\"", "\"severity\": \"error\"");
+
+        outage = NodeStatus.Outage.POSSIBLE;
+        assertThat(report().problems()).extracting(Problem::code).containsExactly(ProblemCode.OUTAGE);
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+    }
+
+    @Test
+    void onlyTheFirstDataOfOneProblemAreNamed() {
+        rivals = IntStream.range(0, 5000)
+                .boxed()
+                .collect(ImmutableSortedMap.toImmutableSortedMap(
+                        DatumName::compareTo, it -> new DatumName("ip", "d" + it), it -> "x"));
+
+        assertThat(report().problems()).extracting(Problem::message).hasSize(11).endsWith("and 4990 more of this kind");
+    }
+
+    @Test
+    void onlyUnderStopTheServiceEndsWithTheLease() {
+        Duration second = Duration.ofSeconds(1);
+
+        assertThat(report().aged(second, second, second).serves("ip", "10.0.0.1"))
+                .isTrue();
+        assertThat(report().aged(second, second, Duration.ZERO).serves("ip", "10.0.0.1"))
+                .isFalse();
+        assertThat(Reports.of(Health.HEALTHY)
+                        .aged(second, second, Duration.ZERO)
+                        .serves("ip", "192.168.0.1"))
+                .isTrue();
+    }
+
+    @Test
+    void aDatumThatNobodyCanHoldIsCritical() {
+        intended = ImmutableList.of();
+        outage = NodeStatus.Outage.CERTAIN;
+
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("nobody can hold ip/10.0.0.1");
+    }
+
+    @Test
+    void aDatumThatIsNotWhereItShouldBeDegrades() {
+        here = new DatumStatus(HoldingState.ACQUIRING, 0, Optional.empty(), false, ImmutableSortedMap.of());
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("ip/10.0.0.1 is not on flip: `alive` has not succeeded on flip");
+    }
+
+    @Test
+    void aServerWithoutALeaseSaysWhyADatumIsNotHere() {
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
+        leased = false;
+        othersLeased = false;
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .contains("ip/10.0.0.1 is not on flip: flip has no lease");
+    }
+
+    @Test
+    void aScriptThatFailsDegradesWithItsReason() {
+        here = new DatumStatus(HoldingState.FAILED, 2, Optional.of("exit code 3"), false, ImmutableSortedMap.of());
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .contains("the script of ip/10.0.0.1 failed here 2 times: exit code 3");
+    }
+
+    @Test
+    void everyServerTellsWhichServerIsNotGivenADatum() {
+        exclusions = ImmutableSortedSet.of(new Exclusion(OTHER, "ip", "group"));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("ip/10.0.0.1 is not given to flip1, because it failed there");
+    }
+
+    @Test
+    void anAddressThatAnotherMachineUsesDegrades() {
+        rivals = ImmutableSortedMap.of(new DatumName("ip", "10.0.0.1"), "02:00:00:00:00:11");
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("ip/10.0.0.1 is also claimed by 02:00:00:00:00:11");
+    }
+
+    @Test
+    void aDiskThatCannotBeWrittenDegrades() {
+        diskTrouble = Optional.of("the disk is full");
+
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().disk().trouble()).isEqualTo("the disk is full");
+    }
+
+    @Test
+    void aServerWithoutALeaseIsDegraded() {
+        leased = false;
+
+        assertThat(report().problems()).extracting(Problem::message).containsExactly("flip has no lease");
+    }
+
+    @Test
+    void tooFewVotersAreNoQuorum() {
+        reached = 1;
+
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("no quorum: 1 of 2 voters reached, 2 needed");
+    }
+
+    @Test
+    void aClusterThatIsNotFormedHasNoQuorumAndTheReportSaysWhatItWaitsFor() {
+        formed = false;
+        waitingFor = Optional.of("no answer yet from flip1");
+
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("waiting: no answer yet from flip1");
+    }
+
+    private void failStep(HoldingState earlier, HoldingState job) {
+        systems = StepsCommandsTest.WITH_STEPS.systems().values().asList();
+        outage = NodeStatus.Outage.CERTAIN;
+        here = new DatumStatus(
+                earlier == HoldingState.ALIVE ? HoldingState.ACQUIRING : earlier,
+                2,
+                Optional.of("exit code 3"),
+                false,
+                ImmutableSortedMap.of(Step.DRIVER, earlier, Step.SCRIPTS, earlier, Step.JOB, job));
+    }
+
+    @Test
+    void aDatumWhoseJobFailsIsStillOnItsServer() {
+        failStep(HoldingState.ALIVE, HoldingState.FAILED);
+        exclusions = ImmutableSortedSet.of(new Exclusion(SELF, "ip", "group"));
+
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly(
+                        "ip/10.0.0.1 is on flip, but its job fails",
+                        "the job of ip/10.0.0.1 failed here 2 times: exit code 3",
+                        "ip/10.0.0.1 failed on flip, but no other server can take it");
+    }
+
+    @Test
+    void aMoveThatWaitsForDownNamesTheWaysOut() {
+        failStep(HoldingState.RELEASING, HoldingState.DOWN);
+        intended = ImmutableList.of(OTHER);
+        releasing = ImmutableList.of(SELF);
+
+        Problem problem = report().problems().get(0);
+
+        assertThat(problem.message()).contains("waits to leave flip for flip1: `down` fails on flip");
+        assertThat(problem.remedy()).contains("exit 0", "kill -9");
+        assertThat(problem.fields()).containsKey("partial");
+    }
+}

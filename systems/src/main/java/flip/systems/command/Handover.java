@@ -1,0 +1,95 @@
+package flip.systems.command;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Backoff;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Move;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The moves that a command waits for: how long they may take, and whether they can still succeed.
+ *
+ * @param document that orders the moves
+ * @param before view in which they were ordered
+ */
+public record Handover(ClusterSpec document, View before, List<Move> moves) {
+    public Handover {
+        moves = List.copyOf(moves);
+    }
+
+    /** Time that the configuration allows for each {@code down}, and for each {@code alive} with its retries. */
+    public Duration timeout() {
+        Duration total = Duration.ZERO;
+        for (SystemSpec spec : document.systems().values()) {
+            long count = moves.stream()
+                    .filter(it -> it.isHandover() && it.datum().system().equals(spec.name()))
+                    .count();
+            if (count > 0) {
+                // The data of one group run one after the other.
+                int largest = spec.groups().stream()
+                        .mapToInt(it -> it.data().size())
+                        .max()
+                        .orElse(1);
+                long turns = Math.min(count, (count - 1) / spec.parallel() + largest);
+                total = total.plus(timeoutOfOne(spec).multipliedBy(turns));
+            }
+        }
+        return total;
+    }
+
+    /** Time that the configuration allows for one run of its slowest script. */
+    public static Duration longestRun(ClusterSpec document) {
+        return document.systems().values().stream()
+                .map(SystemSpec::totalTimeout)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
+
+    private static Duration timeoutOfOne(SystemSpec spec) {
+        Duration downAndAlive = spec.totalTimeout().multipliedBy(2);
+        Duration total = downAndAlive;
+        for (int retry = 1; retry <= spec.retries(); retry++) {
+            total = total.plus(new Backoff(spec.retryDelay()).after(retry)).plus(downAndAlive);
+        }
+        return total;
+    }
+
+    /** Finds a move whose target has failed to acquire the datum since. */
+    public Optional<Move> failed(View now) {
+        return moves.stream()
+                .filter(it -> it.isHandover() && isExcluded(it, now) && !isExcluded(it, before))
+                .findFirst();
+    }
+
+    private boolean isExcluded(Move move, View view) {
+        String system = move.datum().system();
+        ServerId to = move.to().get(0);
+        return view.isStandby(to, system)
+                || (!view.exclusions().isEmpty()
+                        && view.isExcluded(to, system, move.group(document).group()));
+    }
+
+    /** Finds a move whose datum belongs elsewhere by now. */
+    public Optional<Move> diverted(ClusterSpec inForce, View now) {
+        Map<DatumName, Move> planned = Maps.uniqueIndex(Move.ofAll(inForce, now), Move::datum);
+        return moves.stream()
+                .filter(Move::isHandover)
+                .filter(it -> !new Move(it.datum(), ImmutableList.of(), it.to()).equals(planned.get(it.datum())))
+                .findFirst();
+    }
+
+    /** Systems that follow a leader, and whose data leave it for no server. */
+    public List<SystemSpec> leaderless() {
+        return document.systems().values().stream()
+                .filter(spec -> spec.isFollower() && moves.stream().anyMatch(it -> it.unassigns(spec)))
+                .toList();
+    }
+}

@@ -1,0 +1,49 @@
+package flip.systems.command;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Move;
+import java.util.List;
+
+/**
+ * Decides the next step of a drain. Groups leave one after the other, so that a successor which does not work costs
+ * only one of them. The steps so far are in the document, so any server can go on.
+ */
+public final class RollingDrain {
+    /** Most groups that move one after the other. Each step takes an agreement. */
+    static final int MAX_STEPS = 32;
+
+    private RollingDrain() {}
+
+    /**
+     * Returns the groups that still leave one by one, in that order. If there are none, the drain itself is due.
+     *
+     * @param moves what the drain itself would move now
+     */
+    public static ImmutableList<DataGroupName> remaining(ClusterSpec inForce, String server, List<Move> moves) {
+        ImmutableList<DataGroupName> groups = moves.stream()
+                .filter(it -> it.isHandover() && it.from().contains(new ServerId(server)))
+                .map(it -> it.group(inForce))
+                .distinct()
+                .collect(ImmutableList.toImmutableList());
+        List<Constraint> orders = inForce.revision().constraints();
+        long steps =
+                groups.size() + orders.stream().filter(it -> it.drains(server)).count();
+        boolean fits = steps <= MAX_STEPS && orders.size() + groups.size() <= Constraint.MAX_CONSTRAINTS;
+        return fits ? groups : ImmutableList.of();
+    }
+
+    /** Returns whether somebody has ended a drain that has taken a step. */
+    public static boolean isCancelled(ClusterSpec inForce, String server) {
+        return inForce.revision().constraints().stream().noneMatch(it -> it.drains(server));
+    }
+
+    /** Removes the steps of a server's drain. */
+    public static DocumentDraft withoutSteps(DocumentDraft draft, String server) {
+        return draft.removeIf(it -> it.kind() == Constraint.Kind.DRAIN_STEP && it.drains(server));
+    }
+}

@@ -1,0 +1,88 @@
+package flip.systems.health;
+
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.systems.catalog.HealthCheck;
+import java.util.Optional;
+
+/** Turns the tries of one health check into a fitness, by {@code rise} and {@code fall}. */
+final class CheckState {
+    /**
+     * Equal results in a row after which a check may be undecided again. So one that fails now and then does not cause
+     * a view each time.
+     */
+    private static final int STABLE_RESULTS = 10;
+
+    private boolean tried;
+    private boolean passing;
+
+    /** Results in a row that speak against {@link #passing}, and that speak for it. */
+    private int against;
+
+    private int steady = STABLE_RESULTS;
+    private String reason = "";
+
+    /** The last result, and how often in a row it has come. */
+    private Optional<String> last = Optional.empty();
+
+    private int repeats;
+    private HealthCondition condition;
+    private final HealthCheck check;
+
+    /** Makes the state of a check that has this fitness until its first result. */
+    CheckState(HealthCheck check, Fitness initial) {
+        this.check = check;
+        condition = new HealthCondition(initial, check + ": not checked yet", false);
+    }
+
+    HealthCondition condition() {
+        return condition;
+    }
+
+    boolean isRoleCheck() {
+        return check.role();
+    }
+
+    boolean isPassing() {
+        return passing;
+    }
+
+    /** Before its first result, a check neither passes nor fails. */
+    boolean isFailing() {
+        return tried && !passing;
+    }
+
+    /** Takes the result of a try. The first one decides alone. */
+    void tried(Optional<String> failure) {
+        repeats = failure.equals(last) ? Math.min(STABLE_RESULTS, repeats + 1) : 1;
+        last = failure;
+        // Each new reason costs a view, so a failed check changes its reason only for one that
+        // lasts.
+        if (failure.isPresent() && (!tried || passing || repeats == STABLE_RESULTS)) {
+            reason = check + ": " + failure.get();
+        }
+        if (tried && failure.isEmpty() == passing) {
+            steady = against > 0 ? 0 : Math.min(STABLE_RESULTS, steady + 1);
+            against = 0;
+        } else if (!tried || ++against >= (passing ? check.fall() : check.rise())) {
+            passing = failure.isEmpty();
+            against = 0;
+            steady = STABLE_RESULTS;
+        }
+        tried = true;
+        Fitness fitness = fitness();
+        String words = fitness == Fitness.RISING ? check + ": it has begun to pass" : reason;
+        condition = fitness == Fitness.FIT
+                ? HealthCondition.FIT
+                : new HealthCondition(fitness, words, false)
+                        .withPenalty(fitness == Fitness.AVOIDED ? check.penalty() : 0);
+    }
+
+    private Fitness fitness() {
+        boolean undecided = !check.role() && against > 0 && steady == STABLE_RESULTS;
+        if (passing) {
+            return undecided ? Fitness.FALLING : Fitness.FIT;
+        }
+        return undecided && check.failure() == Fitness.UNFIT ? Fitness.RISING : check.failure();
+    }
+}

@@ -1,0 +1,113 @@
+package flip.systems.health;
+
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether the switch port behind one interface of this server forwards.
+ *
+ * <p>Silence between two servers may be the fault of either port, of the switch, or of a firewall. Only a witness tells
+ * them apart: a server that hears a third one, but not this one.
+ *
+ * <p>Time is counted in rounds of probes. So a pause of this process does not look like silence.
+ */
+final class Link {
+    /** Rounds for which a probe or a report counts. */
+    private static final int FRESH_ROUNDS = 3;
+
+    /** Rounds with a witness until a port is dead. Servers notice a failed switch rounds apart. */
+    private static final int DEAD_ROUNDS = 5;
+
+    /** Rounds without any probe or report, after which no other server seems to probe. */
+    private static final int ALONE_ROUNDS = 10;
+
+    /** Verdict on a port. The best comes first. */
+    enum State {
+        /** Probes pass, or cannot tell anything here. */
+        USABLE,
+        /** Probing has just begun. */
+        UNKNOWN,
+        /** Probes have passed on this segment, and those of this server do not now. */
+        SILENT,
+        /** The same, and the fault is that of this port. */
+        DEAD
+    }
+
+    private record Received(Message.LinkReport report, long round) {}
+
+    private final Map<ServerId, Long> heardInRound = new TreeMap<>();
+    private final Map<ServerId, Received> reports = new TreeMap<>();
+
+    /** Servers that were last told that they are not heard. */
+    private final Set<ServerId> toldUnheard = new TreeSet<>();
+
+    private long segment;
+    private State state = State.UNKNOWN;
+    private boolean everHeard;
+    private long round;
+    private long witnessedRounds;
+    private long aloneRounds;
+
+    void received(ServerId from, Message.LinkReport report) {
+        if (report.segment() == segment) {
+            reports.put(from, new Received(report, round));
+        }
+    }
+
+    /**
+     * Ends a round.
+     *
+     * @param member whether this server is up and has a lease. Otherwise no reports are expected
+     */
+    void probed(LinkProbe probe, boolean member) {
+        segment = probe.segment();
+        round++;
+        probe.heard().forEach(server -> heardInRound.put(server, round));
+        heardInRound.values().removeIf(at -> round - at >= FRESH_ROUNDS);
+        reports.values().removeIf(it -> round - it.round() > FRESH_ROUNDS);
+        everHeard |= !heardInRound.isEmpty();
+
+        // A server that hears this one, and is heard by it, sends no reports.
+        boolean heard =
+                anyReport(Message.LinkReport::hearsYou) || !reports.keySet().containsAll(heardInRound.keySet());
+        boolean witnessed = probe.sent() && !heard && anyReport(Message.LinkReport::hearsOthers);
+        witnessedRounds = witnessed ? witnessedRounds + 1 : 0;
+        aloneRounds = member && !heard && reports.isEmpty() ? aloneRounds + 1 : 0;
+        if (state == State.DEAD && !heard && heardInRound.isEmpty()) {
+            return; // The loss of a witness repairs nothing.
+        }
+        if (witnessed) {
+            state = witnessedRounds >= DEAD_ROUNDS ? State.DEAD : State.SILENT;
+        } else if (heard || !heardInRound.isEmpty() || aloneRounds >= ALONE_ROUNDS) {
+            state = State.USABLE;
+        } else if (!reports.isEmpty()) {
+            state = everHeard || anyReport(Message.LinkReport::everHeard) ? State.SILENT : State.USABLE;
+        }
+    }
+
+    private boolean anyReport(Predicate<Message.LinkReport> test) {
+        return reports.values().stream().map(Received::report).anyMatch(test);
+    }
+
+    /** Returns this round's report for a server; empty while both hear each other. */
+    Optional<Message.LinkReport> takeReport(ServerId to) {
+        boolean hears = heardInRound.containsKey(to);
+        boolean news = hears ? toldUnheard.remove(to) : toldUnheard.add(to);
+        Received theirs = reports.get(to);
+        if (hears && !news && (theirs == null || theirs.report().hearsYou())) {
+            return Optional.empty();
+        }
+        boolean hearsOthers = heardInRound.size() > (hears ? 1 : 0);
+        return Optional.of(new Message.LinkReport(segment, hears, hearsOthers, everHeard));
+    }
+
+    State state() {
+        return state;
+    }
+}

@@ -1,0 +1,240 @@
+package flip.systems.health;
+
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Leadership;
+import flip.systems.placement.Placement;
+import flip.systems.placement.Plan;
+import flip.systems.placement.Primaries;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Fitness of this server for one system, and whether it stands by for that reason.
+ *
+ * <p>A plan has no memory. {@link HealthCondition#standby} is that memory. A server that is not fit stands by while it
+ * has no data. An owner does not stand by while no better server is there. So data stay where they are when all servers
+ * fail.
+ */
+public final class LocalFitness {
+    private final ServerId self;
+    private final String system;
+    private final SystemHealth health = new SystemHealth();
+    private boolean standby;
+
+    /** Present while the system follows a path. */
+    private Optional<LockFollower> follower = Optional.empty();
+
+    /** Whether this server lost its data, and they do not return yet. */
+    private boolean waiting;
+
+    /**
+     * Whether this server has had no data since it was a standby by its role, or was not up. It then leaves them to
+     * another primary: its own database may be a stale one that came back.
+     */
+    private boolean yielding;
+
+    /** Whether an operator ordered the failback although this server is not heard. */
+    private boolean forced;
+
+    private Moment failbackAt = Moment.FOREVER;
+
+    /** Moment at which {@link #standby} changes although no server is better or worse. */
+    private Moment tieEndsAt = Moment.FOREVER;
+
+    /** Place of this server in the cluster. */
+    public enum Standing {
+        /** It was never up. */
+        NEW,
+        /** It was up before, and is not now. */
+        RETURNING,
+        UP
+    }
+
+    public LocalFitness(ServerId self, String system) {
+        this.self = self;
+        this.system = system;
+    }
+
+    public SystemHealth health() {
+        return health;
+    }
+
+    /** Ends each wait for the failback, on an operator's order. */
+    public void forceFailback() {
+        forced = true;
+        failback();
+    }
+
+    private void failback() {
+        waiting = false;
+        failbackAt = Moment.FOREVER;
+    }
+
+    /**
+     * Returns the condition that this server wants in the view; empty if it has nothing to report.
+     *
+     * @param locks followed paths whose leader is on this server
+     */
+    public Optional<HealthCondition> update(
+            Moment now, Plan plan, Standing standing, Links.Verdict link, Set<String> locks) {
+        SystemSpec spec = plan.systems().get(system);
+        health.linkChecked(spec == null ? HealthCondition.FIT : condition(link, spec));
+        if (spec != null && spec.isFollower()) {
+            return follow(now, plan, spec, standing == Standing.UP, locks);
+        }
+        follower = Optional.empty();
+        health.ignoreChecks(false);
+        ServiceRole role = health.role();
+        if (spec == null || role == ServiceRole.UNKNOWN) {
+            yielding = false;
+            return Optional.of(weigh(now, plan, standing, link)).filter(it -> it.fitness() != Fitness.FIT);
+        }
+        if (role == ServiceRole.STANDBY || standing != Standing.UP) {
+            yielding = true;
+        } else if (spec.kind() == SystemSpec.Kind.REPLICATE
+                || plan.owners(system).contains(self)) {
+            yielding = false;
+        }
+        HealthCondition own = weigh(now, plan, standing, link);
+        String reason = own.fitness() == Fitness.FIT ? health.standbyReason() : own.reason();
+        return Optional.of(new HealthCondition(own.fitness(), reason, own.standby() || yielding, own.penalty(), role));
+    }
+
+    /** Makes the report that {@link Leadership} reads. */
+    private Optional<HealthCondition> follow(Moment now, Plan plan, SystemSpec spec, boolean up, Set<String> locks) {
+        String path = spec.supervision().follow().orElseThrow();
+        LockFollower lock = follower.filter(it -> it.path().equals(path)).orElseGet(() -> new LockFollower(now, path));
+        follower = Optional.of(lock);
+        lock.update(now, up && locks.contains(path), up && plan.owners(system).contains(self));
+        standby = lock.role() == LockFollower.Role.STANDBY;
+
+        // No other server could use the time of a wait or a pause.
+        failback();
+        tieEndsAt = Moment.FOREVER;
+        health.endPause();
+
+        // The service that is checked may run only on the leader.
+        health.ignoreChecks(standby);
+        HealthCondition worst = health.worst();
+        boolean reports = switch (lock.role()) {
+            case LEADER -> true;
+            case STANDBY -> spec.servers().contains(self);
+            case UNKNOWN -> worst.fitness() != Fitness.FIT;
+        };
+        return reports
+                ? Optional.of(
+                        new HealthCondition(worst.fitness(), worst.reason(), standby).withPenalty(worst.penalty()))
+                : Optional.empty();
+    }
+
+    private HealthCondition weigh(Moment now, Plan plan, Standing standing, Links.Verdict link) {
+        SystemSpec spec = plan.systems().get(system);
+        HealthCondition worst = health.update(now, () -> plan.owners(system).contains(self));
+        Fitness checked = worst.fitness();
+
+        Moment tieEndedAt = tieEndsAt;
+        tieEndsAt = Moment.FOREVER;
+        if (spec == null || !spec.servers().contains(self)) {
+            failback();
+            return HealthCondition.FIT;
+        }
+        updateWaiting(now, plan, spec.supervision().failback(), standing, checked);
+        boolean silent =
+                link.state() == Link.State.SILENT || (link.state() == Link.State.UNKNOWN && standing != Standing.NEW);
+        forced &= silent;
+        // An owner keeps its data: the dead port may be that of the other server.
+        boolean unheard = silent
+                && !forced
+                && !(standing == Standing.UP && plan.owners(system).contains(self));
+        Fitness fitness = checked == Fitness.FIT && (waiting || unheard) ? Fitness.WAITING : checked;
+        if (fitness == Fitness.FIT) {
+            standby = false;
+            return HealthCondition.FIT;
+        }
+        if (standing != Standing.UP) {
+            standby = waiting || unheard || fitness != Fitness.FALLING;
+        } else if (fitness.isDecided()) {
+            decide(now, plan, spec, worst, tieEndedAt);
+        } else {
+            standby |= !plan.owners(system).contains(self);
+        }
+        String why = worst.reason();
+        if (fitness == Fitness.WAITING) {
+            why = unheard ? link.reason() : failbackWords(spec);
+        }
+        return new HealthCondition(fitness, why, standby).withPenalty(worst.penalty());
+    }
+
+    private static HealthCondition condition(Links.Verdict link, SystemSpec spec) {
+        if (link.state() != Link.State.DEAD) {
+            return HealthCondition.FIT;
+        }
+        // Only the probes may be lost. That must not leave the data on no server.
+        Fitness fitness = spec.supervision().releasesWhenAllFail() ? Fitness.AVOIDED : Fitness.UNFIT;
+        return new HealthCondition(fitness, link.reason(), false);
+    }
+
+    private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing, Fitness checked) {
+        boolean up = standing == Standing.UP;
+        if (failback.isZero() || yielding || (up && plan.owners(system).contains(self))) {
+            failback();
+        } else if (up ? checked != Fitness.FIT && checked != Fitness.FALLING : standing == Standing.RETURNING) {
+            waiting = true;
+            failbackAt = Moment.FOREVER;
+        } else if (!failbackAt.isAfter(now)) {
+            failback();
+        } else if (waiting && !failback.equals(Supervision.MANUAL)) {
+            failbackAt = Moment.earlier(failbackAt, now.plus(failback));
+        }
+    }
+
+    private void decide(Moment now, Plan plan, SystemSpec spec, HealthCondition own, Moment tieEndedAt) {
+        View view = plan.view();
+        Set<ServerId> owners = plan.owners(system);
+        boolean owner = owners.contains(self);
+        if (spec.servers().stream().anyMatch(other -> isSuccessor(other, view, spec, own))) {
+            standby = true;
+        } else if ((owner ? spec.servers() : owners)
+                .stream()
+                        .filter(it -> !it.equals(self) && view.isAvailable(it))
+                        .filter(it -> !Primaries.lacksRole(spec, view, it))
+                        .allMatch(it -> own.isBetterThan(view.health(it, system)))) {
+            standby = false;
+        } else if (!tieEndedAt.isAfter(now)) {
+            standby = !owner;
+        } else if (standby == owner) {
+            // Not at once: the answer to the last request may be on its way, and undo this one.
+            tieEndsAt = Moment.earlier(tieEndedAt, now.plus(plan.timing().pingTimeout()));
+        }
+    }
+
+    private boolean isSuccessor(ServerId other, View view, SystemSpec spec, HealthCondition own) {
+        return !other.equals(self)
+                && view.isAvailable(other)
+                && view.health(other, system).isBetterThan(own)
+                && spec.groups().stream().anyMatch(group -> Placement.isAble(spec, view, other, group));
+    }
+
+    private String failbackWords(SystemSpec spec) {
+        Duration failback = spec.supervision().failback();
+        return failback.equals(Supervision.MANUAL)
+                ? "run `flip failback` on " + self
+                : "it must be up and fit for " + failback.toSeconds() + " s";
+    }
+
+    /** Moment at which {@link #update} is due. */
+    public Moment wakeAt() {
+        if (follower.isPresent()) {
+            return follower.get().wakeAt();
+        }
+        return Moment.earlier(health.wakeAt(), Moment.earlier(failbackAt, tieEndsAt));
+    }
+}

@@ -1,0 +1,83 @@
+package flip.systems.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import org.junit.jupiter.api.Test;
+
+/** The verdict of server a on its own port. */
+class LinkTest {
+    private static final long SEGMENT = 7;
+    private static final ServerId B = new ServerId("b");
+    private static final Message.LinkReport WITNESS = new Message.LinkReport(SEGMENT, false, true, true);
+
+    private final Link link = new Link();
+
+    private void round(boolean sent, ServerId... heard) {
+        link.probed(
+                new LinkProbe("eth0", SEGMENT, ImmutableSortedSet.of("ip"), sent, ImmutableSortedSet.copyOf(heard)),
+                true);
+    }
+
+    private Link.State after(int rounds, Message.LinkReport report, boolean sent, ServerId... heard) {
+        for (int i = 0; i < rounds; i++) {
+            link.received(B, report);
+            round(sent, heard);
+        }
+        return link.state();
+    }
+
+    @Test
+    void aWitnessMakesThePortDeadOnlyIfItPersists() {
+        assertThat(after(3, WITNESS, true)).isEqualTo(Link.State.SILENT);
+        assertThat(after(3, WITNESS, true)).isEqualTo(Link.State.DEAD);
+    }
+
+    @Test
+    void aPortStaysDeadWithoutItsWitnessUntilItIsHeard() {
+        after(6, WITNESS, true);
+
+        assertThat(after(20, new Message.LinkReport(SEGMENT, false, false, false), true))
+                .isEqualTo(Link.State.DEAD);
+        assertThat(after(1, new Message.LinkReport(SEGMENT, true, false, true), true))
+                .isEqualTo(Link.State.USABLE);
+    }
+
+    @Test
+    void aPortThatOnlyReceivesIsDead() {
+        assertThat(after(20, WITNESS, true, B)).isEqualTo(Link.State.DEAD);
+    }
+
+    @Test
+    void aProbeThatWasNotSentProvesNothing() {
+        assertThat(after(20, WITNESS, false)).isEqualTo(Link.State.SILENT);
+    }
+
+    @Test
+    void aFirewallThatDropsIncomingProbesIsNoDeadPort() {
+        assertThat(after(3, new Message.LinkReport(SEGMENT, true, true, true), true))
+                .isEqualTo(Link.State.USABLE);
+    }
+
+    @Test
+    void aServerThatIsAloneOnItsSegmentStopsWaiting() {
+        Message.LinkReport elsewhere = new Message.LinkReport(SEGMENT + 1, false, true, true);
+
+        assertThat(after(9, elsewhere, true)).isEqualTo(Link.State.UNKNOWN);
+        assertThat(after(1, elsewhere, true)).isEqualTo(Link.State.USABLE);
+    }
+
+    @Test
+    void reportsEndWhenBothHearEachOther() {
+        round(true);
+        assertThat(link.takeReport(B)).contains(new Message.LinkReport(SEGMENT, false, false, false));
+
+        round(true, B);
+        assertThat(link.takeReport(B)).contains(new Message.LinkReport(SEGMENT, true, false, true));
+
+        round(true, B);
+        assertThat(link.takeReport(B)).isEmpty();
+    }
+}
