@@ -47,7 +47,7 @@ public sealed interface Event {
      */
     record Probed(String system, long check, Optional<String> failure) implements Report {}
 
-    /** The interfaces or drivers of this host give a system another fitness. The reason is empty if it is fit. */
+    /** {@link flip.systems.health.HostFitness} gives a system another fitness. The reason is empty if it is fit. */
     record Checked(String system, Fitness fitness, String reason) implements Report {}
 
     /**

@@ -1,11 +1,8 @@
 package flip.agent.health;
 
-import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Sets;
 import flip.agent.helper.https.HttpGet;
 import flip.agent.hooks.HookContext;
 import flip.membership.protocol.ConfigVersion;
-import flip.membership.protocol.Fitness;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.HealthCheck;
@@ -33,7 +30,6 @@ public final class HealthChecks {
     /** Present while there is an https check. */
     private Optional<HttpsChecks> https = Optional.empty();
 
-    private Map<String, Event.Checked> hostFindings = Map.of();
     private Optional<ConfigVersion> inUse = Optional.empty();
     private final HookContext node;
 
@@ -100,17 +96,6 @@ public final class HealthChecks {
                         key.check().timeout())
                 .join();
         return Optional.of(outcome.reason()).filter(reason -> !reason.isEmpty());
-    }
-
-    /** Takes what a look at the interfaces and drivers of this host has found, by system. */
-    public void updateHostFindings(Map<String, Event.Checked> lacking) {
-        for (String system : Sets.union(hostFindings.keySet(), lacking.keySet())) {
-            Event.Checked finding = lacking.getOrDefault(system, new Event.Checked(system, Fitness.FIT, ""));
-            if (!finding.equals(hostFindings.get(system))) {
-                node.submit(finding);
-            }
-        }
-        hostFindings = ImmutableMap.copyOf(lacking);
     }
 
     /** Ends all checks. */

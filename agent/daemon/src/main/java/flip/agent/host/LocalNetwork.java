@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import flip.agent.api.Problem;
@@ -22,17 +21,21 @@ import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
+import flip.systems.health.HostFacts.Address;
+import flip.systems.health.HostFacts.Defect;
+import flip.systems.health.HostFacts.Kind;
+import flip.systems.health.HostFacts.Route;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Interfaces and addresses of this host at one moment, beside those of the configuration. */
@@ -192,37 +195,31 @@ final class LocalNetwork {
         return Stream.concat(mainNames.values().stream(), own.stream()).collect(ImmutableSet.toImmutableSet());
     }
 
-    /** Why this host cannot hold a system now, as a sentence, by the name of the system. */
-    Map<String, String> missing() {
-        ImmutableSet<String> places =
-                configured.stream().filter(Watched::ours).map(Watched::place).collect(ImmutableSet.toImmutableSet());
-        ImmutableMap<String, String> reasons = ImmutableMap.copyOf(Maps.asMap(places, this::reason));
-        Map<String, String> missing = new TreeMap<>();
+    /** Returns the interfaces that a system needs, and that are missing or have no carrier. */
+    ImmutableList<Defect> defects() {
+        Map<String, Boolean> carriers = new HashMap<>();
+        ImmutableSet.Builder<Defect> defects = ImmutableSet.builder();
         for (Watched each : configured) {
-            String reason = reasons.getOrDefault(each.place(), "");
-            if (!reason.isEmpty()) {
-                String system = each.name().system();
-                missing.put(system, reason + ", which system " + system + " needs");
+            String system = each.name().system();
+            if (!each.ours()) {
+                continue;
+            }
+            if (!mainNames.containsKey(each.place())) {
+                defects.add(new Defect(system, Kind.NO_INTERFACE, lack("interface", each)));
+            } else if (!carriers.computeIfAbsent(main(each), Interfaces::hasCarrier)) {
+                defects.add(new Defect(system, Kind.NO_CARRIER, lack("carrier on interface", each)));
             }
         }
-        return missing;
+        return defects.build().asList();
     }
 
-    /** Why an interface can hold nothing now; empty if it can. */
-    private String reason(String place) {
-        if (!mainNames.containsKey(place)) {
-            return "this host has no interface " + place;
-        }
-        return isCutOff() || Interfaces.hasCarrier(mainNames.getOrDefault(place, place))
-                ? ""
-                : "this host has no carrier on interface " + place;
+    private static String lack(String what, Watched each) {
+        return "this host has no " + what + " " + each.place() + ", which system "
+                + each.name().system() + " needs";
     }
 
-    /**
-     * Whether the others cannot reach this server. They replace it anyway. If it also asked for fewer data, it would
-     * get none for a moment after the cut, and its addresses would go to and fro.
-     */
-    private boolean isCutOff() {
+    /** Whether no interface towards the other servers has a carrier. */
+    boolean isCutOff() {
         return !own.isEmpty() && own.stream().noneMatch(Interfaces::hasCarrier);
     }
 
@@ -242,9 +239,9 @@ final class LocalNetwork {
         here().filter(each -> each.ours() && !isRouted(each))
                 .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
         for (Watched each : first.values()) {
-            if (isMute(main(each), isIpv4(each.address()), expected.keySet())) {
-                problems.add(
-                        Problem.of(ProblemCode.ADDRESS_UNROUTABLE, mute(each)).withDatum(each.name()));
+            if (route(main(each), isIpv4(each.address()), expected.keySet()) == Route.NONE) {
+                String reason = new Address(each.name(), each.place(), true, Route.NONE).unroutableReason();
+                problems.add(Problem.of(ProblemCode.ADDRESS_UNROUTABLE, reason).withDatum(each.name()));
             }
         }
         own.stream().filter(it -> isCutOff()).map(LocalNetwork::noCarrier).forEach(problems::add);
@@ -279,33 +276,24 @@ final class LocalNetwork {
                 .with("interface", name);
     }
 
-    /** Data of this server whose interface has an address of its own, in the same version of IP. */
-    Stream<DatumName> besideOwnAddress() {
+    /** Returns the addresses that this server may get. */
+    ImmutableList<Address> ownAddresses() {
         ImmutableSet<InetAddress> moving = moving();
-        Map<String, Boolean> known = new TreeMap<>();
-        return configured.stream()
-                .filter(it -> it.ours()
-                        && known.computeIfAbsent(
-                                main(it) + isIpv4(it.address()),
-                                key -> hasOwnAddress(main(it), isIpv4(it.address()), moving)))
-                .map(Watched::name);
-    }
-
-    /** Those of the candidates that have no route out of their interface, each with a sentence. */
-    Map<DatumName, String> unroutable(Predicate<DatumName> candidate) {
-        ImmutableSet<InetAddress> moving = moving();
-        Map<String, Boolean> known = new TreeMap<>();
-        Map<DatumName, String> found = new TreeMap<>();
+        ImmutableSet<DatumName> present = present();
+        Map<String, Route> routes = new HashMap<>();
+        ImmutableList.Builder<Address> found = ImmutableList.builder();
         for (Watched each : configured) {
-            boolean ipv4 = isIpv4(each.address());
-            if (!isRouted(each)
-                    && candidate.test(each.name())
-                    && known.computeIfAbsent(
-                            main(each) + ipv4, key -> !isCutOff() && isMute(main(each), ipv4, moving))) {
-                found.put(each.name(), mute(each));
+            if (each.ours()) {
+                boolean ipv4 = isIpv4(each.address());
+                Route route = routes.computeIfAbsent(main(each) + ipv4, key -> route(main(each), ipv4, moving));
+                found.add(new Address(
+                        each.name(),
+                        each.place(),
+                        present.contains(each.name()),
+                        route == Route.NONE && isRouted(each) ? Route.OTHER : route));
             }
         }
-        return found;
+        return found.build();
     }
 
     private ImmutableSet<InetAddress> moving() {
@@ -317,12 +305,11 @@ final class LocalNetwork {
                 .anyMatch(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress() && !moving.contains(it));
     }
 
-    /** Whether an interface has only addresses that move, and no route leads out of it. */
-    private boolean isMute(String main, boolean ipv4, Set<InetAddress> moving) {
-        return Interfaces.answersArp(main) && !hasOwnAddress(main, ipv4, moving) && !Interfaces.hasRoute(main, ipv4);
-    }
-
-    private static String mute(Watched each) {
-        return "%s may answer nobody, because no route leads out of interface %s".formatted(each.name(), each.place());
+    /** The way out of an interface. Addresses that move do not count as its own. */
+    private Route route(String main, boolean ipv4, Set<InetAddress> moving) {
+        if (hasOwnAddress(main, ipv4, moving)) {
+            return Route.OWN_ADDRESS;
+        }
+        return Interfaces.answersArp(main) && !Interfaces.hasRoute(main, ipv4) ? Route.NONE : Route.OTHER;
     }
 }

@@ -1,13 +1,11 @@
 package flip.agent.host;
 
-import com.google.common.collect.Maps;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.os.NetworkCapability;
-import flip.membership.protocol.Fitness;
-import flip.systems.Event;
+import flip.systems.health.HostFacts.Defect;
+import flip.systems.health.HostFacts.Kind;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** The capabilities that this agent lacks, and the systems that need them. */
@@ -21,18 +19,13 @@ record MissingPrivileges(List<NetworkCapability> capabilities, Set<String> syste
                 .toList();
     }
 
-    /**
-     * Lets this host come last. That counts at the second look, so nothing moves if all servers are alike.
-     *
-     * @param known systems that had a finding at the last look
-     */
-    Map<String, Event.Checked> findings(Set<String> known) {
-        if (capabilities.isEmpty()) {
-            return Map.of();
-        }
-        String reason = reason(capabilities.get(0));
-        return Maps.toMap(
-                systems, it -> new Event.Checked(it, known.contains(it) ? Fitness.AVOIDED : Fitness.FALLING, reason));
+    /** One defect for each system, unless no capability is missing. */
+    List<Defect> defects() {
+        return capabilities.isEmpty()
+                ? List.of()
+                : systems.stream()
+                        .map(it -> new Defect(it, Kind.NO_PRIVILEGE, reason(capabilities.get(0))))
+                        .toList();
     }
 
     private static String reason(NetworkCapability capability) {

@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes the node's runs to the drivers, and renews the leases of what they hold. Only on the event loop. */
-final class DriverAdapter {
+final class DriverAdapter implements NodeAdapter {
     /** Timers may fire early by this much. */
     private static final Duration SLACK = Duration.ofMillis(2);
 
@@ -49,6 +49,7 @@ final class DriverAdapter {
     private final ServerId self;
     private final AgentClock clock;
     private final Supplier<Moment> quorumLease;
+    private final Consumer<Event> events;
 
     /** For each step, the driver that acquired its data here last, and the end of its lease. */
     private final Map<SystemStep, Held> acquired = new LinkedHashMap<>();
@@ -73,8 +74,15 @@ final class DriverAdapter {
      *
      * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
+     * @param events gets the news of drivers, on any thread
      */
-    DriverAdapter(DriverRegistry drivers, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
+    DriverAdapter(
+            DriverRegistry drivers,
+            Settings settings,
+            AgentClock clock,
+            Supplier<Moment> quorumLease,
+            Consumer<Event> events) {
+        this.events = events;
         this.drivers = drivers;
         this.self = settings.self();
         this.clusterSpec = settings.clusterSpec();
@@ -83,8 +91,8 @@ final class DriverAdapter {
         use(clusterSpec);
     }
 
-    /** Takes the cluster spec that is in force now. */
-    void use(ClusterSpec inForce) {
+    @Override
+    public void use(ClusterSpec inForce) {
         clusterSpec = inForce;
         Set<String> named = new TreeSet<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
@@ -94,6 +102,19 @@ final class DriverAdapter {
         }
         drivers.use(named, answerLimit());
         drivers.setJobGuard(clusterSpec.configuration().timing().guard());
+    }
+
+    @Override
+    public void start() {
+        drivers.setListener(events);
+    }
+
+    @Override
+    public void stepped(Event event) {
+        if (event instanceof Event.DriverEnded ended) {
+            drivers.acknowledgeExit(ended.driver());
+        }
+        renew();
     }
 
     /**
@@ -157,8 +178,8 @@ final class DriverAdapter {
                         HexFormat.of().formatHex(datagram));
     }
 
-    /** Moment at which {@link #renew} is due, if no event comes before. */
-    Moment wakeAt() {
+    @Override
+    public Moment wakeAt() {
         Moment now = clock.now();
         Moment due = Moment.FOREVER;
         for (Map.Entry<SystemStep, Held> entry : acquired.entrySet()) {

@@ -2,7 +2,6 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
 import flip.systems.Event;
-import flip.systems.RunOutcome;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -56,11 +55,6 @@ final class Inbox {
     /** Notes the start of a run. Only on the event loop. */
     void runBegins() {
         activeRuns++;
-    }
-
-    /** Takes the end of a run. Any thread may call this. */
-    void runEnded(long run, RunOutcome runOutcome) {
-        add(new Event.RunEnded(run, runOutcome));
     }
 
     /** Takes an event. Any thread may call this. */

@@ -2,12 +2,15 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.Settings;
 import flip.agent.host.ProbedInterface;
 import flip.agent.net.LinkSocket;
 import flip.agent.net.SealedEndpoint;
+import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.health.LinkProbe;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Rounds run on the event loop, which has the keys. Sockets are opened and closed elsewhere: joining or leaving a
  * group may wait for seconds while the kernel changes an interface.
  */
-final class LinkProber implements AutoCloseable {
+final class LinkProber implements NodeAdapter, AutoCloseable {
     /** Datagrams that a socket may bring in a round beyond one for each server. Bounds a flood. */
     private static final int MAX_EXTRA_DATAGRAMS = 32;
 
@@ -41,7 +44,7 @@ final class LinkProber implements AutoCloseable {
     private record Target(ProbedInterface link, List<LinkSocket> sockets) {}
 
     private final ServerId self;
-    private final NodeLoop node;
+    private final NodeInput node;
     private final SealedEndpoint endpoint;
     private final EventLoop loop;
 
@@ -52,18 +55,25 @@ final class LinkProber implements AutoCloseable {
 
     // Only on the event loop.
     private List<Target> targets = List.of();
+    private Roster roster;
     private Set<String> sentOn = Set.of();
     private boolean scheduled;
 
-    LinkProber(ServerId self, NodeLoop node, SealedEndpoint endpoint, EventLoop loop) {
-        this.self = self;
+    LinkProber(Settings settings, NodeInput node, SealedEndpoint endpoint, EventLoop loop) {
+        this.self = settings.self();
+        this.roster = settings.clusterSpec().configuration().roster();
         this.node = node;
         this.endpoint = endpoint;
         this.loop = loop;
     }
 
+    /** Takes the interfaces for the first round, before {@link #start}. May block. */
+    synchronized void open(List<ProbedInterface> links) {
+        targets = bind(links);
+    }
+
     /** Probes on these interfaces from now on. May block, so not on the event loop. */
-    synchronized void use(List<ProbedInterface> links) {
+    synchronized void update(List<ProbedInterface> links) {
         if (!closed) {
             List<Target> next = bind(links);
             node.execute(() -> {
@@ -73,9 +83,14 @@ final class LinkProber implements AutoCloseable {
         }
     }
 
-    /** Begins the rounds. Call it after the start of the node. */
-    void start() {
-        node.execute(this::resume);
+    @Override
+    public void start() {
+        resume();
+    }
+
+    @Override
+    public void use(ClusterSpec inForce) {
+        roster = inForce.configuration().roster();
     }
 
     private void resume() {
@@ -134,8 +149,7 @@ final class LinkProber implements AutoCloseable {
     private LinkProbe receive(Target target) {
         ProbedInterface link = target.link();
         String name = link.device().getName();
-        List<Server> servers =
-                List.copyOf(node.clusterSpec().configuration().roster().servers());
+        List<Server> servers = List.copyOf(roster.servers());
         Set<String> payloads = new HashSet<>();
         for (LinkSocket socket : target.sockets()) {
             try {

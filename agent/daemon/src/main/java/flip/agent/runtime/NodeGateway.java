@@ -137,7 +137,7 @@ public final class NodeGateway implements ClusterAccess {
     public CompletableFuture<Notice.ProposalEnded> propose(long base, ClusterSpec next) {
         CompletableFuture<Notice.ProposalEnded> ended = new CompletableFuture<>();
         submit(present -> {
-            present.node().expectProposal(next.configuration().configVersion(), ended);
+            present.node().notices().expectProposal(next.configuration().configVersion(), ended);
             present.node().dispatch(new Event.Propose(base, next.configuration().text()));
         });
         return ended;

@@ -4,7 +4,6 @@ import flip.agent.config.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.NodeBridge;
-import flip.agent.hooks.HookContext;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
 import flip.agent.plugins.Plugins;
@@ -13,7 +12,6 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
-import flip.systems.placement.Plan;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -50,10 +48,6 @@ public record NodeServices(
         NodeBridge elections,
         Consumer<Throwable> broken,
         Consumer<ClusterSpec> agreed) {
-    /** What checks and hooks need of one node. */
-    HookContext access(ServerId self, NodeLoop loop, Supplier<Plan> plans) {
-        return new HookContext(self, loop::execute, loop::submit, plans, programs, plugins);
-    }
 
     ControlMessageHandler controlMessages(
             ServerId self, Supplier<ClusterSpec> inForce, BiConsumer<ServerId, Message> send) {

@@ -5,8 +5,10 @@ import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.script.ScriptResolver.Found;
 import flip.systems.Event;
+import flip.systems.Node;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
@@ -22,27 +24,40 @@ import java.util.function.BiConsumer;
  * Passes each run to its script or driver. Some first wait for an answer: whether an address is free, or where the
  * program of a job is. Only on the event loop.
  */
-final class RunDispatcher {
+final class RunDispatcher implements NodeAdapter {
     /** Runs that wait for an answer. */
     private final Set<Long> waiting = new HashSet<>();
 
-    private final NodeLoop loop;
+    private final NodeInput loop;
     private final NodeServices services;
     private final DriverAdapter drivers;
+    private final WatchAdapter watch;
+    private final LeaseTracker lease;
     private final DuplicateAddressDetector duplicateDetector;
-    private final Inbox inbox;
 
     RunDispatcher(
-            NodeLoop loop,
+            Node node,
+            NodeInput loop,
             NodeServices services,
             DriverAdapter drivers,
-            DuplicateAddressDetector duplicateDetector,
-            Inbox inbox) {
+            WatchAdapter watch,
+            LeaseTracker lease) {
         this.loop = loop;
         this.services = services;
         this.drivers = drivers;
-        this.duplicateDetector = duplicateDetector;
-        this.inbox = inbox;
+        this.watch = watch;
+        this.lease = lease;
+        this.duplicateDetector = new DuplicateAddressDetector(services.watch(), node::held);
+    }
+
+    @Override
+    public void use(ClusterSpec inForce) {
+        duplicateDetector.use(inForce);
+    }
+
+    @Override
+    public void timerFired() {
+        duplicateDetector.refresh();
     }
 
     void run(Run run) {
@@ -95,30 +110,35 @@ final class RunDispatcher {
         loop.execute(() -> {
             // If the lease has ended meanwhile, the node cancels the run.
             if (loop.dispatch(new Event.Ticked()) && waiting.remove(run.id())) {
-                refusal.ifPresentOrElse(
-                        why -> inbox.runEnded(run.id(), new RunOutcome.NotStarted(why)), () -> start(run));
+                refusal.ifPresentOrElse(why -> ended(run.id(), new RunOutcome.NotStarted(why)), () -> start(run));
             }
         });
     }
 
     private void start(Run run) {
         Latency latency = run.verb() == Verb.ALIVE ? Latency.ALIVE : Latency.DOWN;
-        BiConsumer<Long, RunOutcome> ended = (id, outcome) -> {
-            inbox.runEnded(id, outcome);
+        BiConsumer<Long, RunOutcome> timed = (id, outcome) -> {
+            ended(id, outcome);
             latency.record(outcome.took());
         };
         if (run.resourceAgent() instanceof ResourceAgent.Driver) {
-            drivers.run(run, ended, loop::submit);
+            drivers.run(run, timed, loop::submit);
         } else {
-            services.scripts().run(loop.watch().beforeScript(run), loop.leaseLeft(), ended);
+            lease.refresh(); // It may have begun in this very step.
+            services.scripts().run(watch.beforeScript(run), lease::remaining, timed);
         }
     }
 
     void cancel(long run, Duration grace) {
         if (waiting.remove(run)) {
-            inbox.runEnded(run, new RunOutcome.NotStarted("cancelled before its start"));
+            ended(run, new RunOutcome.NotStarted("cancelled before its start"));
         } else if (!services.drivers().cancel(run, grace)) {
             services.scripts().cancel(run, grace);
         }
+    }
+
+    /** Any thread may call this. */
+    private void ended(long run, RunOutcome outcome) {
+        loop.submit(new Event.RunEnded(run, outcome));
     }
 }

@@ -1,7 +1,5 @@
 package flip.agent.runtime;
 
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.Settings;
@@ -9,9 +7,9 @@ import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.dump.NodeStart;
 import flip.agent.host.AddressWatch;
-import flip.agent.host.HostMonitor;
 import flip.agent.net.ListenAddress;
 import flip.agent.net.NetworkPaths;
+import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
 import flip.agent.plugins.Plugins;
@@ -24,7 +22,6 @@ import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpecCache;
-import flip.systems.catalog.DatumName;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -34,11 +31,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,17 +48,6 @@ public final class RunningNode implements AutoCloseable {
     /** The same before a switch to another cluster. A restart would only repeat the slow writes. */
     private static final Duration SWITCH_WRITE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Time for which status tells of an address that was missing. */
-    private static final Duration WARNING_RETENTION = Duration.ofMinutes(1);
-
-    private static final String IN_USE_BEFORE =
-            " is on this host already, and stays: flip takes it over when the cluster is formed";
-
-    private static final String REMOVED =
-            " was missing on this host for seconds: another program removes it, or this agent hung";
-    private static final String PUT_BACK =
-            " belongs to another server, but another program puts it on this host again and again";
-
     private static final Logger log = LoggerFactory.getLogger(RunningNode.class);
 
     private final EventLoop loop;
@@ -70,24 +55,8 @@ public final class RunningNode implements AutoCloseable {
     private final ServerAddresses addresses;
     private final SealedEndpoint endpoint;
     private final AddressWatch watch;
-    private final HostMonitor hostMonitor;
-    private final LinkProber linkProber;
+
     private final Plugins plugins;
-
-    /** Held addresses that were not here at the last look. Only on the event loop. */
-    private ImmutableSet<DatumName> gone = ImmutableSet.of();
-
-    /** When addresses were gone at two looks in a row. */
-    private final Map<DatumName, Long> removedNanos = new ConcurrentSkipListMap<>();
-
-    /** Addresses of this host at the last look, whoever put them there. */
-    private volatile ImmutableSet<DatumName> present = ImmutableSet.of();
-
-    /** Addresses of other servers that were here at the last look. Only on the event loop. */
-    private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
-
-    /** Those of them that were there at the look before, too, although they are released. */
-    private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
 
     /**
      * Loads the persistent state, opens the port, and starts the node. If one of that fails, the message of the
@@ -108,61 +77,19 @@ public final class RunningNode implements AutoCloseable {
         loop = group.next();
         // Data that were acquired under an older cluster spec may still have to be released.
         nodeServices.clusterSpecs().all().forEach(nodeServices.agreed());
-        node = new NodeLoop(core, loop, clock, settings, addresses, file, nodeServices);
-        endpoint = SealedEndpoint.bind(group, at, nodeServices.keys().ring(), node::received);
+        // Messages that come before the first step are lost, as on any network.
+        AtomicReference<PayloadReceiver> receiver = new AtomicReference<>((from, way, payload) -> {});
+        endpoint = SealedEndpoint.bind(
+                group,
+                at,
+                nodeServices.keys().ring(),
+                (from, way, payload) -> receiver.get().received(from, way, payload));
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
-        linkProber = new LinkProber(settings.self(), node, endpoint, loop);
-        HostMonitor.Findings before = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), at.getAddress());
-        hostMonitor = new HostMonitor(
-                settings.self(),
-                at.getAddress(),
-                settings.clusterSpec(),
-                before,
-                nodeServices.drivers(),
-                nodeServices.scripts()::whyNotRun,
-                found -> {
-                    linkProber.use(found.probed());
-                    node.execute(() -> onFindings(found));
-                });
-        hostMonitor.setValidationListener(node::submit);
-        node.setHostMonitor(hostMonitor);
-        watch.setLinkListener(hostMonitor::linksChange);
-        linkProber.use(before.probed());
-        node.start(endpoint);
-        // Before this server comes up. Otherwise others would release data for it that it cannot
-        // hold.
-        node.execute(() -> onFindings(before));
-        linkProber.start();
-        hostMonitor.start(watch::isReady);
-    }
-
-    /** Tells the node which addresses are misplaced here, and which systems this host cannot hold. */
-    private void onFindings(HostMonitor.Findings found) {
-        present = found.present();
-        hostMonitor.setOutdated(
-                found.absent().stream().filter(node.node()::isOutdated).collect(ImmutableSet.toImmutableSet()));
-        ImmutableSet<DatumName> now =
-                found.present().stream().filter(node.node()::isStranded).collect(ImmutableSet.toImmutableSet());
-        now.forEach(name -> node.submit(new Event.Found(name.system(), name.datum())));
-        returning = Sets.intersection(misplaced, now).immutableCopy();
-        misplaced = now;
-        node.health().updateHostFindings(found.lacking());
-        lookAfterHeld(found.absent());
-    }
-
-    /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
-    private void lookAfterHeld(ImmutableSet<DatumName> absent) {
-        ImmutableSet<DatumName> before = gone;
-        gone = absent.stream()
-                .filter(node.watch()::holds)
-                .filter(name -> !node.node().isOutdated(name)) // It may be on its former interface.
-                .collect(ImmutableSet.toImmutableSet());
-        for (DatumName name : Sets.intersection(before, gone)) {
-            removedNanos.put(name, System.nanoTime());
-            node.submit(new Event.Removed(name.system(), name.datum()));
-        }
-        removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
+        NodeLoop.Port port = new NodeLoop.Port(endpoint, at.getAddress(), addresses);
+        NodeLoop complete = new NodeLoop(core, loop, clock, settings, port, file, nodeServices);
+        node = complete;
+        complete.start(() -> receiver.set(complete::received));
     }
 
     private static Node core(NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)
@@ -196,23 +123,20 @@ public final class RunningNode implements AutoCloseable {
         return endpoint;
     }
 
+    /** Notes that somebody reads the status, so that the host is scanned more often. Any thread may call this. */
+    public void statusWasRead() {
+        node.host().stayAlert();
+    }
+
     /** Problems of this host that any thread may ask for. That may take milliseconds. */
     public List<Problem> hostProblems() {
-        List<Problem> problems = new ArrayList<>(hostMonitor.problems());
+        List<Problem> problems =
+                new ArrayList<>(node.host().problems(snapshot().view().isFormed()));
         endpoint.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.LISTEN_ADDRESS_LOST, it)));
         watch.problem().ifPresent(it -> problems.add(Problem.of(ProblemCode.WATCH_FAILED, it)));
         plugins.problems().forEach(it -> problems.add(Problem.of(ProblemCode.PLUGIN_FAILED, it)));
-        returning.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
-        removedNanos.keySet().forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
-        if (!snapshot().view().isFormed()) {
-            present.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
-        }
         problems.addAll(node.slowReleases().warnings());
         return problems;
-    }
-
-    private static Problem problem(ProblemCode code, DatumName name, String predicate) {
-        return Problem.of(code, name + predicate).withDatum(name);
     }
 
     /** Passes an event to the node. */
@@ -228,9 +152,8 @@ public final class RunningNode implements AutoCloseable {
 
     @Override
     public void close() {
-        hostMonitor.close();
         stop();
-        linkProber.close();
+        node.host().close();
         endpoint.close();
         addresses.close();
         node.slowReleases().close();

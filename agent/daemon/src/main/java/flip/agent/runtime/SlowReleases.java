@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only on the event loop, except for the constructor and {@link #close}.
  */
-final class SlowReleases implements AutoCloseable {
+final class SlowReleases implements NodeAdapter, AutoCloseable {
     private static final Duration FINAL_WRITE_TIMEOUT = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(SlowReleases.class);
 
@@ -78,7 +78,8 @@ final class SlowReleases implements AutoCloseable {
     }
 
     /** Takes the configuration in force, and forgets what is harmless under it. */
-    void use(ClusterSpec spec) {
+    @Override
+    public void use(ClusterSpec spec) {
         guard = spec.configuration().timing().guard();
         relyingOnDown = spec.systems().values().stream()
                 .flatMap(SlowReleases::relyingOnDown)
@@ -90,14 +91,16 @@ final class SlowReleases implements AutoCloseable {
         }
     }
 
-    void begins(Run run) {
+    @Override
+    public void runStarted(Run run) {
         // One step of each datum is measured. Scripts are slower than a driver.
         if (run.step() == (systemsWithScripts.contains(run.system()) ? Step.SCRIPTS : Step.DRIVER)) {
             runs.put(run.id(), run);
         }
     }
 
-    void ended(long id, RunOutcome outcome) {
+    @Override
+    public void runEnded(long id, RunOutcome outcome) {
         Run run = runs.remove(id);
         if (run == null) {
             return;

@@ -5,6 +5,7 @@ import flip.agent.config.WatchedAddresses;
 import flip.agent.host.AddressWatch;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
  * {@code down}, and until when it may announce them. That is the end of the quorum's lease. After that another server
  * may have the addresses, and its clients must not be drawn away. Only on the event loop.
  */
-final class WatchAdapter {
+final class WatchAdapter implements NodeAdapter {
     /** A lease that grew by less than this part of L is not passed on. */
     private static final int RENEWAL_DIVISOR = 20;
 
@@ -31,6 +33,7 @@ final class WatchAdapter {
     private final ServerId self;
     private final AgentClock clock;
     private final Supplier<Moment> quorumLease;
+    private final Consumer<Event> events;
     private final Map<Long, Run> alives = new TreeMap<>();
 
     /** Addresses from the end of {@code alive} to the begin of {@code down}, with the step that holds each. */
@@ -44,8 +47,15 @@ final class WatchAdapter {
      *
      * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
+     * @param events gets the news of the watch, on any thread
      */
-    WatchAdapter(AddressWatch watch, Settings settings, AgentClock clock, Supplier<Moment> quorumLease) {
+    WatchAdapter(
+            AddressWatch watch,
+            Settings settings,
+            AgentClock clock,
+            Supplier<Moment> quorumLease,
+            Consumer<Event> events) {
+        this.events = events;
         this.watch = watch;
         this.self = settings.self();
         this.clock = clock;
@@ -54,15 +64,15 @@ final class WatchAdapter {
         use(clusterSpec);
     }
 
-    /** Takes the cluster spec that is in force now. */
-    void use(ClusterSpec inForce) {
+    @Override
+    public void use(ClusterSpec inForce) {
         clusterSpec = inForce;
         watch.setWanted(WatchedAddresses.isAnyOf(clusterSpec, self));
         watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(clusterSpec));
     }
 
-    /** Notes the begin of a run. */
-    void begins(Run run) {
+    @Override
+    public void runStarted(Run run) {
         if (run.verb() == Verb.DOWN) {
             DatumName name = new DatumName(run.system(), run.datum());
             held.remove(name, run.step());
@@ -72,6 +82,21 @@ final class WatchAdapter {
         } else if (isWatched(run)) {
             alives.put(run.id(), run);
         }
+    }
+
+    @Override
+    public void start() {
+        watch.setEventListener(events);
+    }
+
+    @Override
+    public void viewChanged() {
+        watch.announceAll(); // By now, addresses that have moved away are no longer watched.
+    }
+
+    @Override
+    public void stepped(Event event) {
+        renew();
     }
 
     private String configOf(Run run) {
@@ -98,8 +123,8 @@ final class WatchAdapter {
                 : run;
     }
 
-    /** Notes the end of a run. */
-    void ended(long id, RunOutcome runOutcome) {
+    @Override
+    public void runEnded(long id, RunOutcome runOutcome) {
         Run run = alives.remove(id);
         if (run != null && runOutcome instanceof RunOutcome.Succeeded) {
             held.put(new DatumName(run.system(), run.datum()), run.step());

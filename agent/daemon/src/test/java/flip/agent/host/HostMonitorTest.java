@@ -11,10 +11,11 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.driver.DriverStatus;
 import flip.agent.driver.Supervisor;
 import flip.agent.script.ScriptResolver;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.health.HostFacts.Defect;
+import flip.systems.health.HostFacts.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -23,12 +24,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interfaces that this host lacks. */
 class HostMonitorTest {
@@ -38,9 +46,13 @@ class HostMonitorTest {
     @TempDir
     private Path folder;
 
-    private Map<String, Event.Checked> lacking(String resourceAgent, String ipOfB) {
+    private final Queue<HostMonitor.Scan> scans = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Event.Validated> validated = new CompletableFuture<>();
+
+    private Map<String, String> lacking(String resourceAgent, String ipOfB) {
         return HostMonitor.scanOnce(clusterSpec(resourceAgent, ipOfB, "\"10.0.0.7\", \"10.0.0.8\""), A, OWN)
-                .lacking();
+                .facts()
+                .disconnected();
     }
 
     private ClusterSpec clusterSpec(String resourceAgent, String ipOfB, String data) {
@@ -80,8 +92,10 @@ class HostMonitorTest {
         ClusterSpec withDriver = clusterSpec("own", "10.0.0.2", "");
         ClusterSpec withScripts = catalogWith("\"alive\": \"own\", \"down\": \"own\"", "10.0.0.2", "");
 
-        assertThat(HostMonitor.missingDrivers(withDriver, A, failed)).containsOnlyKeys("ip");
-        assertThat(HostMonitor.missingDrivers(withScripts, A, failed)).isEmpty();
+        assertThat(HostMonitor.failedDrivers(withDriver, A, failed))
+                .extracting(Defect::system)
+                .containsExactly("ip");
+        assertThat(HostMonitor.failedDrivers(withScripts, A, failed)).isEmpty();
     }
 
     @Test
@@ -98,10 +112,10 @@ class HostMonitorTest {
             ProcessHandle.of(first.pid()).orElseThrow().destroyForcibly();
             DriverStatus second = await().until(status, it -> it.pid() != 0 && it.pid() != first.pid());
 
-            assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", first)))
-                    .isEmpty();
-            assertThat(HostMonitor.missingDrivers(spec, A, Map.of("own", second)))
-                    .containsOnlyKeys("ip");
+            assertThat(HostMonitor.failedDrivers(spec, A, Map.of("own", first))).isEmpty();
+            assertThat(HostMonitor.failedDrivers(spec, A, Map.of("own", second)))
+                    .extracting(Defect::system)
+                    .containsExactly("ip");
             assertThat(second.problem()).contains("exit code 137");
         }
     }
@@ -114,90 +128,92 @@ class HostMonitorTest {
 
     /** A later cluster spec may have addresses. */
     @Test
-    void aHostWithoutAddressesGoesOnLooking() {
-        ClusterSpec clusterSpec = clusterSpec("ip_driver", "10.0.0.2", "");
-        CompletableFuture<HostMonitor.Findings> found = new CompletableFuture<>();
+    void aHostWithoutAddressesIsScannedToo() {
+        try (HostMonitor monitor = monitor(clusterSpec("ip_driver", "10.0.0.2", ""), Map::of)) {
+            monitor.scanWithin(Duration.ZERO);
 
-        try (HostMonitor look = monitor(clusterSpec, found)) {
-            look.start(() -> false);
-            assertThat(found).succeedsWithin(Duration.ofSeconds(10));
-            assertThat(look.problems()).isEmpty();
+            await().until(() -> !scans.isEmpty());
+            assertThat(monitor.problems()).isEmpty();
         }
     }
 
-    /** The regular looks have not begun, so only the new cluster spec can cause one. */
+    /** The regular scans have not begun, so only the new cluster spec can cause one. */
     @Test
-    void aNewCatalogDoesNotWaitForTheNextRegularLook() {
-        CompletableFuture<HostMonitor.Findings> found = new CompletableFuture<>();
+    void aNewCatalogDoesNotWaitForTheNextRegularScan() {
+        try (HostMonitor monitor = monitor(clusterSpec("ip_driver", "10.0.0.2", ""), Map::of)) {
+            monitor.use(clusterSpec("ip_driver", "10.0.0.2", "\"10.0.0.7\""));
 
-        try (HostMonitor look = monitor(clusterSpec("ip_driver", "10.0.0.2", ""), found)) {
-            look.use(clusterSpec("ip_driver", "10.0.0.2", "\"10.0.0.7\""));
-
-            assertThat(found).succeedsWithin(Duration.ofSeconds(30));
-            assertThat(found.join().lacking()).containsOnlyKeys("ip");
-        }
-    }
-
-    private HostMonitor monitor(ClusterSpec clusterSpec, CompletableFuture<HostMonitor.Findings> found) {
-        DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of()), folder);
-        return new HostMonitor(
-                A,
-                OWN,
-                clusterSpec,
-                HostMonitor.scanOnce(clusterSpec, A, OWN),
-                drivers,
-                resourceAgent -> Optional.empty(),
-                found::complete);
-    }
-
-    @Test
-    void aHostWithoutKernelLeasesIsAvoidedWhereTheyAreConfigured() throws IOException {
-        Path script = Files.writeString(
-                folder.resolve("own"),
-                "#!/bin/sh\necho hello 1 kernel_lease=none\nwhile read -r id rest; do echo $id ok 1; done\n");
-        assertThat(script.toFile().setExecutable(true)).isTrue();
-        ClusterSpec leased = catalogWith("\"driver\": \"own\", \"kernel_lease\": true", "10.0.0.2", "\"1\"");
-        List<List<Fitness>> found = new CopyOnWriteArrayList<>();
-
-        try (DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
-                HostMonitor monitor = new HostMonitor(
-                        A,
-                        OWN,
-                        leased,
-                        HostMonitor.scanOnce(leased, A, OWN),
-                        drivers,
-                        name -> Optional.empty(),
-                        it -> found.add(it.lacking().values().stream()
-                                .map(Event.Checked::fitness)
-                                .toList()))) {
-            drivers.use(Set.of("own"), Duration.ofMinutes(1));
-            await().until(() -> drivers.reports().values().stream().anyMatch(DriverStatus::isReady));
-            monitor.start(() -> false);
-            await().until(() -> found.contains(List.of(Fitness.AVOIDED)));
-            assertThat(found.get(0)).containsExactly(Fitness.FALLING);
-
-            monitor.use(clusterSpec("own", "10.0.0.2", "\"1\""));
-            await().until(() -> found.contains(List.<Fitness>of()));
+            await().until(() -> !scans.isEmpty());
+            assertThat(scans.remove().facts().disconnected()).containsOnlyKeys("ip");
         }
     }
 
     @Test
-    void settingsWithAnUnknownUserAreUnusable() {
-        String scripts = "\"alive\": \"up\", \"down\": \"down\"";
+    void theRegularScansGoOnAfterABug() {
+        AtomicBoolean hasThrown = new AtomicBoolean();
+        Supplier<Map<String, DriverStatus>> drivers = () -> {
+            if (!hasThrown.getAndSet(true)) {
+                throw new IllegalStateException("a bug");
+            }
+            return Map.of();
+        };
 
-        assertThat(validate(scripts).unusable()).isEmpty();
-        assertThat(validate(scripts + ", \"user\": \"flip-unknown\"").unusable())
-                .containsExactly("ip");
+        try (HostMonitor monitor = monitor(clusterSpec("ip_driver", "10.0.0.2", ""), drivers)) {
+            monitor.scanWithin(Duration.ZERO);
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> !scans.isEmpty());
+        }
     }
 
-    private Event.Validated validate(String toolKeys) {
-        ClusterSpec spec = catalogWith(toolKeys, "10.0.0.2", "\"1\"");
-        CompletableFuture<Event> event = new CompletableFuture<>();
-        try (HostMonitor monitor = monitor(spec, new CompletableFuture<>())) {
-            monitor.setValidationListener(event::complete);
+    @ParameterizedTest
+    @CsvSource({
+        "true, READY, none, NO_KERNEL_LEASE",
+        "true, STARTING, none, KERNEL_LEASE_UNKNOWN",
+        "true, READY, nftables,",
+        "false, READY, none,"
+    })
+    void aKernelLeaseIsMissedWhereItIsConfigured(
+            boolean configured, Supervisor.Phase phase, String offered, Kind defect) {
+        ClusterSpec spec = catalogWith("\"driver\": \"own\", \"kernel_lease\": " + configured, "10.0.0.2", "\"1\"");
+        DriverStatus driver = new DriverStatus(phase, Duration.ZERO, 1, "kernel_lease=" + offered, false, "", true);
+
+        try (HostMonitor monitor = monitor(spec, () -> Map.of("own", driver))) {
+            monitor.scanWithin(Duration.ZERO);
+
+            await().until(() -> !scans.isEmpty());
+            assertThat(scans.remove().facts().defects())
+                    .extracting(Defect::kind)
+                    .isEqualTo(Stream.ofNullable(defect).toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void settingsWithAnUnknownUserAreUnusable(boolean known) {
+        String name = known ? System.getProperty("user.name") : "flip-unknown";
+        ClusterSpec spec =
+                catalogWith("\"alive\": \"up\", \"down\": \"down\", \"user\": \"" + name + "\"", "10.0.0.2", "\"1\"");
+
+        try (HostMonitor monitor = monitor(spec, Map::of)) {
             monitor.use(spec);
-            assertThat(event).succeedsWithin(Duration.ofSeconds(30));
-            return (Event.Validated) event.join();
+
+            assertThat(validated).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(validated.join().unusable()).isEqualTo(known ? Set.of() : Set.of("ip"));
         }
+    }
+
+    private HostMonitor monitor(ClusterSpec clusterSpec, Supplier<Map<String, DriverStatus>> drivers) {
+        HostMonitor.Sources sources = new HostMonitor.Sources(drivers, name -> Optional.empty(), () -> false);
+        return new HostMonitor(A, OWN, clusterSpec, sources, new HostMonitor.Listener() {
+            @Override
+            public void scanned(HostMonitor.Scan scan) {
+                scans.add(scan);
+            }
+
+            @Override
+            public void validated(Event.Validated result) {
+                validated.complete(result);
+            }
+        });
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.agent.api.Problem;
 import flip.agent.os.NetworkCapability;
-import flip.membership.protocol.Fitness;
-import flip.systems.Event;
+import flip.systems.health.HostFacts.Defect;
+import flip.systems.health.HostFacts.Kind;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -14,15 +14,12 @@ class MissingPrivilegesTest {
     private static final List<NetworkCapability> RAW = List.of(NetworkCapability.CAP_NET_RAW);
 
     @Test
-    void aHostThatCannotAnnounceSaysSoAndComesLast() {
+    void aHostThatCannotAnnounceSaysSo() {
         MissingPrivileges missing = new MissingPrivileges(RAW, Set.of("ip"));
         String reason = "this host cannot announce addresses: its agent lacks CAP_NET_RAW";
 
         assertThat(missing.problems()).extracting(Problem::message).containsExactly(reason);
-        assertThat(missing.findings(Set.of()).values())
-                .containsExactly(new Event.Checked("ip", Fitness.FALLING, reason));
-        assertThat(missing.findings(Set.of("ip")).values())
-                .containsExactly(new Event.Checked("ip", Fitness.AVOIDED, reason));
+        assertThat(missing.defects()).containsExactly(new Defect("ip", Kind.NO_PRIVILEGE, reason));
     }
 
     @Test
@@ -31,8 +28,7 @@ class MissingPrivilegesTest {
     }
 
     @Test
-    void rootIsNotAvoided() {
-        assertThat(new MissingPrivileges(List.of(), Set.of("ip")).findings(Set.of()))
-                .isEmpty();
+    void rootLacksNothing() {
+        assertThat(new MissingPrivileges(List.of(), Set.of("ip")).defects()).isEmpty();
     }
 }

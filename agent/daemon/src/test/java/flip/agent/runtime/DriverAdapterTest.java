@@ -57,7 +57,8 @@ class DriverAdapterTest {
                 fake.drivers,
                 settings(policy, self),
                 new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
-                () -> lease);
+                () -> lease,
+                event -> {});
     }
 
     private ClusterSpec clusterSpec(String policy) {

@@ -41,8 +41,9 @@ class SlowReleasesTest {
 
     private static void run(SlowReleases releases, ResourceAgent tool, Verb verb, int millis) {
         Duration took = Duration.ofMillis(millis);
-        releases.begins(new Run(1, "s", "1", verb, tool, "{}", ImmutableSortedMap.of(), took, took, Supervision.NONE));
-        releases.ended(1, new RunOutcome.Succeeded(took));
+        releases.runStarted(
+                new Run(1, "s", "1", verb, tool, "{}", ImmutableSortedMap.of(), took, took, Supervision.NONE));
+        releases.runEnded(1, new RunOutcome.Succeeded(took));
     }
 
     @Test

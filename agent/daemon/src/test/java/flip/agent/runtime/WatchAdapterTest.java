@@ -54,7 +54,11 @@ class WatchAdapterTest {
 
     private WatchAdapter watching(Settings settings) {
         return new WatchAdapter(
-                fake.watch, settings, new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")), () -> lease);
+                fake.watch,
+                settings,
+                new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
+                () -> lease,
+                event -> {});
     }
 
     private ClusterSpec clusterSpec(String type, String place) {
@@ -101,8 +105,8 @@ class WatchAdapterTest {
 
     private void raises(String datum, ImmutableSortedMap<String, String> environment) {
         Run run = run(Verb.ALIVE, datum, environment);
-        watchAdapter.begins(run);
-        watchAdapter.ended(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
+        watchAdapter.runStarted(run);
+        watchAdapter.runEnded(run.id(), new RunOutcome.Succeeded(Duration.ZERO));
     }
 
     /** Asks for an answer that comes after all earlier requests were read. */
@@ -118,7 +122,7 @@ class WatchAdapterTest {
     private void isReady() {
         raises("10.0.0.99", ETH0);
         fake.awaitHeard(lines -> lines.contains("watch ip 10.0.0.99 " + ON_ETH0));
-        watchAdapter.begins(run(Verb.DOWN, "10.0.0.99", ETH0));
+        watchAdapter.runStarted(run(Verb.DOWN, "10.0.0.99", ETH0));
         fake.awaitHeard(lines -> lines.contains("unwatch ip 10.0.0.99"));
     }
 
@@ -126,10 +130,10 @@ class WatchAdapterTest {
     void anAddressIsWatchedFromTheEndOfItsAliveToTheBeginOfItsDown() {
         isReady();
         Run alive = run(Verb.ALIVE, "10.0.0.1/24", ETH0);
-        watchAdapter.begins(alive);
-        watchAdapter.ended(alive.id(), new RunOutcome.Succeeded(Duration.ZERO));
+        watchAdapter.runStarted(alive);
+        watchAdapter.runEnded(alive.id(), new RunOutcome.Succeeded(Duration.ZERO));
         fake.watch.defend("ip", "10.0.0.1/24");
-        watchAdapter.begins(run(Verb.DOWN, "10.0.0.1/24", ETH0));
+        watchAdapter.runStarted(run(Verb.DOWN, "10.0.0.1/24", ETH0));
 
         assertThat(heard())
                 .endsWith("watch ip 10.0.0.1/24 " + ON_ETH0, "defend ip 10.0.0.1/24", "unwatch ip 10.0.0.1/24");
@@ -139,8 +143,8 @@ class WatchAdapterTest {
     void anAddressWhoseAliveFailedIsNotWatched() {
         isReady();
         Run alive = run(Verb.ALIVE, "10.0.0.1", ETH0);
-        watchAdapter.begins(alive);
-        watchAdapter.ended(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
+        watchAdapter.runStarted(alive);
+        watchAdapter.runEnded(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
 
         assertThat(heard()).last().isEqualTo("unwatch ip 10.0.0.99");
     }
@@ -156,7 +160,7 @@ class WatchAdapterTest {
         assertThat(isAnnounced(run(Verb.DOWN, "10.0.0.1", ETH0))).isFalse();
         assertThat(isAnnounced(run(Verb.ALIVE, "a job", ETH0))).isFalse();
         assertThat(isAnnounced(alive)).isTrue();
-        watchAdapter.ended(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
+        watchAdapter.runEnded(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
         assertThat(heard()).endsWith("expect ip 10.0.0.1 " + ON_ETH0, "unwatch ip 10.0.0.1");
 
         fake.with("broken", "");
@@ -171,13 +175,13 @@ class WatchAdapterTest {
         Run alive = run(Verb.ALIVE, "10.0.0.1", ETH0);
 
         assertThat(isAnnounced(alive)).isFalse();
-        watchAdapter.ended(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
+        watchAdapter.runEnded(alive.id(), new RunOutcome.Failed(Duration.ZERO, "exit code 1"));
 
         assertThat(heard()).last().isEqualTo("unwatch ip 10.0.0.99");
     }
 
     private boolean isAnnounced(Run run) {
-        watchAdapter.begins(run);
+        watchAdapter.runStarted(run);
         return "1".equals(watchAdapter.beforeScript(run).environment().get("FLIP_ANNOUNCED"));
     }
 
@@ -213,7 +217,7 @@ class WatchAdapterTest {
         isReady();
         lease = new Moment(nanos).plus(Duration.ofSeconds(1));
         watchAdapter.renew(); // Nothing is held yet.
-        watchAdapter.begins(run(Verb.ALIVE, "10.0.0.1", ETH0));
+        watchAdapter.runStarted(run(Verb.ALIVE, "10.0.0.1", ETH0));
         lease = new Moment(nanos).plus(Duration.ofMillis(1200));
         watchAdapter.renew();
         nanos += Duration.ofSeconds(5).toNanos();
@@ -230,8 +234,8 @@ class WatchAdapterTest {
 
         for (Verb verb : Verb.values()) {
             Run job = run(verb, "10.0.0.1", ETH0, new ResourceAgent.Driver(ResourceAgent.JOBS));
-            watchAdapter.begins(job);
-            watchAdapter.ended(job.id(), new RunOutcome.Succeeded(Duration.ZERO));
+            watchAdapter.runStarted(job);
+            watchAdapter.runEnded(job.id(), new RunOutcome.Succeeded(Duration.ZERO));
         }
 
         assertThat(heard()).endsWith("unwatch ip 10.0.0.99", "watch ip 10.0.0.1 " + ON_ETH0);

@@ -43,6 +43,7 @@ public final class StatusReader {
 
     public synchronized StatusReport read(
             RunningNode node, Supplier<Map<String, DriverStatus>> drivers, Supplier<ElectionReport> elections) {
+        node.statusWasRead();
         NodeSnapshot snapshot = node.snapshot();
         // Before the report is built, or a slow reader would look like a stalled node.
         Duration age = snapshot.age();

@@ -1,0 +1,60 @@
+package flip.agent.runtime;
+
+import flip.agent.health.HealthChecks;
+import flip.agent.hooks.HookContext;
+import flip.agent.hooks.Hooks;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.Node;
+import flip.systems.NodeStatus.HoldingState;
+import flip.systems.Run;
+import flip.systems.RunOutcome;
+import flip.systems.placement.Plan;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Runs the health checks and the hooks of the plan in force. */
+final class HookAdapter implements NodeAdapter {
+    private final Node node;
+    private final AgentClock clock;
+    private final HealthChecks health;
+    private final Hooks hooks;
+
+    /** Plan as of the last step; for the threads of hooks. */
+    private final AtomicReference<Plan> plan;
+
+    HookAdapter(ServerId self, Node node, NodeInput input, AgentClock clock, NodeServices services) {
+        this.node = node;
+        this.clock = clock;
+        plan = new AtomicReference<>(node.plan());
+        HookContext context =
+                new HookContext(self, input, input::submit, plan::get, services.programs(), services.plugins());
+        health = new HealthChecks(context);
+        hooks = new Hooks(context, name -> node.stateOf(name) == HoldingState.ALIVE);
+    }
+
+    @Override
+    public void runStarted(Run run) {
+        hooks.begins(run);
+    }
+
+    @Override
+    public void runEnded(long id, RunOutcome outcome) {
+        hooks.ended(id, outcome);
+    }
+
+    @Override
+    public void stepped(Event event) {
+        plan.set(node.plan());
+    }
+
+    @Override
+    public void taskEnded() {
+        health.use(node.plan());
+        hooks.stepped(node.leaseUntil().isAfter(clock.now()), node.dueFences());
+    }
+
+    @Override
+    public void stop() {
+        health.stop();
+    }
+}

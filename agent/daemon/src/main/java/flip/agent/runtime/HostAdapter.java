@@ -1,0 +1,210 @@
+package flip.agent.runtime;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.config.Settings;
+import flip.agent.host.AddressWatch;
+import flip.agent.host.HostMonitor;
+import flip.membership.protocol.Moment;
+import flip.systems.Event;
+import flip.systems.Node;
+import flip.systems.RunOutcome;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
+import flip.systems.health.HostFacts;
+import flip.systems.health.HostFitness;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
+
+/**
+ * Passes the scans of this host to the core: the facts to {@link HostFitness}, and its verdicts to the node. It also
+ * reports addresses that are here and should not be, or the other way round, and has the links probed.
+ */
+final class HostAdapter implements NodeAdapter, AutoCloseable {
+    /** Time for which status tells of an address that was missing. */
+    private static final Duration WARNING_RETENTION = Duration.ofMinutes(1);
+
+    private static final String IN_USE_BEFORE =
+            " is on this host already, and stays: flip takes it over when the cluster is formed";
+
+    private static final String REMOVED =
+            " was missing on this host for seconds: another program removes it, or this agent hung";
+
+    private static final String PUT_BACK =
+            " belongs to another server, but another program puts it on this host again and again";
+
+    private final Node node;
+    private final NodeInput input;
+    private final AgentClock clock;
+    private final AddressWatch watch;
+    private final Predicate<DatumName> isHeld;
+    private final LinkProber linkProber;
+    private final HostMonitor monitor;
+    private final HostMonitor.Scan firstScan;
+    private final HostFitness fitness = new HostFitness();
+
+    /** Held addresses that were not here at the last scan. Only on the event loop. */
+    private ImmutableSet<DatumName> gone = ImmutableSet.of();
+
+    /** When addresses were gone at two scans in a row. */
+    private final Map<DatumName, Long> removedNanos = new ConcurrentSkipListMap<>();
+
+    /** Addresses of this host at the last scan, whoever put them there. */
+    private volatile ImmutableSet<DatumName> present = ImmutableSet.of();
+
+    /** Addresses of other servers that were here at the last scan. Only on the event loop. */
+    private ImmutableSet<DatumName> misplaced = ImmutableSet.of();
+
+    /** Those of them that were there at the scan before, too, although they are released. */
+    private volatile ImmutableSet<DatumName> returning = ImmutableSet.of();
+
+    /**
+     * Scans the interfaces once, and opens the sockets for link probes. That may block.
+     *
+     * @param own address on which this agent listens
+     * @param isHeld tells whether an address is held here
+     */
+    HostAdapter(
+            Settings settings,
+            InetAddress own,
+            Node node,
+            NodeInput input,
+            AgentClock clock,
+            NodeServices services,
+            LinkProber linkProber,
+            Predicate<DatumName> isHeld) {
+        this.node = node;
+        this.input = input;
+        this.clock = clock;
+        this.watch = services.watch();
+        this.isHeld = isHeld;
+        this.linkProber = linkProber;
+        firstScan = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), own);
+        linkProber.open(firstScan.probed());
+        HostMonitor.Sources sources =
+                new HostMonitor.Sources(services.drivers()::reports, services.scripts()::whyNotRun, watch::isReady);
+        monitor = new HostMonitor(settings.self(), own, settings.clusterSpec(), sources, new ScanListener());
+    }
+
+    @Override
+    public void start() {
+        // Before this server comes up. Otherwise others would release data for it that it cannot hold.
+        judge(firstScan.facts());
+        watch.setLinkListener(monitor::linksChanged);
+        monitor.scanWithin(Duration.ZERO);
+    }
+
+    @Override
+    public void use(ClusterSpec inForce) {
+        monitor.use(inForce);
+    }
+
+    @Override
+    public void runEnded(long id, RunOutcome outcome) {
+        if (!(outcome instanceof RunOutcome.Succeeded)) {
+            monitor.scanSoon();
+        }
+    }
+
+    @Override
+    public void viewChanged() {
+        monitor.stayAlert();
+    }
+
+    @Override
+    public void stepped(Event event) {
+        if (event instanceof Event.DriverEnded) {
+            monitor.stayAlert();
+        } else if (event instanceof Event.DriverReady) {
+            monitor.scanSoon();
+        }
+    }
+
+    private void judge(HostFacts facts) {
+        Moment now = clock.now();
+        fitness.scanned(now, facts)
+                .forEach((system, it) -> input.submit(new Event.Checked(system, it.fitness(), it.reason())));
+        if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
+            monitor.scanWithin(fitness.rescanAt().since(now));
+        }
+    }
+
+    /** Reports the addresses of other servers that are here. */
+    private void findMisplaced(ImmutableSet<DatumName> here) {
+        present = here;
+        ImmutableSet<DatumName> now = here.stream().filter(node::isStranded).collect(ImmutableSet.toImmutableSet());
+        now.forEach(name -> input.submit(new Event.Found(name.system(), name.datum())));
+        returning = Sets.intersection(misplaced, now).immutableCopy();
+        misplaced = now;
+    }
+
+    /** Has an address put back that somebody removed unnoticed, as where no address watch runs. */
+    private void findRemoved(ImmutableSet<DatumName> absent) {
+        // These may be on their former interfaces.
+        ImmutableSet<DatumName> outdated =
+                absent.stream().filter(node::isOutdated).collect(ImmutableSet.toImmutableSet());
+        monitor.setOutdated(outdated);
+        ImmutableSet<DatumName> before = gone;
+        gone = Sets.difference(absent, outdated).stream().filter(isHeld).collect(ImmutableSet.toImmutableSet());
+        for (DatumName name : Sets.intersection(before, gone)) {
+            removedNanos.put(name, System.nanoTime());
+            input.submit(new Event.Removed(name.system(), name.datum()));
+        }
+        removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
+    }
+
+    /** Keeps the scans frequent for a while. Any thread may call this. */
+    void stayAlert() {
+        monitor.stayAlert();
+    }
+
+    /**
+     * Problems of this host. Any thread may call this.
+     *
+     * @param formed whether this server is in a cluster
+     */
+    List<Problem> problems(boolean formed) {
+        List<Problem> problems = new ArrayList<>(monitor.problems());
+        returning.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_MISPLACED, name, PUT_BACK)));
+        removedNanos.keySet().forEach(name -> problems.add(problem(ProblemCode.ADDRESS_REMOVED, name, REMOVED)));
+        if (!formed) {
+            present.forEach(name -> problems.add(problem(ProblemCode.ADDRESS_IN_USE, name, IN_USE_BEFORE)));
+        }
+        return problems;
+    }
+
+    private static Problem problem(ProblemCode code, DatumName name, String predicate) {
+        return Problem.of(code, name + predicate).withDatum(name);
+    }
+
+    /** Ends the scans and the probes. That may block, so not on the event loop. */
+    @Override
+    public void close() {
+        monitor.close();
+        linkProber.close();
+    }
+
+    private final class ScanListener implements HostMonitor.Listener {
+        @Override
+        public void scanned(HostMonitor.Scan scan) {
+            linkProber.update(scan.probed());
+            input.execute(() -> {
+                findMisplaced(scan.present());
+                judge(scan.facts());
+                findRemoved(scan.absent());
+            });
+        }
+
+        @Override
+        public void validated(Event.Validated result) {
+            input.submit(result);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package flip.agent.runtime;
+
+import flip.agent.os.Threads;
+import flip.agent.telemetry.EventJournal;
+import flip.membership.Notice;
+import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.Node;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Notices of the node that wait for the end of a task, because a log line takes longer than what it reports. Only on
+ * the event loop.
+ */
+final class NoticeQueue {
+    private final Node node;
+    private final AgentClock clock;
+    private final FailoverTracker failovers;
+    private final NoticePublisher publisher = new NoticePublisher();
+    private final List<Notice> waiting = new ArrayList<>();
+    private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals = new HashMap<>();
+
+    NoticeQueue(ServerId self, Node node, AgentClock clock, EventJournal journal) {
+        this.node = node;
+        this.clock = clock;
+        failovers = new FailoverTracker(self, node, journal.abandonFailovers(), new FailoverPublisher(journal));
+    }
+
+    void add(Notice notice) {
+        waiting.add(notice);
+    }
+
+    /** Drops the waiting notices with this code. */
+    void drop(Notice.Code code) {
+        waiting.removeIf(it -> it instanceof Notice.Told told && told.code() == code);
+    }
+
+    /** Names who waits for the end of a proposal. */
+    void expectProposal(ConfigVersion proposed, CompletableFuture<Notice.ProposalEnded> ended) {
+        proposals.values().removeIf(CompletableFuture::isDone);
+        proposals.put(proposed, ended);
+    }
+
+    /** Passes the notices to the log, to the commands that wait, and to the record of failovers. */
+    void flush() {
+        Moment now = node.lastStep();
+        Instant time = Instant.now().minus(clock.now().since(now));
+        List<Notice> due = List.copyOf(waiting);
+        waiting.clear();
+        for (Notice notice : due) {
+            publisher.publish(notice);
+            if (notice instanceof Notice.ProposalEnded ended) {
+                Optional.ofNullable(proposals.remove(ended.proposed())).ifPresent(it -> it.complete(ended));
+            }
+        }
+        try {
+            failovers.update(now, time, due);
+        } catch (RuntimeException e) { // The record of a failover must not stop the failover.
+            Threads.report(e);
+            failovers.forget();
+        }
+    }
+}

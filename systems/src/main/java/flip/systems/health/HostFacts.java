@@ -1,0 +1,82 @@
+package flip.systems.health;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import flip.systems.catalog.DatumName;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What one scan of this host has found. {@link HostFitness} judges it.
+ *
+ * @param revision of the document that says what to look for
+ * @param cutOff whether no interface towards the other servers has a carrier
+ * @param addresses those that this server may get
+ */
+public record HostFacts(
+        long revision, boolean cutOff, ImmutableList<Defect> defects, ImmutableList<Address> addresses) {
+    /**
+     * Something that a system needs, and that this host lacks.
+     *
+     * @param reason a sentence for the operator
+     */
+    public record Defect(String system, Kind kind, String reason) {}
+
+    /** Kind of a defect. */
+    public enum Kind {
+        NO_INTERFACE,
+        NO_CARRIER,
+        /** A start of the driver has failed, and no process is ready. */
+        DRIVER_FAILED,
+        NO_KERNEL_LEASE,
+        /** The driver is not ready, so it cannot tell whether it has a kernel lease. */
+        KERNEL_LEASE_UNKNOWN,
+        NO_PRIVILEGE
+    }
+
+    /**
+     * An address of the configuration.
+     *
+     * @param present whether it is on its interface here, whoever put it there
+     */
+    public record Address(DatumName datum, String interfaceName, boolean present, Route route) {
+        /** Says what {@link Route#NONE} means for this address. */
+        public String unroutableReason() {
+            return "%s may answer nobody, because no route leads out of interface %s".formatted(datum, interfaceName);
+        }
+    }
+
+    /** The way of answers out of an interface, in the version of IP that an address has. */
+    public enum Route {
+        /** The interface has an address of its own. */
+        OWN_ADDRESS,
+        /** It has none. But it has a route, or the address brings one, or it needs none. */
+        OTHER,
+        NONE
+    }
+
+    /**
+     * Returns the systems whose interface is missing or has no carrier, each with its reason.
+     *
+     * <p>A carrier does not count while this server is cut off. The others replace it anyway. If it also asked for
+     * fewer data, it would get none for a moment after the cut, and its addresses would go to and fro.
+     */
+    public ImmutableSortedMap<String, String> disconnected() {
+        Map<String, String> reasons = reasons(Kind.NO_INTERFACE);
+        if (!cutOff) {
+            reasons(Kind.NO_CARRIER).forEach(reasons::putIfAbsent);
+        }
+        return ImmutableSortedMap.copyOf(reasons);
+    }
+
+    /** Returns the systems with that kind of defect, each with its first reason. */
+    Map<String, String> reasons(Kind kind) {
+        Map<String, String> reasons = new TreeMap<>();
+        for (Defect defect : defects) {
+            if (defect.kind() == kind) {
+                reasons.putIfAbsent(defect.system(), defect.reason());
+            }
+        }
+        return reasons;
+    }
+}

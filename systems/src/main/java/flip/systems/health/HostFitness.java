@@ -1,0 +1,179 @@
+package flip.systems.health;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Moment;
+import flip.systems.catalog.DatumName;
+import flip.systems.health.HostFacts.Address;
+import flip.systems.health.HostFacts.Kind;
+import flip.systems.health.HostFacts.Route;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges the scans of this host: how fit is it for each system? There is one for each node.
+ *
+ * <p>A change counts only when a later scan confirms it. Until then the server is undecided, and no data move to or
+ * from it. In that time the other servers report whether they have the same trouble. So a switch that fails, or comes
+ * back, moves no address.
+ *
+ * <pre>
+ * finding                        at first   confirmed   when it is gone
+ * interface, carrier or driver   FALLING    UNFIT       RISING, and FIT once that is confirmed
+ * route of a held address        FALLING    AVOIDED     FIT
+ * privilege or kernel lease      FALLING    AVOIDED     FIT
+ * </pre>
+ *
+ * <p>An upper row hides a lower one. In the first scan, the first row needs no confirmation: this server is not up yet,
+ * and the others must not release data for it.
+ */
+public final class HostFitness {
+    /**
+     * Time until a finding counts. A driver may only be restarting, and a wrong setting reaches the servers unevenly.
+     */
+    static final Duration CONFIRM_DELAY = Duration.ofSeconds(1);
+
+    /** The same for an interface that is lost under an unchanged document. A switch fails for all servers at once. */
+    static final Duration CARRIER_CONFIRM_DELAY = Duration.ofMillis(100);
+
+    /** A finding. It is undecided until a scan at or after {@code confirmAt}, and then that moment is FOREVER. */
+    private record Finding(Fitness fitness, String reason, Moment confirmAt) {
+        static Finding decided(Fitness fitness, String reason) {
+            return new Finding(fitness, reason, Moment.FOREVER);
+        }
+
+        /** Returns a finding that is new, or has lasted since an earlier scan. */
+        static Finding of(@Nullable Finding before, Fitness confirmed, String reason, Moment now, Duration delay) {
+            Moment confirmAt = before == null ? now.plus(delay) : before.confirmAt();
+            boolean isPending = before == null || (before.fitness() == Fitness.FALLING && now.isBefore(confirmAt));
+            return isPending ? new Finding(Fitness.FALLING, reason, confirmAt) : decided(confirmed, reason);
+        }
+    }
+
+    // The three rows.
+    private Map<String, Finding> unusable = ImmutableMap.of();
+    private Map<DatumName, Finding> unroutable = ImmutableMap.of();
+    private Map<String, Finding> unprotected = ImmutableMap.of();
+
+    /** Data whose interface has had an address of its own, under this revision. */
+    private final Set<DatumName> everRoutable = new TreeSet<>();
+
+    /** Revision of the last scan; empty before the first. */
+    private OptionalLong revision = OptionalLong.empty();
+
+    /** The systems for which this host is not fit. */
+    private Map<String, HealthCondition> verdicts = ImmutableMap.of();
+
+    /** Takes a scan. Returns the systems whose verdict has changed, each with the new one. */
+    public ImmutableSortedMap<String, HealthCondition> scanned(Moment now, HostFacts facts) {
+        boolean isSameRevision = revision.equals(OptionalLong.of(facts.revision()));
+        if (!isSameRevision) {
+            everRoutable.clear();
+        }
+        unusable = judgeUnusable(now, facts, isSameRevision);
+        unroutable = judgeRoutes(now, facts);
+        unprotected = judgeProtection(now, facts);
+        revision = OptionalLong.of(facts.revision());
+
+        Map<String, HealthCondition> before = verdicts;
+        verdicts = verdicts();
+        Map<String, HealthCondition> changed = new TreeMap<>();
+        for (String system : Sets.union(before.keySet(), verdicts.keySet())) {
+            HealthCondition verdict = verdicts.getOrDefault(system, HealthCondition.FIT);
+            if (!verdict.equals(before.get(system))) {
+                changed.put(system, verdict);
+            }
+        }
+        return ImmutableSortedMap.copyOf(changed);
+    }
+
+    /** Moment at which a scan is due to confirm a finding; FOREVER if none is undecided. */
+    public Moment rescanAt() {
+        Moment due = Moment.FOREVER;
+        for (Finding finding : Iterables.concat(unusable.values(), unroutable.values(), unprotected.values())) {
+            due = Moment.earlier(due, finding.confirmAt());
+        }
+        return due;
+    }
+
+    private Map<String, Finding> judgeUnusable(Moment now, HostFacts facts, boolean isSameRevision) {
+        Map<String, String> disconnected = facts.disconnected();
+        Map<String, String> reasons = new TreeMap<>(disconnected);
+        reasons.putAll(facts.reasons(Kind.DRIVER_FAILED));
+        Map<String, Finding> findings = new TreeMap<>();
+        unusable.forEach((system, before) -> {
+            if (before.fitness() == Fitness.UNFIT) {
+                String reason = "its interface or driver has just come back";
+                findings.put(system, new Finding(Fitness.RISING, reason, now.plus(CONFIRM_DELAY)));
+            } else if (before.fitness() == Fitness.RISING && now.isBefore(before.confirmAt())) {
+                findings.put(system, before);
+            }
+        });
+        reasons.forEach((system, reason) -> {
+            Duration delay = isSameRevision && disconnected.containsKey(system) ? CARRIER_CONFIRM_DELAY : CONFIRM_DELAY;
+            findings.put(
+                    system,
+                    revision.isEmpty()
+                            ? Finding.decided(Fitness.UNFIT, reason)
+                            : Finding.of(unusable.get(system), Fitness.UNFIT, reason, now, delay));
+        });
+        return findings;
+    }
+
+    /**
+     * Finds held addresses that have lost their route, as after an expired DHCP lease. The finding outlasts the
+     * address, until the route is back. An interface that never had one may be routed in a way that flip does not see.
+     */
+    private Map<DatumName, Finding> judgeRoutes(Moment now, HostFacts facts) {
+        Map<DatumName, Finding> findings = new TreeMap<>();
+        for (Address address : facts.addresses()) {
+            DatumName datum = address.datum();
+            Finding before = unroutable.get(datum);
+            if (address.route() == Route.OWN_ADDRESS) {
+                everRoutable.add(datum);
+            } else if (address.route() == Route.NONE
+                    && !facts.cutOff()
+                    && everRoutable.contains(datum)
+                    && (address.present() || before != null)) {
+                findings.put(
+                        datum, Finding.of(before, Fitness.AVOIDED, address.unroutableReason(), now, CONFIRM_DELAY));
+            }
+        }
+        return findings;
+    }
+
+    /** A driver that restarts changes nothing: the last finding stands until it is ready. */
+    private Map<String, Finding> judgeProtection(Moment now, HostFacts facts) {
+        Map<String, String> reasons = facts.reasons(Kind.KERNEL_LEASE_UNKNOWN);
+        reasons.keySet().retainAll(unprotected.keySet());
+        reasons.putAll(facts.reasons(Kind.NO_KERNEL_LEASE));
+        reasons.putAll(facts.reasons(Kind.NO_PRIVILEGE));
+        Map<String, Finding> findings = new TreeMap<>();
+        reasons.forEach((system, reason) ->
+                findings.put(system, Finding.of(unprotected.get(system), Fitness.AVOIDED, reason, now, CONFIRM_DELAY)));
+        return findings;
+    }
+
+    private Map<String, HealthCondition> verdicts() {
+        Map<String, Finding> routes = new TreeMap<>();
+        unroutable.forEach((datum, finding) -> routes.merge(
+                datum.system(),
+                finding,
+                (first, next) -> !first.fitness().isDecided() && next.fitness().isDecided() ? next : first));
+        Map<String, HealthCondition> all = new TreeMap<>();
+        for (Map<String, Finding> row : List.of(unprotected, routes, unusable)) {
+            row.forEach((system, it) -> all.put(system, new HealthCondition(it.fitness(), it.reason(), false)));
+        }
+        return all;
+    }
+}
