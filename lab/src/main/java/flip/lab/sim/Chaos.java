@@ -26,6 +26,9 @@ final class Chaos {
     /** One in this many new configurations adds or removes a server, if there are onlookers. */
     private static final int ROSTER_SHARE = 3;
 
+    /** Most time by which the hosts of one switch differ in the change of their carrier. */
+    private static final long CARRIER_SKEW_NANOS = 10_000_000;
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final RandomGenerator random;
@@ -159,6 +162,8 @@ final class Chaos {
             case NO_INTERFACE -> become(host, Fitness.UNFIT);
             case UNFIT -> failChecks(host);
             case STEPS -> failStep(host);
+            case FLAPPING_CARRIER -> flapCarrier(host);
+            case LOST_ROUTE -> loseRoute(host);
             case STRAY_DATUM -> reportStray(host);
             default -> throw new AssertionError(fault + " is no event");
         }
@@ -320,6 +325,32 @@ final class Chaos {
                 .limit(random.nextInt(2))
                 .toList()
                 .forEach(it -> host.deliver(new Event.Failed(it.system(), it.datum(), Step.SCRIPTS, "gone")));
+    }
+
+    /** A cable fails for one host. A switch fails for all, within some milliseconds. */
+    private void flapCarrier(SimHost host) {
+        String system = any(cluster.simConfig().systems()).name();
+        List<SimHost> hosts = random.nextBoolean() ? List.of(host) : cluster.hosts();
+        long at = 0;
+        for (int left = 2 * (1 + random.nextInt(3)); left > 0; left--) {
+            boolean present = left % 2 == 1;
+            for (SimHost each : hosts) {
+                later(
+                        at + random.nextLong(CARRIER_SKEW_NANOS),
+                        () -> each.health().monitor().setCarrier(system, present));
+            }
+            at += CARRIER_SKEW_NANOS + (random.nextBoolean() ? random.nextLong(20 * CARRIER_SKEW_NANOS) : spans(0, 3));
+        }
+    }
+
+    private void loseRoute(SimHost host) {
+        String system = any(cluster.simConfig().systems()).name();
+        for (SimHost each : random.nextBoolean() ? List.of(host) : cluster.hosts()) {
+            each.health().monitor().setRoute(system, false);
+            later(
+                    random.nextLong(3 * SimHostMonitor.PERIOD.toNanos()),
+                    () -> each.health().monitor().setRoute(system, true));
+        }
     }
 
     private void failStep(SimHost host) {

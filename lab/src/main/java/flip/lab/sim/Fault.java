@@ -77,7 +77,11 @@ public enum Fault {
      * The systems have several steps, and groups several data. A step fails or is lost while it is held. New
      * configurations change the steps and the groups.
      */
-    STEPS;
+    STEPS,
+    /** The carrier of an interface goes and comes several times, on one host or on all. */
+    FLAPPING_CARRIER,
+    /** An interface loses its own address and its route for a while, on one host or on all. */
+    LOST_ROUTE;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -1,6 +1,8 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
+import flip.lab.check.Holds;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -32,6 +34,12 @@ final class SimHealthChecks {
     private final Simulation simulation;
     private final Set<Target> failing = new LinkedHashSet<>();
     private final Map<String, Event.Checked> hostFindings = new TreeMap<>();
+    private final SimHostMonitor monitor;
+
+    /** Verdicts of the monitor that are not fit. They hide the findings that are made up. */
+    private final Map<String, HealthCondition> verdicts = new TreeMap<>();
+
+    private boolean hasHadVerdict;
     private final Map<String, Integer> failures = new TreeMap<>();
 
     /** Whether a check fails outside the faults, too. So a calm cluster has standbys and ties. */
@@ -40,18 +48,24 @@ final class SimHealthChecks {
     /** Grows with each plan and each end of the process, so that earlier timers do nothing. */
     private int era;
 
-    SimHealthChecks(SimHost host, Simulation simulation) {
+    SimHealthChecks(SimHost host, Simulation simulation, Holds holds) {
+        monitor = new SimHostMonitor(host, simulation, holds, this::judged);
         this.host = host;
         this.simulation = simulation;
     }
 
     /** The agent looks at the host before the node takes its first step. */
     void start() {
-        report(hostFindings.values());
+        report(Maps.filterKeys(hostFindings, it -> !verdicts.containsKey(it)).values());
+    }
+
+    SimHostMonitor monitor() {
+        return monitor;
     }
 
     /** Runs the checks of a plan from now on. */
     void use(Plan plan) {
+        monitor.use(plan);
         int mine = ++era;
         for (String system : plan.systemNames()) {
             for (HealthCheck check : plan.healthChecks(system, host.id())) {
@@ -62,6 +76,8 @@ final class SimHealthChecks {
     }
 
     void stop() {
+        monitor.stop();
+        verdicts.clear();
         era++;
     }
 
@@ -88,6 +104,9 @@ final class SimHealthChecks {
 
     /** I6: a calm cluster knows the true role and penalty of this host. */
     void requireReported(View view, ClusterSpec document) {
+        if (!verdicts.isEmpty()) {
+            throw new Violation("I6", host.id() + " has its carriers and routes, but counts as " + verdicts);
+        }
         for (SystemSpec spec : document.systems().values()) {
             List<HealthCheck> failed = spec.supervision().health().stream()
                     .filter(it -> failsWhenCalm(new Target(spec.name(), it)))
@@ -118,19 +137,38 @@ final class SimHealthChecks {
         Event.Checked finding = new Event.Checked(system, fitness, "by chance");
         hostFindings.put(system, finding);
         failures.merge(system, fitness == Fitness.FIT ? 0 : 1, Integer::sum);
+        if (!verdicts.containsKey(system)) {
+            report(List.of(finding));
+        }
+    }
+
+    private void judged(String system, HealthCondition verdict) {
+        Event.Checked finding = new Event.Checked(system, verdict.fitness(), verdict.reason());
+        if (verdict.fitness() == Fitness.FIT) {
+            verdicts.remove(system);
+            finding = hostFindings.getOrDefault(system, finding);
+        } else {
+            verdicts.put(system, verdict);
+        }
+        hasHadVerdict = true;
+        failures.merge(system, finding.fitness().isBetterThan(Fitness.AVOIDED) ? 0 : 1, Integer::sum);
         report(List.of(finding));
     }
 
     void recoverAll() {
         failing.clear();
+        monitor.recoverAll();
         List.copyOf(hostFindings.keySet()).forEach(system -> hostBecomes(system, Fitness.FIT));
     }
 
-    /** Longest time until the host is fit again: {@code rise}, and the documented flap damping. */
+    /** Longest time until the host is fit again: {@code rise}, a scan, and the documented flap damping. */
     Duration longestRecovery() {
         int most = failures.values().stream().reduce(0, Math::max) + (lasting.containsValue(true) ? 1 : 0);
         long pauseSeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
-        return INTERVAL.multipliedBy(most == 0 ? 0 : 3).plusSeconds(pauseSeconds);
+        Duration scans = hasHadVerdict ? SimHostMonitor.PERIOD : Duration.ZERO;
+        return INTERVAL.multipliedBy(most == 0 ? 0 : 3)
+                .plusSeconds(pauseSeconds)
+                .plus(scans);
     }
 
     private void report(Collection<? extends Event.Report> reports) {

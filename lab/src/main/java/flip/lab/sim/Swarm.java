@@ -37,7 +37,10 @@ public record Swarm(
         ImmutableList<Timing> timings,
         int chaosSpans,
         boolean elections) {
-    /** Faults that were added later. Drawn last, so older seeds still give the same plans. */
+    /**
+     * Faults that were added later. Drawn last, so older seeds still give the same plans. So are all from
+     * {@link Fault#ORDERS} on.
+     */
     private static final ImmutableList<Fault> LATER =
             ImmutableList.of(Fault.FORGERY, Fault.NO_INTERFACE, Fault.STRAY_DATUM, Fault.UNFIT);
 
@@ -118,7 +121,7 @@ public record Swarm(
         EnumSet<Fault> faults = EnumSet.noneOf(Fault.class);
         double share = 0.15 + 0.55 * random.nextDouble();
         for (Fault fault : Fault.values()) {
-            if (!LATER.contains(fault) && fault != Fault.ORDERS && fault != Fault.FENCE && fault != Fault.STEPS) {
+            if (!LATER.contains(fault) && fault.compareTo(Fault.ORDERS) < 0) {
                 draw(fault, share, random, faults);
             }
         }
@@ -132,13 +135,10 @@ public record Swarm(
         draw(Fault.FENCE, share, random, faults);
         SimConfig fenced = faults.contains(Fault.FENCE) ? SimConfigs.withFences(checked, random) : checked;
         draw(Fault.STEPS, share, random, faults);
-        return new Scenario(
-                faults.contains(Fault.STEPS) ? RandomSteps.addTo(fenced, random) : fenced,
-                Sets.immutableEnumSet(faults),
-                pace,
-                spans,
-                early,
-                rounds);
+        SimConfig stepped = faults.contains(Fault.STEPS) ? RandomSteps.addTo(fenced, random) : fenced;
+        draw(Fault.FLAPPING_CARRIER, share, random, faults);
+        draw(Fault.LOST_ROUTE, share, random, faults);
+        return new Scenario(stepped, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 
     private void draw(Fault fault, double share, RandomGenerator random, EnumSet<Fault> faults) {

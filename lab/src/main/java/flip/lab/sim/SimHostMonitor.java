@@ -1,0 +1,144 @@
+package flip.lab.sim;
+
+import com.google.common.collect.ImmutableList;
+import flip.lab.check.Hold;
+import flip.lab.check.Holds;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Moment;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Datum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HostFacts;
+import flip.systems.health.HostFacts.Address;
+import flip.systems.health.HostFacts.Defect;
+import flip.systems.health.HostFacts.Kind;
+import flip.systems.health.HostFacts.Route;
+import flip.systems.health.HostFitness;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+
+/**
+ * The interfaces of a host, one for each system, and the scans of its agent. The real {@link HostFitness} judges them.
+ * Regular scans are left out while nothing is wrong, because they would find nothing.
+ */
+final class SimHostMonitor {
+    /** Time between two regular scans. */
+    static final Duration PERIOD = Duration.ofSeconds(5);
+
+    /** Time until the address watch reports a carrier. */
+    private static final long NOTICE_NANOS = 1_000_000;
+
+    private final SimHost host;
+    private final Simulation simulation;
+    private final Holds holds;
+    private final BiConsumer<String, HealthCondition> verdicts;
+    private final Set<String> withoutCarrier = new TreeSet<>();
+    private final Set<String> withoutRoute = new TreeSet<>();
+    private HostFitness fitness = new HostFitness();
+
+    /** Plan of the process; empty while none runs. */
+    private Optional<Plan> plan = Optional.empty();
+
+    private long nextScanNanos = Long.MAX_VALUE;
+
+    SimHostMonitor(SimHost host, Simulation simulation, Holds holds, BiConsumer<String, HealthCondition> verdicts) {
+        this.host = host;
+        this.simulation = simulation;
+        this.holds = holds;
+        this.verdicts = verdicts;
+    }
+
+    /** Takes a new plan. The first one of a process is scanned at once. */
+    void use(Plan next) {
+        boolean isStarting = plan.isEmpty();
+        plan = Optional.of(next);
+        if (isStarting) {
+            fitness = new HostFitness();
+            scan();
+        } else {
+            scanWithin(NOTICE_NANOS);
+        }
+    }
+
+    void stop() {
+        plan = Optional.empty();
+    }
+
+    void setCarrier(String system, boolean present) {
+        if (present ? withoutCarrier.remove(system) : withoutCarrier.add(system)) {
+            scanWithin(NOTICE_NANOS);
+        }
+    }
+
+    /** Takes the interface's own address away, with its route, or gives it back. Only a regular scan sees that. */
+    void setRoute(String system, boolean present) {
+        if (present ? withoutRoute.remove(system) : withoutRoute.add(system)) {
+            scanWithin(PERIOD.toNanos() - simulation.nowNanos() % PERIOD.toNanos());
+        }
+    }
+
+    void recoverAll() {
+        List.copyOf(withoutCarrier).forEach(system -> setCarrier(system, true));
+        List.copyOf(withoutRoute).forEach(system -> setRoute(system, true));
+    }
+
+    private void scanWithin(long nanos) {
+        long due = simulation.nowNanos() + nanos;
+        if (due < nextScanNanos) {
+            nextScanNanos = due;
+            simulation.at(due, () -> {
+                if (nextScanNanos == due) {
+                    nextScanNanos = Long.MAX_VALUE;
+                    scan();
+                }
+            });
+        }
+    }
+
+    private void scan() {
+        if (plan.isEmpty()) {
+            return;
+        }
+        if (host.isPaused()) {
+            scanWithin(PERIOD.toNanos() / 50);
+            return;
+        }
+        fitness.scanned(host.now(), facts(plan.get())).forEach(verdicts);
+        if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
+            scanWithin(
+                    Math.max(NOTICE_NANOS, fitness.rescanAt().since(host.now()).toNanos()));
+        }
+        if (!withoutRoute.isEmpty()) {
+            scanWithin(PERIOD.toNanos());
+        }
+    }
+
+    private HostFacts facts(Plan inForce) {
+        List<DatumName> present =
+                holds.byServer(host.id()).stream().map(Hold::datum).toList();
+        ImmutableList.Builder<Defect> defects = ImmutableList.builder();
+        ImmutableList.Builder<Address> addresses = ImmutableList.builder();
+        for (SystemSpec spec : inForce.systems().values()) {
+            if (!spec.servers().contains(host.id())) {
+                continue;
+            }
+            if (withoutCarrier.contains(spec.name())) {
+                defects.add(new Defect(spec.name(), Kind.NO_CARRIER, "no carrier"));
+            }
+            Route route = withoutRoute.contains(spec.name()) ? Route.NONE : Route.OWN_ADDRESS;
+            for (DataGroup group : spec.groups()) {
+                for (Datum datum : group.data()) {
+                    DatumName name = new DatumName(spec.name(), datum.id());
+                    addresses.add(new Address(name, spec.name(), present.contains(name), route));
+                }
+            }
+        }
+        return new HostFacts(inForce.view().configVersion().version(), false, defects.build(), addresses.build());
+    }
+}
