@@ -26,7 +26,7 @@ final class ClockJumpDetector implements AutoCloseable {
     private long leadNanos;
 
     /**
-     * Starts the thread, which does not look yet.
+     * Makes a detector that waits for {@link #start}.
      *
      * @param jumped called on that thread when the time of day may have run ahead
      */
@@ -34,6 +34,9 @@ final class ClockJumpDetector implements AutoCloseable {
         this.clock = clock;
         this.jumped = jumped;
         leadNanos = clock.wallLeadNanos();
+    }
+
+    void start() {
         thread.start();
     }
 

@@ -141,6 +141,7 @@ public final class NodeLoop {
      */
     void start(Runnable started) {
         execute(() -> {
+            clockJumpDetector.start();
             refreshClusterSpec(); // A view may have been agreed before a restart.
             dispatch(new Event.Ticked());
             // The time until this first step was the start of the agent, and no pause.

@@ -16,6 +16,7 @@ class ClockJumpDetectorTest {
     @Test
     void eachJumpIsReportedOnceByTheEndOfTheLease() {
         try (ClockJumpDetector watch = new ClockJumpDetector(clock, jumps::incrementAndGet)) {
+            watch.start();
             watch.pollWithin(Duration.ofDays(1));
 
             wallNanos.addAndGet(Duration.ofMillis(21).toNanos());
