@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -62,20 +63,22 @@ final class HttpsChecks implements AutoCloseable {
     /**
      * The same with another launcher.
      *
-     * @param launcher {@code bin/flip helper https}, which passes its further arguments to Java
+     * @param launcher {@code bin/flip helper https}
      * @param properties system properties of the agent
      */
     HttpsChecks(List<String> launcher, Map<String, String> variables, Properties properties) {
-        List<String> command = new ArrayList<>(launcher);
+        Map<String, String> inherited = new TreeMap<>();
         for (String name : properties.stringPropertyNames()) {
             if (INHERITED_PROPERTIES.stream().anyMatch(name::startsWith)) {
-                command.add("-D" + name + "=" + properties.getProperty(name));
+                inherited.put(name, properties.getProperty(name));
             }
         }
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.putAll(HttpsWorker.environment(inherited));
         supervisor = new Supervisor<>(
                 NAME,
                 new Protocol(),
-                () -> DriverProcess.start(command, variables),
+                () -> DriverProcess.start(launcher, environment),
                 new DriverTimeouts(TIMEOUT, TIMEOUT, DriverTimeouts.DEFAULT.exit()),
                 threads);
     }
@@ -107,7 +110,7 @@ final class HttpsChecks implements AutoCloseable {
             /** Tries wait for a process. */
             STARTING,
             READY,
-            /** The last start has failed. Tries fail at once, and the supervisor backs off. */
+            /** Two starts in a row have failed. Tries fail at once, and the supervisor backs off. */
             FAILING,
             CLOSED
         }
@@ -118,6 +121,7 @@ final class HttpsChecks implements AutoCloseable {
         private CompletableFuture<Optional<String>> start = new CompletableFuture<>();
         private String lastExit = NAME + " has ended";
         private long lastId;
+        private int failedStarts;
 
         CompletableFuture<Optional<String>> started() {
             if (state == State.IDLE) {
@@ -161,6 +165,7 @@ final class HttpsChecks implements AutoCloseable {
         @Override
         public void onHello(String words, long nowNanos) {
             state = State.READY;
+            failedStarts = 0;
             directives.add(new Directive.Ready());
             start.complete(Optional.empty());
         }
@@ -207,7 +212,8 @@ final class HttpsChecks implements AutoCloseable {
             if (state == State.CLOSED) {
                 return;
             }
-            state = state == State.READY ? State.IDLE : State.FAILING;
+            // One bad start costs only one try: the next try waits for another process.
+            state = state == State.READY || ++failedStarts == 1 ? State.IDLE : State.FAILING;
             lastExit = reason;
             start.complete(Optional.of(reason));
             requests.values().forEach(it -> it.result().complete(Optional.of(reason)));

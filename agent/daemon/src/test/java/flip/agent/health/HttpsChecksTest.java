@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,12 +51,14 @@ class HttpsChecksTest {
     }
 
     /** Makes checks for an agent that trusts the store, and has these further properties. */
-    private static HttpsChecks checks(Map<String, String> more) {
+    private static HttpsChecks checks(Map<String, String> more, String... wrapper) {
         Properties properties = new Properties();
         properties.put("javax.net.ssl.trustStore", store().toString());
         properties.putAll(more);
+        List<String> launcher = new ArrayList<>(List.of(wrapper));
+        launcher.addAll(List.of(System.getProperty("flip.repository", "../..") + "/bin/flip", "helper", "https"));
         return new HttpsChecks(
-                List.of(System.getProperty("flip.repository", "../..") + "/bin/flip", "helper", "https"),
+                launcher,
                 Map.of(
                         "FLIP_JAVA",
                         System.getProperty("java.home") + "/bin/java",
@@ -141,7 +144,7 @@ class HttpsChecksTest {
     @Test
     void aStoreThatCannotBeReadIsTheReasonOfEachTry() {
         try (HttpsChecks locked = checks(Map.of("javax.net.ssl.trustStorePassword", "wrong"))) {
-            assertThat(List.of(locked.prepare(), locked.prepare()))
+            assertThat(List.of(locked.prepare(), locked.prepare(), locked.prepare()))
                     .allSatisfy(it ->
                             assertThat(it.orElseThrow()).contains("exit code 1: Java cannot read its certificates"));
         }
@@ -153,6 +156,26 @@ class HttpsChecksTest {
                 HttpsChecks beside =
                         checks(Map.of("com.sun.management.jmxremote.port", String.valueOf(taken.getLocalPort())))) {
             assertThat(beside.prepare()).isEmpty();
+        }
+    }
+
+    @Test
+    void noPasswordIsOnTheCommandLine() {
+        assertThat(checks.prepare()).isEmpty();
+
+        assertThat(workers())
+                .singleElement()
+                .extracting(it -> it.info().commandLine().orElseThrow())
+                .asString()
+                .doesNotContain(PASSWORD);
+    }
+
+    @Test
+    void oneFailedStartCostsOneTry(@TempDir Path marks) {
+        String failsOnce = "mkdir \"$0\" 2>/dev/null && exit 9; exec \"$@\"";
+        try (HttpsChecks unlucky = checks(Map.of(), "sh", "-c", failsOnce, marks + "/failed")) {
+            assertThat(unlucky.prepare()).contains("the process for https has ended, with exit code 9");
+            assertThat(unlucky.prepare()).isEmpty();
         }
     }
 
@@ -218,7 +241,7 @@ class HttpsChecksTest {
     private static List<ProcessHandle> workers() {
         return ProcessHandle.current()
                 .children()
-                .filter(it -> it.info().commandLine().orElse("").contains(store().toString()))
+                .filter(it -> it.info().commandLine().orElse("").contains(folder.toString()))
                 .toList();
     }
 

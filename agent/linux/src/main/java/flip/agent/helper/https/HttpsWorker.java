@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
+import flip.agent.os.PercentEncoding;
 import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import java.io.BufferedReader;
@@ -15,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -27,7 +30,25 @@ import javax.net.ssl.SSLEngine;
 public final class HttpsWorker {
     private static final int MAX_REASON_LENGTH = 500;
 
+    /** Has system properties. They may include passwords, and any user can read a command line. */
+    private static final String PROPERTIES = "FLIP_HTTPS_PROPERTIES";
+
     private HttpsWorker() {}
+
+    /** Returns the variables that give the program these system properties. */
+    public static Map<String, String> environment(Map<String, String> properties) {
+        StringJoiner text = new StringJoiner(" ");
+        properties.forEach(
+                (name, value) -> text.add(PercentEncoding.encode(name)).add(PercentEncoding.encode(value)));
+        return Map.of(PROPERTIES, text.toString());
+    }
+
+    private static void setProperties() {
+        List<String> words = Splitter.on(' ').splitToList(Strings.nullToEmpty(System.getenv(PROPERTIES)));
+        for (int at = 1; at < words.size(); at += 2) {
+            System.setProperty(PercentEncoding.decode(words.get(at - 1)), PercentEncoding.decode(words.get(at)));
+        }
+    }
 
     /** Returns the line that asks for one try. Only its last field may have blanks. */
     public static String request(long id, String url, TlsTrust trust, Duration timeout) {
@@ -35,6 +56,7 @@ public final class HttpsWorker {
     }
 
     public static void main(String[] arguments) throws IOException {
+        setProperties(); // First: Java reads most of them only once.
         Thread.setDefaultUncaughtExceptionHandler((thread, fault) -> end(fault.toString()));
         Threads.setFailureHandler(fault -> end(fault.toString()));
         warmUp();
