@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * lines: later ones mostly follow from it. If no line looks like an error, it is the last one. Not thread-safe.
  */
 final class FirstError {
-    /** Lines that are further apart belong to different troubles. */
+    /** Errors that are further apart belong to different troubles. */
     private static final Duration MAX_GAP = Duration.ofSeconds(2);
 
     private static final Pattern ERROR = Pattern.compile(
@@ -19,31 +19,33 @@ final class FirstError {
     /** Java names the cause in the next line. */
     private static final String JAVA_HEADING = "Error occurred during initialization of VM";
 
-    private String line = "";
-    private boolean isError;
-    private Moment latest = Moment.NEVER;
+    private String lastLine = "";
+    private String error = "";
+    private Moment errorAt = Moment.NEVER;
 
-    void accept(String next, Moment now) {
-        isError &= isRecent(now);
-        latest = now;
+    void accept(String line, Moment now) {
         // An indented line belongs to the one before, as a stack frame does.
-        if (!isError && !next.isBlank() && !Character.isWhitespace(next.charAt(0))) {
-            line = next;
-            isError = ERROR.matcher(next).find() && !next.equals(JAVA_HEADING);
+        if (line.isBlank() || Character.isWhitespace(line.charAt(0))) {
+            return;
+        }
+        lastLine = line;
+        if (!isRecent(now) && ERROR.matcher(line).find() && !line.equals(JAVA_HEADING)) {
+            error = line;
+            errorAt = now;
         }
     }
 
     /** Returns the line for a process that was never ready; empty if it has said nothing. */
     String ofStart() {
-        return line;
+        return error.isEmpty() ? lastLine : error;
     }
 
     /** Returns the line for a process that has worked until now; empty unless it has just reported an error. */
     String ofCrash(Moment now) {
-        return isError && isRecent(now) ? line : "";
+        return isRecent(now) ? error : "";
     }
 
     private boolean isRecent(Moment now) {
-        return latest.plus(MAX_GAP).isAfter(now);
+        return errorAt.plus(MAX_GAP).isAfter(now);
     }
 }

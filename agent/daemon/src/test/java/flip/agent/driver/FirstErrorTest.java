@@ -34,7 +34,9 @@ class FirstErrorTest {
         error.accept("an old error", START);
         assertThat(error.ofCrash(LATER)).isEmpty();
 
-        error.accept("all is well", LATER);
+        for (Moment now = START; !now.isAfter(LATER); now = now.plus(Duration.ofSeconds(1))) {
+            error.accept("all is well", now);
+        }
         assertThat(error.ofCrash(LATER)).isEmpty();
 
         error.accept("a new error", LATER);
