@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +123,9 @@ public final class HostMonitor implements AutoCloseable {
     /** The next poll; guarded by this. */
     private Optional<ScheduledFuture<?>> next = Optional.empty();
 
+    /** Time from which a scan answers {@link #scanSoon}; guarded by this. */
+    private OptionalLong settledNanos = OptionalLong.empty();
+
     // Only on the executor.
     private Future<?> programCheck = CompletableFuture.completedFuture(null);
 
@@ -206,8 +210,11 @@ public final class HostMonitor implements AutoCloseable {
         }
     }
 
-    /** Scans within a second, because something has failed or changed here. */
-    public void scanSoon() {
+    /** Scans in about a second, because something has failed or changed here. An earlier scan does not count. */
+    public synchronized void scanSoon() {
+        if (settledNanos.isEmpty()) {
+            settledNanos = OptionalLong.of(System.nanoTime() + SETTLE_DELAY.toNanos());
+        }
         scanWithin(SETTLE_DELAY);
     }
 
@@ -229,8 +236,17 @@ public final class HostMonitor implements AutoCloseable {
         next = Optional.empty();
     }
 
-    private void poll() {
+    /** Notes the start of a poll. Returns whether it comes too early for {@link #scanSoon}. */
+    private synchronized boolean beginPoll() {
         cancelPoll();
+        if (settledNanos.isPresent() && System.nanoTime() - settledNanos.getAsLong() >= 0) {
+            settledNanos = OptionalLong.empty();
+        }
+        return settledNanos.isPresent();
+    }
+
+    private void poll() {
+        boolean isEarly = beginPoll();
         try {
             int due = pollsDue.getAndUpdate(it -> it == -SKIPPED_POLLS ? 0 : it - 1);
             if (due > 0
@@ -240,7 +256,11 @@ public final class HostMonitor implements AutoCloseable {
                 scan();
             }
         } finally { // Also after a bug.
-            pollWithin(PERIOD);
+            if (isEarly) {
+                scanWithin(SETTLE_DELAY);
+            } else {
+                pollWithin(PERIOD);
+            }
         }
     }
 

@@ -194,12 +194,13 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private final class ScanListener implements HostMonitor.Listener {
         @Override
         public void scanned(HostMonitor.Scan scan) {
-            linkProber.update(scan.probed());
+
             input.execute(() -> {
                 findMisplaced(scan.present());
                 judge(scan.facts());
                 findRemoved(scan.absent());
             });
+            linkProber.update(scan.probed()); // Last: it may block, and facts count from when they are judged.
         }
 
         @Override
