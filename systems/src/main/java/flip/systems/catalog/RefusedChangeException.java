@@ -2,7 +2,7 @@ package flip.systems.catalog;
 
 /**
  * A change does not fit the state of the cluster, and nothing has happened. The message is a sentence for the operator.
- * Whoever makes a change catches this type, and no wider one: any other exception is a bug.
+ * Only this type may be reported as a refusal of a change.
  */
 public final class RefusedChangeException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

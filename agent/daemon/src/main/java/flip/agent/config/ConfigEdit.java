@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A valid configuration that a command changes. The result has to be checked like a file. A refusal is an
+ * A valid configuration that a command changes. The result has to be checked like a file. A refusal is a
  * {@link RefusedChangeException} with a sentence for the operator.
  */
 public final class ConfigEdit {

@@ -76,7 +76,7 @@ public interface ClusterAccess {
     /** Returns whether all these data are held where they were to go. */
     boolean hasArrived(List<Move> moves);
 
-    /** Servers that are up, and have not said that they act on the view of that epoch, as of the latest snapshot. */
+    /** Servers that are up, and have not confirmed the view of that epoch. This reads the latest snapshot. */
     List<ServerId> behind(long epoch);
 
     /** Servers that hold data with other settings than those in force. */

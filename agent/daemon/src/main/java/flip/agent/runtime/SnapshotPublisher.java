@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 final class SnapshotPublisher {
     private static final Duration MAX_DELAY = Duration.ofMillis(100);
 
-    /** The same while a command waits. */
+    /** Delay after any other step while a command waits. */
     private static final Duration AWAITED_DELAY = Duration.ofMillis(20);
 
     /** While thousands of data change, a pause of so many times its cost follows each snapshot. */
@@ -70,9 +70,10 @@ final class SnapshotPublisher {
     void stepped(boolean urgent) {
         outdated = true;
         long now = System.nanoTime();
-        long delay = (waiters.get() > 0 ? AWAITED_DELAY : MAX_DELAY).toNanos();
-        if (urgent) {
-            delay = Math.min(delay, Math.max(0, latest.nanos() + PAUSE_FACTOR * costNanos - now));
+        long delay = MAX_DELAY.toNanos();
+        if (urgent || waiters.get() > 0) {
+            long least = urgent ? 0 : AWAITED_DELAY.toNanos();
+            delay = Math.min(delay, Math.max(least, latest.nanos() + PAUSE_FACTOR * costNanos - now));
         }
         if (timer.isDone() || delay < dueNanos - now) {
             schedule(delay);

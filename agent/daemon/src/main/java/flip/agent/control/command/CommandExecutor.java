@@ -36,6 +36,7 @@ import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.Handover;
 import flip.systems.placement.Move;
@@ -141,9 +142,10 @@ public final class CommandExecutor {
         return operations.start(request, progress -> {
             try {
                 return new Execution(request, author(caller, request.remark()), progress).run();
-            } catch (RefusedChangeException e) {
+            } catch (RefusedChangeException | AgentUnavailableException e) {
+                // Once a proposal has passed, neither comes this far.
                 throw new CommandException(CommandException.REFUSED, String.valueOf(e.getMessage()));
-            } catch (BadRequestException | CommandException | AgentUnavailableException e) {
+            } catch (BadRequestException | CommandException e) {
                 throw e;
             } catch (RuntimeException e) {
                 throw internalError("the change may be in force, or not", e);
@@ -175,7 +177,8 @@ public final class CommandExecutor {
                     "author", "author must be one line of at most " + MAX_USER_LENGTH + " characters");
         }
         String known = Ascii.truncate(TextSanitizer.printable(caller.name()), MAX_USER_LENGTH, "") + "@" + host.self();
-        return remark.isEmpty() || remark.equals(caller.name()) ? known : known + " (remark: " + remark + ")";
+        String author = remark.isEmpty() || remark.equals(caller.name()) ? known : known + " (remark: " + remark + ")";
+        return Ascii.truncate(author, Constraint.Metadata.MAX_LENGTH, "...");
     }
 
     private String undo(PlannedChange change, Agreed before) {
