@@ -70,7 +70,8 @@ public final class ProcessTree {
     }
 
     /**
-     * Sends KILL to all processes, also to those that they start meanwhile. Does not wait for their end.
+     * Sends KILL to all processes, and searches again while the tree grows. Does not wait for their end. A child that
+     * begins between the search and the KILL of its parent becomes a stray.
      *
      * @return whether any signal was delivered
      */

@@ -1,7 +1,4 @@
-/**
- * What the daemon, the helper and the commands all need for their children: the search for process trees, the lines of
- * an output, and the way to start the helper.
- */
+/** Tools for child processes: the search for process trees, the lines of an output, and the way to start the helper. */
 @NullMarked
 package flip.agent.process;
 

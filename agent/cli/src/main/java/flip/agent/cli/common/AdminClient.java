@@ -108,7 +108,7 @@ public final class AdminClient {
             return status == 202;
         }
 
-        /** Whether the agent cannot tell what has happened: it lost its quorum on the way, or has failed. */
+        /** Returns whether the agent cannot tell what has happened: it lost its quorum on the way, or has failed. */
         public boolean isUnknown() {
             return status >= 500;
         }
