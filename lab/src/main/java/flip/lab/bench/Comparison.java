@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
         footer = "Exit codes: 0 all measured, 1 a failure, 2 wrong usage or no means to measure.")
 public final class Comparison implements Callable<Integer> {
     private enum Part {
+        CRASH,
         KILLED,
         PLANNED,
         SCRIPTS,
@@ -47,6 +48,7 @@ public final class Comparison implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = {
+                "crash: a crash of the owner's host.",
                 "killed: a killed agent, and the memory of its helpers.",
                 "planned, scripts: a planned move with the driver, or with scripts.",
                 "addresses: a failover of 5,000 addresses. Default: all."
@@ -59,7 +61,7 @@ public final class Comparison implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "Time before a kill or a planned move. Default: 60.")
+            description = "Time before a crash, a kill or a planned move. Default: 60.")
     private long settleSeconds = BenchRunner.SETTLE_TIME.toSeconds();
 
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
@@ -123,9 +125,11 @@ public final class Comparison implements Callable<Integer> {
             BenchFixture.letPass(Duration.ofSeconds(settleSeconds));
             for (BenchFixture cluster : clusters) {
                 add(
-                        part == Part.KILLED
-                                ? KilledAgentBenchmark.run(cluster)
-                                : new PlannedMoveBenchmark(1).run(cluster, 1));
+                        switch (part) {
+                            case CRASH -> new CrashBenchmark(1).run(cluster, 1);
+                            case KILLED -> KilledAgentBenchmark.run(cluster);
+                            default -> new PlannedMoveBenchmark(1).run(cluster, 1);
+                        });
                 BenchFixture.letPass(cluster.contender().period()); // It is still busy with that fault.
             }
         }
