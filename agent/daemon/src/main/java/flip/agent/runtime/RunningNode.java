@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +57,9 @@ public final class RunningNode implements AutoCloseable {
 
     private final Plugins plugins;
 
+    /** Messages that come before the first step are lost, as on any network. */
+    private volatile PayloadReceiver receiver = (from, way, payload) -> {};
+
     /**
      * Loads the persistent state, opens the port, and starts the node. If one of that fails, the message of the
      * exception is one line.
@@ -77,19 +79,14 @@ public final class RunningNode implements AutoCloseable {
         loop = group.next();
         // Data that were acquired under an older cluster spec may still have to be released.
         nodeServices.clusterSpecs().all().forEach(nodeServices.agreed());
-        // Messages that come before the first step are lost, as on any network.
-        AtomicReference<PayloadReceiver> receiver = new AtomicReference<>((from, way, payload) -> {});
+
         endpoint = SealedEndpoint.bind(
-                group,
-                at,
-                nodeServices.keys().ring(),
-                (from, way, payload) -> receiver.get().received(from, way, payload));
+                group, at, nodeServices.keys().ring(), (from, way, payload) -> receiver.received(from, way, payload));
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
         NodeLoop.Port port = new NodeLoop.Port(endpoint, at.getAddress(), addresses);
-        NodeLoop complete = new NodeLoop(core, loop, clock, settings, port, file, nodeServices);
-        node = complete;
-        complete.start(() -> receiver.set(complete::received));
+        node = new NodeLoop(core, loop, clock, settings, port, file, nodeServices);
+        node.start(() -> receiver = node::received);
     }
 
     private static Node core(NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)

@@ -139,11 +139,13 @@ final class HandoverMonitor {
         AtomicReference<String> behind = new AtomicReference<>("");
         boolean done = cluster.awaitTrue(
                 () -> {
-                    behind.set(ConfigDifferences.sentence(Lists.transform(cluster.behind(epoch), ServerId::value)));
-                    if (behind.get().isEmpty()) {
+                    String servers =
+                            ConfigDifferences.sentence(Lists.transform(cluster.behind(epoch), ServerId::value));
+                    behind.set(servers);
+                    if (servers.isEmpty()) {
                         return true;
                     }
-                    progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), behind));
+                    progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), servers));
                     return false;
                 },
                 timeout);
