@@ -82,7 +82,9 @@ public final class HttpsWorker {
                     ByteBuffer.allocate(0),
                     ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
         } catch (NoSuchAlgorithmException e) {
-            end("Java cannot read its certificates: " + e.getCause());
+            end(
+                    "Java cannot read its certificates; correct javax.net.ssl.trustStore or its password, and restart the agent: "
+                            + e.getCause());
         }
     }
 
