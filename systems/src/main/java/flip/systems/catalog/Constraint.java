@@ -57,7 +57,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
 
         public Metadata {
             if (!isLine(author) || !isLine(reason) || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
-                throw new IllegalArgumentException(
+                throw new RefusedChangeException(
                         "an author or a reason is one line of at most " + MAX_LENGTH + " characters");
             }
         }
@@ -96,7 +96,8 @@ public record Constraint(Kind kind, String server, String system, String group, 
         }
     }
 
-    static boolean isLine(String text) {
+    /** Returns whether a text may stand in a line of the document. */
+    public static boolean isLine(String text) {
         return text.codePoints()
                 .noneMatch(it -> Character.isISOControl(it) || Character.getType(it) == Character.SURROGATE);
     }

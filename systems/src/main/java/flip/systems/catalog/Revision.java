@@ -25,7 +25,7 @@ public record Revision(
         if (!Constraint.isLine(author)
                 || !Constraint.isLine(summary)
                 || !keyIds.stream().allMatch(Constraint::isLine)) {
-            throw new IllegalArgumentException("an author or a summary is one line");
+            throw new RefusedChangeException("an author or a summary is one line");
         }
         if (constraints.size() > Constraint.MAX_CONSTRAINTS) {
             throw new RefusedChangeException("at most "

@@ -11,6 +11,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.RefusedChangeException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -177,10 +178,10 @@ class ClusterConfigTextTest {
                 String damaged = text.substring(0, at) + other + text.substring(at + 1);
                 Throwable thrown = catchThrowable(() -> Document.read(damaged, part -> file));
                 if (thrown != null) {
-                    assertThat(thrown)
+                    assertThat(thrown.getClass())
                             .as(damaged)
-                            .isExactlyInstanceOf(IllegalArgumentException.class)
-                            .hasMessageNotContaining("enum");
+                            .isIn(IllegalArgumentException.class, RefusedChangeException.class);
+                    assertThat(thrown).as(damaged).hasMessageNotContaining("enum");
                 }
             }
         }

@@ -11,6 +11,7 @@ import flip.agent.config.json.Problem;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Placement;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +103,8 @@ public final class ConfigurationFuzz {
             ClusterSpec clusterSpec = new AgreedSpecReader(new ServerId("a")).read(text);
             placed(clusterSpec);
         } catch (IllegalArgumentException e) {
-            expect(e.getClass() == IllegalArgumentException.class && e.getMessage() != null, e.toString());
+            boolean isOurs = e.getClass() == IllegalArgumentException.class || e instanceof RefusedChangeException;
+            expect(isOurs && e.getMessage() != null, e.toString());
         }
     }
 

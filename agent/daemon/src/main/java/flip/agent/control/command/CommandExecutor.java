@@ -172,6 +172,7 @@ public final class CommandExecutor {
 
     private String author(Caller caller, String remark) {
         if (remark.length() > MAX_USER_LENGTH
+                || !Constraint.isLine(remark)
                 || !TextSanitizer.printable(remark).equals(remark)) {
             throw new BadRequestException(
                     "author", "author must be one line of at most " + MAX_USER_LENGTH + " characters");

@@ -60,6 +60,8 @@ class OrdersTest {
                     for | soon is no duration | 'pause', 'for': 'soon'
                     reason | one line | 'pause', 'reason': 'a\\nb'
                     author | one line | 'pause', 'author': 'a\\nb'
+                    author | one line | 'resume', 'author': 'a\\tb'
+                    author | one line | 'resume', 'author': '\\ud800'
                     revision | whole number | 'pause', 'revision': 9999999999999999999
                     system | there is no system ip | 'ban', 'server': 'a', 'system': 'ip'
                     datum | no datum 9 | 'move', 'server': 'a', 'datum': '9'
