@@ -246,7 +246,7 @@ class MutantControlsTest {
                         () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
                         5,
                         true),
-                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 28, true));
+                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 2, true));
     }
 
     private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed) {
