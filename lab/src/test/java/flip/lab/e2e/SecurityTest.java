@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -228,28 +227,6 @@ class SecurityTest {
         Daemon small = fixture.agents().startAfter("flip", "chown 0 " + state + " && export FLIP_JAVA_OPTIONS=-Xmx24m");
         awaitLine(small, "is set aside: .*too long");
         awaitLine(small, "ready;");
-    }
-
-    @Test
-    void anAgentWhoseMemoryFillsUpLeavesNoAddressBehind() {
-        ClusterFile huge = fixture.documented(Timings.TOLERANT).policy("stop").copy();
-        fixture.agents().start("flip");
-        fixture.agents().start("flip2");
-        Daemon owner = fixture.agents().startAfter("flip1", "export FLIP_JAVA_OPTIONS=-Xmx14m");
-        fixture.awaitAllUp();
-        long begun = System.nanoTime();
-
-        huge.system(
-                "huge",
-                "up",
-                "down",
-                IntStream.range(0, 45_000).mapToObj(Integer::toString).toArray(String[]::new));
-        fixture.agents().reload("flip1", huge);
-
-        assertThat(exitCode(owner)).isEqualTo(3);
-        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
-        awaitLine(owner, "released|nothing to release");
-        fixture.assertNeverOnTwoSince(begun);
     }
 
     /** Puts a file in force while flip cannot refuse it. A captured server would not ask first. */

@@ -1,0 +1,42 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** A configuration that does not fit into the heap of an owner, whose data are held by scripts. */
+@NeedsNamespaces
+@Isolated("If the agent ends before its down, flip release must start a JVM within the lease.")
+class FullHeapTest {
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    @Test
+    void anAgentWhoseMemoryFillsUpLeavesNoAddressBehind() {
+        ClusterFile huge = fixture.documented(Timings.TOLERANT).policy("stop").copy();
+        fixture.agents().start("flip");
+        fixture.agents().start("flip2");
+        Daemon owner = fixture.agents().startAfter("flip1", "export FLIP_JAVA_OPTIONS=-Xmx14m");
+        fixture.awaitAllUp();
+        long begun = System.nanoTime();
+
+        huge.system(
+                "huge",
+                "up",
+                "down",
+                IntStream.range(0, 45_000).mapToObj(Integer::toString).toArray(String[]::new));
+        fixture.agents().reload("flip1", huge);
+
+        assertThat(owner.awaitEnd(TIMEOUT)).isTrue();
+        assertThat(owner.exitCode()).isEqualTo(3);
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        assertThat(owner.awaitLine(Pattern.compile("released|nothing to release"), TIMEOUT))
+                .isTrue();
+        fixture.assertNeverOnTwoSince(begun);
+    }
+}
