@@ -6,7 +6,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -163,7 +162,7 @@ public final class ClusterFile {
         if (policy != null) {
             return policy.getAsString();
         }
-        return new JsonPrimitive("ip_driver").equals(system(SYSTEM).get("driver")) ? "stop" : "freeze";
+        return system(SYSTEM).has("driver") ? "stop" : "freeze";
     }
 
     /** Makes the configuration so long that it travels over TCP. */

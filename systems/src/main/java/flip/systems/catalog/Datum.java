@@ -15,4 +15,9 @@ public record Datum(String id, String configJson, ImmutableSortedMap<String, Str
     public int compareTo(Datum other) {
         return id.compareTo(other.id);
     }
+
+    /** Returns whether the config of this datum has {@code kernel_lease}, on the server that has read it. */
+    public boolean hasKernelLease() {
+        return "true".equals(environment.get("FLIP_CONFIG_kernel_lease"));
+    }
 }

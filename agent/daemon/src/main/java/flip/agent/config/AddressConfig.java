@@ -36,15 +36,23 @@ final class AddressConfig {
 
     private static final ConfigKeys ANNOUNCE = ConfigKeys.keys("announce", "per_second", "refresh", "to");
 
+    /** What becomes of the keys that flip's own tools do not know. */
+    enum OtherKeys {
+        REFUSED,
+        /** The script may be the user's own with the same name, as in nanopack/flip. */
+        WARNED,
+        /** A program of the user gets the config, too. Only a likely misspelling gets a warning. */
+        ALLOWED
+    }
+
     private AddressConfig() {}
 
-    /**
-     * Checks one config.
-     *
-     * @param allowsOtherKeys true if a program of the user gets this config, too
-     */
-    static void check(Json.ObjectNode config, boolean allowsOtherKeys, Problems problems) {
-        JsonFields.of(allowsOtherKeys ? knownKeys(config, problems) : config, CONFIG, problems)
+    /** Checks one config. */
+    static void check(Json.ObjectNode config, OtherKeys otherKeys, Problems problems) {
+        JsonFields.of(
+                        otherKeys == OtherKeys.REFUSED ? config : knownKeys(config, otherKeys, problems),
+                        CONFIG,
+                        problems)
                 .ifPresent(AddressConfig::checkOptions);
         config.find("interface")
                 .filter(name -> !AddressOptions.isInterfaceName(name.scalar().orElse("")))
@@ -64,16 +72,15 @@ final class AddressConfig {
     }
 
     /** Checks the keys that a system takes from {@code cluster.config}. */
-    static void checkInherited(
-            Json.ObjectNode shared, Json.ObjectNode own, boolean allowsOtherKeys, Problems problems) {
+    static void checkInherited(Json.ObjectNode shared, Json.ObjectNode own, OtherKeys otherKeys, Problems problems) {
         ImmutableList<Json.Member> read = shared.members().stream()
                 .filter(it -> own.find(it.key()).isEmpty())
                 .collect(ImmutableList.toImmutableList());
-        check(new Json.ObjectNode(shared.position(), read), allowsOtherKeys, problems);
+        check(new Json.ObjectNode(shared.position(), read), otherKeys, problems);
     }
 
-    /** Returns the part of a config that flip reads. Warns of other keys that look misspelt. */
-    private static Json.ObjectNode knownKeys(Json.ObjectNode config, Problems problems) {
+    /** Returns the part of a config that flip reads. Warns of other keys. */
+    private static Json.ObjectNode knownKeys(Json.ObjectNode config, OtherKeys otherKeys, Problems problems) {
         ImmutableList.Builder<Json.Member> known = ImmutableList.builder();
         for (Json.Member member : config.members()) {
             if (CONFIG.known().contains(member.key())) {
@@ -86,6 +93,11 @@ final class AddressConfig {
                         member.position(),
                         ProblemText.quoted(member.key()) + " has no effect on ip_up and ip_driver",
                         suggestion);
+            } else if (otherKeys == OtherKeys.WARNED) {
+                problems.warning(
+                        member.position(),
+                        ProblemText.quoted(member.key()) + " is passed on, but flip's own ip_up does not know it",
+                        "Remove it, unless the script is your own.");
             }
         }
         return new Json.ObjectNode(config.position(), known.build());

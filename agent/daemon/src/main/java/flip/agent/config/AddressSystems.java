@@ -11,6 +11,7 @@ import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
 import flip.agent.address.AddressSpec;
 import flip.agent.address.Subnet;
+import flip.agent.config.AddressConfig.OtherKeys;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
@@ -46,6 +47,10 @@ final class AddressSystems {
 
     private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
 
+    /** Only digits and dots, or hexadecimal digits with several colons. */
+    private static final Pattern MISTYPED_ADDRESS =
+            Pattern.compile("\\d*\\.[\\d.]*|(\\p{XDigit}*:){2}[\\p{XDigit}:.]*(%.*)?");
+
     /** Most addresses for scripts. On two cores, three servers acquired 300 in five seconds, and 1,000 in minutes. */
     private static final int MAX_BY_SCRIPT = 200;
 
@@ -65,6 +70,9 @@ final class AddressSystems {
 
     /** Systems whose config also goes to a program of the user. */
     private final Set<String> withUserPrograms = new HashSet<>();
+
+    /** Systems without a driver. Their ip_up may be a script of the user. */
+    private final Set<String> withoutDriver = new HashSet<>();
 
     /** Systems whose addresses scripts move, in the order of the file. */
     private final List<Scripted> scripted = new ArrayList<>();
@@ -102,6 +110,10 @@ final class AddressSystems {
             if (system.value() instanceof Json.ObjectNode spec && hasUserProgram(spec)) {
                 withUserPrograms.add(system.key());
             }
+            if (system.value() instanceof Json.ObjectNode spec
+                    && spec.find("driver").isEmpty()) {
+                withoutDriver.add(system.key());
+            }
         }
         for (Json.Member system : cluster.object("system").members()) {
             if (system.value() instanceof Json.ObjectNode spec
@@ -137,15 +149,24 @@ final class AddressSystems {
                         .anyMatch(name -> !isShipped(name));
     }
 
+    private OtherKeys otherKeys(String system) {
+        if (withUserPrograms.contains(system)) {
+            return OtherKeys.ALLOWED;
+        }
+        return withoutDriver.contains(system) ? OtherKeys.WARNED : OtherKeys.REFUSED;
+    }
+
     private void checkSystem(String system, Json.ObjectNode spec, Json.ObjectNode shared) {
         Json.ObjectNode own = spec.object("config");
-        AddressConfig.check(own, withUserPrograms.contains(system), problems);
-        AddressConfig.checkInherited(shared, own, !withUserPrograms.isEmpty(), problems);
+        AddressConfig.check(own, otherKeys(system), problems);
+        // All systems get cluster.config.
+        OtherKeys inShared = withoutDriver.isEmpty() ? OtherKeys.REFUSED : OtherKeys.WARNED;
+        AddressConfig.checkInherited(shared, own, withUserPrograms.isEmpty() ? inShared : OtherKeys.ALLOWED, problems);
         Json.ObjectNode config = CanonicalJson.merged(shared, own);
         ImmutableMap.Builder<ServerId, Json.ObjectNode> configs = ImmutableMap.builder();
         for (ServerEntry server : servers) {
             Json.ObjectNode overrides = server.overrides().object(system);
-            AddressConfig.check(overrides, withUserPrograms.contains(system), problems);
+            AddressConfig.check(overrides, otherKeys(system), problems);
             if (server.systems().contains(system)) {
                 configs.put(server.id(), CanonicalJson.merged(config, overrides));
             }
@@ -200,7 +221,7 @@ final class AddressSystems {
                 checkDatum(item, text, configs);
             } else if (datum instanceof Json.ObjectNode members) {
                 Json.ObjectNode own = members.object("config");
-                AddressConfig.check(own, withUserPrograms.contains(item.system()), problems);
+                AddressConfig.check(own, otherKeys(item.system()), problems);
                 Map<ServerId, Json.ObjectNode> merged = own.members().isEmpty()
                         ? configs
                         : ImmutableMap.copyOf(
@@ -222,6 +243,15 @@ final class AddressSystems {
         List<String> parts = Splitter.on('/').limit(2).splitToList(datum.value());
         String written = parts.get(0);
         Optional<IpAddress> parsed = IpAddress.parseVirtual(written);
+        if (parsed.isEmpty()
+                && withoutDriver.contains(system)
+                && !MISTYPED_ADDRESS.matcher(written).matches()) {
+            problems.warning(
+                    datum.position(),
+                    ProblemText.quoted(datum.value()) + " is passed on, but flip's own ip_up takes only addresses",
+                    "Write an address, such as \"192.168.0.1\", unless the script is your own.");
+            return;
+        }
         Optional<String> fault =
                 parsed.isPresent() ? HostSyntax.fault(written) : Optional.of("is not an IPv4 or IPv6 address");
         if (fault.isPresent()) {

@@ -5,6 +5,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import flip.agent.config.json.ProblemText;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
@@ -32,7 +33,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         }
         List<String> sentences = new ArrayList<>();
         sentences.add(agreement(configuration));
-        sentences.add(failover(configuration.timing()));
+        sentences.addAll(failover(clusterSpec));
         sentences.add("Planned stop of an agent: no wait, only the down script and then the alive" + " script.");
         Multimap<ImmutableList<String>, String> systems = LinkedHashMultimap.create();
         for (SystemSpec spec : clusterSpec.systems().values()) {
@@ -41,12 +42,14 @@ public record Guarantees(ImmutableList<String> sentences) {
                         ImmutableList.<String>builder()
                                 .addAll(owners(spec, clusterSpec))
                                 .addAll(laterSteps(spec, configuration.timing()))
+                                .addAll(fence(spec))
                                 .build(),
                         spec.name());
             }
         }
         systems.asMap().forEach((owners, names) -> {
-            sentences.add("How long two servers may hold one datum of " + ProblemText.list(names) + owners.get(0));
+            sentences.add(
+                    "How long two servers may hold one address or job of " + ProblemText.list(names) + owners.get(0));
             owners.stream().skip(1).map(line -> "  " + line).forEach(sentences::add);
         });
         sentences.addAll(traffic(configuration));
@@ -66,14 +69,36 @@ public record Guarantees(ImmutableList<String> sentences) {
                         : "any " + count(spare) + " can be lost.");
     }
 
-    private static String failover(Timing timing) {
+    private static List<String> failover(ClusterSpec clusterSpec) {
+        ClusterConfig configuration = clusterSpec.configuration();
+        Set<ServerId> voters = configuration.roster().voters();
+        if (voters.size() > configuration.quorum()) {
+            return List.of(failover("a server", configuration.timing()));
+        }
+        String none = "There is no failover when a voter is lost: the others are no quorum. "
+                + (voters.size() > 2 ? "Lower \"quorum\"." : "That takes three voters: add an arbiter.");
+        boolean onlyVoters = clusterSpec.systems().values().stream().allMatch(it -> voters.containsAll(it.servers()));
+        return onlyVoters ? List.of(none) : List.of(none, failover("a server without a vote", configuration.timing()));
+    }
+
+    private static String failover(String lost, Timing timing) {
         Duration most = timing.longestBinding();
         Duration average = most.minus(timing.gossipInterval().dividedBy(2));
-        return "Failover, when a server is lost: at most "
-                + Durations.spelled(most)
-                + ", on average "
-                + Durations.spelled(average)
-                + ", then two round trips and the alive script.";
+        return "Failover, when " + lost + " is lost: at most " + Durations.spelled(most) + ", on average "
+                + Durations.spelled(average) + ", then two round trips and the alive script.";
+    }
+
+    private static List<String> fence(SystemSpec spec) {
+        if (!spec.supervision().fence().isPresent()) {
+            return List.of();
+        }
+        String timeout = Durations.spelled(spec.supervision().fenceTimeout());
+        return List.of(
+                spec.policy() == SystemSpec.NoQuorumPolicy.STOP
+                        ? "Fence: a failover waits for it. After %s without success, another server takes over all the same, while the lost one may still run."
+                                .formatted(timeout)
+                        : "Fence: under freeze, no failover waits for it. After %s without success, flip stops trying."
+                                .formatted(timeout));
     }
 
     /** How long each fault may leave a datum of a system with two owners. The policy comes first. */
@@ -129,7 +154,7 @@ public record Guarantees(ImmutableList<String> sentences) {
                 isolated,
                 cutOff + (driver ? byDriver : released(clusterSpec)),
                 killed,
-                "the owner's down script fails: never, no other server takes the datum. If the owner is"
+                "the owner's down script fails: never, no other server takes over. If the owner is"
                         + " also cut off, or its agent hangs: until the script succeeds");
     }
 

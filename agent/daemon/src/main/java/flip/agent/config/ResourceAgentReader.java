@@ -9,15 +9,12 @@ import flip.agent.config.json.SourcePosition;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Reads the steps of a system: a driver, {@code alive} and {@code down}, and a job. */
 public final class ResourceAgentReader {
     private static final String DRIVER = "driver";
     private static final String KERNEL_LEASE = "kernel_lease";
-    private static final String VARIABLE = ScriptConfigs.PREFIX + KERNEL_LEASE;
 
     private final JsonFields fields;
 
@@ -34,36 +31,8 @@ public final class ResourceAgentReader {
     public static Set<Boolean> kernelLeases(SystemSpec spec) {
         return spec.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .map(ResourceAgentReader::isLeased)
+                .map(Datum::hasKernelLease)
                 .collect(ImmutableSet.toImmutableSet());
-    }
-
-    /** Tells whether a datum has {@code kernel_lease} on this server. */
-    public static boolean isLeased(Datum datum) {
-        return "true".equals(datum.environment().get(VARIABLE));
-    }
-
-    /**
-     * Tells whether the system sets {@code kernel_lease}, and no config turns it off for any datum or server. The
-     * answer is the same on all servers.
-     *
-     * @param outside configs that the system gets from the cluster and from its servers
-     */
-    boolean isAlwaysLeased(Stream<? extends Json> outside) {
-        return fields.flag(KERNEL_LEASE).orElse(false)
-                && !turnsLeaseOff(fields.object())
-                && outside.noneMatch(ResourceAgentReader::turnsLeaseOff);
-    }
-
-    private static boolean turnsLeaseOff(Json value) {
-        if (value instanceof Json.ObjectNode object) {
-            return object.find(KERNEL_LEASE)
-                            .filter(lease -> !lease.scalar().equals(Optional.of("true")))
-                            .isPresent()
-                    || object.members().stream().anyMatch(it -> turnsLeaseOff(it.value()));
-        }
-        return value instanceof Json.ArrayNode list
-                && list.items().stream().anyMatch(ResourceAgentReader::turnsLeaseOff);
     }
 
     boolean isDriver() {
@@ -74,7 +43,7 @@ public final class ResourceAgentReader {
         return fields.has("alive") || fields.has("down");
     }
 
-    boolean isIpDriver() {
+    private boolean isIpDriver() {
         return fields.object()
                 .find(DRIVER)
                 .flatMap(Json::scalar)

@@ -36,12 +36,7 @@ final class SupervisionReader {
         this.fields = fields;
     }
 
-    /**
-     * Reads the keys.
-     *
-     * @param fencesItself true if the kernel silences all data of a server that lost its lease
-     */
-    Supervision read(SystemSpec.Kind kind, boolean fencesItself) {
+    Supervision read(SystemSpec.Kind kind) {
         if (kind == SystemSpec.Kind.REPLICATE && !failback().isZero()) {
             fields.refuse("failback", "replicated data do not move, and so do not return", "Remove it.");
         }
@@ -59,7 +54,7 @@ final class SupervisionReader {
                                 ImmutableMap.of("always", "always", "on-failure", "on-failure", "never", "never"))
                         .orElse(usual.restart()),
                 program(fields, "change"),
-                fence(fencesItself),
+                fence(),
                 fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
                 Optional.empty(),
                 scriptTimeout(),
@@ -139,14 +134,12 @@ final class SupervisionReader {
         return wait.orElse(Duration.ZERO);
     }
 
-    private Program fence(boolean fencesItself) {
-        if (fields.has("fence") && fencesItself) {
-            fields.problems()
-                    .ineffective(
-                            fields.place("fence"),
-                            "a server with a kernel lease needs no fence",
-                            "Remove one of them.");
-            return Program.NONE;
+    private Program fence() {
+        if (fields.has("fence") && !fields.has("fence_timeout")) {
+            fields.refuse(
+                    "fence",
+                    "a fence needs a \"fence_timeout\": after that time, flip goes on although the fence has not succeeded",
+                    "Write \"fence_timeout\": \"60 s\". If two owners are worse than none, write up to \"30 d\".");
         }
         return program(fields, "fence");
     }

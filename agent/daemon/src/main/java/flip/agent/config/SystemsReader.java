@@ -149,18 +149,10 @@ final class SystemsReader {
         }
         SystemSpec.NoQuorumPolicy policy = fields.choice("no_quorum_policy", POLICIES)
                 .orElse(
-                        job || fields.has("follow") || agentReader.isIpDriver()
+                        job || fields.has("follow") || agentReader.isDriver()
                                 ? SystemSpec.NoQuorumPolicy.STOP
                                 : SystemSpec.NoQuorumPolicy.FREEZE);
-        Stream<Json> overrides = servers.stream().map(entry -> entry.overrides().object(name));
-        // Only written values count: a default must not switch off a fence.
-        // The kernel stops only the address, not what a script or a job has begun.
-        boolean fencesItself = fields.has("no_quorum_policy")
-                && policy == SystemSpec.NoQuorumPolicy.STOP
-                && !job
-                && !agentReader.hasScripts()
-                && agentReader.isAlwaysLeased(Stream.concat(Stream.of(shared), overrides));
-        Supervision supervision = new SupervisionReader(fields).read(kind, fencesItself);
+        Supervision supervision = new SupervisionReader(fields).read(kind);
         Duration handoverTimeout =
                 supervision.scriptTimeout().orElse(Duration.ZERO).plusSeconds(30);
         return new SystemSpec(

@@ -7,7 +7,6 @@ import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
-import flip.agent.config.ResourceAgentReader;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.SideFile;
 import flip.agent.os.Threads;
@@ -133,7 +132,7 @@ final class SlowReleases implements NodeAdapter, AutoCloseable {
         }
         return system.groups().stream()
                 .flatMap(group -> group.data().stream())
-                .filter(datum -> system.isLaterStep(Step.SCRIPTS) || !ResourceAgentReader.isLeased(datum))
+                .filter(datum -> system.isLaterStep(Step.SCRIPTS) || !datum.hasKernelLease())
                 .map(datum -> new DatumName(system.name(), datum.id()));
     }
 

@@ -16,7 +16,7 @@ class GuaranteesTest {
                         "Failover, when a server is lost: at most 1.875 s, on average 1.375 s,"
                                 + " then two round trips and the alive script.",
                         "Planned stop of an agent: no wait, only the down script and then the alive" + " script.",
-                        "How long two servers may hold one datum of ip (freeze):",
+                        "How long two servers may hold one address or job of ip (freeze):",
                         "  the owner's host is lost, or no server reaches another: never",
                         "  the owner is cut off from the others: for the length of the partition",
                         "  the owner's agent is killed or hangs, but its host runs on: until"
@@ -31,12 +31,12 @@ class GuaranteesTest {
 
         assertThat(guarantees(text))
                 .contains(
-                        "How long two servers may hold one datum of ip (stop):",
+                        "How long two servers may hold one address or job of ip (stop):",
                         "  the owner's host is lost: never",
                         "  no server reaches another: never, everything is released",
                         "  the owner is cut off from the others: never, if all its down scripts end"
                                 + " within 281 ms, or within 375 ms if no alive script hangs",
-                        "  the owner's down script fails: never, no other server takes the datum."
+                        "  the owner's down script fails: never, no other server takes over."
                                 + " If the owner is also cut off, or its agent hangs: until the"
                                 + " script succeeds")
                 .noneMatch(sentence -> sentence.contains("for the length of the partition"));
@@ -87,11 +87,11 @@ class GuaranteesTest {
 
         assertThat(guarantees(Fixtures.text(Fixtures.resource("config/good/driver.json"))))
                 .containsSubsequence(
-                        "How long two servers may hold one datum of ip (stop):",
+                        "How long two servers may hold one address or job of ip (stop):",
                         "  the owner is cut off from the others: never, if its driver releases"
                                 + " everything within 375 ms",
                         killed,
-                        "How long two servers may hold one datum of job (freeze):",
+                        "How long two servers may hold one address or job of job (freeze):",
                         killed);
     }
 
@@ -102,7 +102,7 @@ class GuaranteesTest {
         assertThat(guarantees(partly)).noneMatch(it -> it.contains("kernel lease"));
         assertThat(guarantees(partly.replace("false}", "true}")))
                 .containsSequence(
-                        "How long two servers may hold one datum of ip (stop):",
+                        "How long two servers may hold one address or job of ip (stop):",
                         "  the owner's host is lost, or cut off from the others: never",
                         "  no server reaches another: never, everything is released",
                         "  the owner's agent or driver is killed or hangs: never, the kernel lease stops the address");
@@ -123,5 +123,26 @@ class GuaranteesTest {
 
     private static ImmutableList<String> guarantees(String text) {
         return Guarantees.of(Fixtures.clusterSpec(text)).sentences();
+    }
+
+    @Test
+    void twoVotersHaveNoFailover() {
+        String text =
+                new ConfigEdit(Fixtures.documented()).removeServer("flip2").text();
+
+        assertThat(guarantees(text))
+                .anyMatch(it -> it.startsWith("There is no failover"))
+                .noneMatch(it -> it.startsWith("Failover"));
+    }
+
+    @Test
+    void whatFollowsAFenceThatFailsIsSaid() {
+        String text = Fixtures.documented()
+                .replace(
+                        "\"shard\"",
+                        "\"shard\", \"no_quorum_policy\": \"stop\", \"fence\": \"off\", \"fence_timeout\": \"7 s\"");
+
+        assertThat(guarantees(text))
+                .anyMatch(it -> it.contains("After 7 s without success, another server takes over"));
     }
 }

@@ -48,7 +48,10 @@ class StepsConfigTest {
     @ParameterizedTest
     @ValueSource(strings = {SCRIPTS, "'run': 'job'"})
     void aFenceRunsDespiteTheKernelLease(String step) {
-        assertThat(read(step + ", 'fence': 'off'").supervision().fence().isPresent())
+        assertThat(read(step + ", 'fence': 'off', 'fence_timeout': 1000")
+                        .supervision()
+                        .fence()
+                        .isPresent())
                 .isTrue();
     }
 

@@ -47,7 +47,7 @@ class SystemsReaderTest {
         'driver': 'ip_driver.sh'                            | STOP   | true
         'driver': 'ip_driver', 'no_quorum_policy': 'freeze' | FREEZE | true
         'driver': 'ip_driver', 'kernel_lease': false        | STOP   | false
-        'driver': 'own'                                     | FREEZE | false
+        'driver': 'own'                                     | STOP   | false
         'alive': 'ip_up', 'down': 'ip_down'                 | FREEZE | false
         """)
     void ipDriverHasSafeDefaultsAndWrittenValuesWin(String keys, NoQuorumPolicy policy, boolean leased) {
@@ -67,11 +67,25 @@ class SystemsReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", ", 'kernel_lease': true", ", 'no_quorum_policy': 'stop'"})
-    void aDefaultNeverSwitchesOffAFence(String written) {
-        SystemSpec system = system(file(DRIVER + ", 'fence': 'off'" + written));
+    @ValueSource(strings = {"", ", 'kernel_lease': true, 'no_quorum_policy': 'stop'"})
+    void noOtherKeySwitchesOffAFence(String written) {
+        SystemSpec system = system(file(DRIVER + ", 'fence': 'off', 'fence_timeout': '1 min'" + written));
 
         assertThat(system.supervision().fence().isPresent()).isTrue();
+    }
+
+    @Test
+    void aScriptCalledIpUpGetsUnknownKeysAndOtherDataWithAWarning() {
+        String own = Fixtures.documented()
+                .replace("\"interface\"", "\"netmask\": \"255.255.255.0\", \"interface\"")
+                .replace("\"192.168.0.2\"", "\"backup\"");
+
+        assertThat(Fixtures.problems(own))
+                .contains("\"netmask\" is passed on", "\"backup\" is passed on")
+                .doesNotContain("error");
+        assertThat(Fixtures.problems(own.replace("backup", "192.168.0.256")))
+                .contains("error: ", "is not an IPv4 or IPv6 address");
+        assertThat(Fixtures.problems(own.replace("backup", "127.0.0.1"))).contains("error: ", "is the ip of server");
     }
 
     @Test
@@ -92,7 +106,7 @@ class SystemsReaderTest {
             strings = {
                 "'driver': 'own'",
                 "'alive': 'ip_up', 'down': 'own'",
-                DRIVER + ", 'fence': 'own'",
+                DRIVER + ", 'fence': 'own', 'fence_timeout': 1000",
                 DRIVER + ", 'health': [{'command': 'own'}]"
             })
     void programsOfTheUserMayHaveTheirOwnKeys(String keys) {
