@@ -40,7 +40,7 @@ final class DemoConfig {
             servers.put(SERVERS.get(server), address(server));
         }
         ImmutableList<String> addresses = ImmutableList.of(FIRST_ADDRESS, SECOND_ADDRESS);
-        NewCluster cluster = new NewCluster(servers.buildOrThrow(), true, PORT, addresses, INTERFACE);
+        NewCluster cluster = new NewCluster(servers.buildOrThrow(), true, PORT, addresses, INTERFACE, "");
         root = JsonParser.parseString(cluster.toJson(SharedSecrets.random())).getAsJsonObject();
         // The demo must run on a host without nftables.
         JsonObject systems = root.getAsJsonObject("cluster").getAsJsonObject("system");

@@ -93,6 +93,12 @@ public final class InitCommand implements Callable<Integer> {
             description = "The network interface that has the addresses, as in eth0.")
     private String networkInterface = "";
 
+    @Option(
+            names = "--check",
+            paramLabel = "URL",
+            description = "A server gets addresses only while this URL answers there, as in http://127.0.0.1/health.")
+    private String checkUrl = "";
+
     @Option(names = "--port", paramLabel = "PORT", description = "The port of the servers, for UDP and TCP (2200).")
     private int port = 2200;
 
@@ -184,9 +190,9 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private NewCluster cluster() throws CliException, IOException {
-        if (electionsOnly && !(addresses.isEmpty() && networkInterface.isEmpty())) {
+        if (electionsOnly && !(addresses.isEmpty() && networkInterface.isEmpty() && checkUrl.isEmpty())) {
             throw refused(
-                    "--elections-only takes no --address or --interface: leave it out, because a cluster with addresses has elections, too");
+                    "--elections-only takes no --address, --interface or --check: leave it out, because a cluster with addresses has elections, too");
         }
         boolean lacksAddress = !electionsOnly && (addresses.isEmpty() || networkInterface.isEmpty());
         if (!isTerminal.getAsBoolean() && (servers.isEmpty() || lacksAddress)) {
@@ -273,13 +279,16 @@ public final class InitCommand implements Callable<Integer> {
                     + ": two alone cannot tell a dead neighbour from a cut cable. The third may"
                     + " be small, because it only votes: add it last, as in arbiter=10.0.0.3");
         }
-        NewCluster cluster =
-                new NewCluster(ImmutableMap.copyOf(all), !allHold, port, ImmutableList.copyOf(addresses), device);
+        NewCluster cluster = new NewCluster(
+                ImmutableMap.copyOf(all), !allHold, port, ImmutableList.copyOf(addresses), device, checkUrl);
         String json = cluster.toJson(SharedSecrets.random());
         for (Problem problem : ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true)
                 .problems()) {
             if (problem.isError()) {
-                throw refused(problem.what());
+                throw refused(
+                        problem.position().path().contains(".health")
+                                ? "--check: " + problem.what() + ". " + problem.remedy()
+                                : problem.what());
             }
             // The key is good, and a file that is there now will be replaced.
             if (problem.isUnsafe() && !problem.position().path().equals("$.key")) {

@@ -19,13 +19,15 @@ import java.util.List;
  * @param port of every server, for UDP and TCP
  * @param addresses that move between the servers that hold some; none in a cluster for elections only
  * @param networkInterface that the addresses are put on
+ * @param checkUrl of an {@code http} health check; empty for none
  */
 public record NewCluster(
         ImmutableMap<String, String> servers,
         boolean isArbiterLast,
         int port,
         ImmutableList<String> addresses,
-        String networkInterface) {
+        String networkInterface,
+        String checkUrl) {
     private static final String ADMIN = "\n  \"admin\": {\"http\": {\"ip\": \"%s\", \"port\": %s}},"
             .formatted(HttpSettings.DEFAULT_IP, HttpSettings.DEFAULT_PORT);
 
@@ -88,7 +90,7 @@ public record NewCluster(
                    "system": {
                      "ip": {
                        "data": [%s],
-                       "config": {"interface": %s},
+                       "config": {"interface": %s},%s
                        "driver": "ip_driver",
                        "kernel_lease": true,
                        "no_quorum_policy": "stop"
@@ -96,7 +98,9 @@ public record NewCluster(
                    }
                  }\
                """.formatted(
-                        addresses.stream().map(NewCluster::quoted).collect(joining(", ")), quoted(networkInterface));
+                        addresses.stream().map(NewCluster::quoted).collect(joining(", ")),
+                        quoted(networkInterface),
+                        checkUrl.isEmpty() ? "" : "\n        \"health\": [{\"http\": " + quoted(checkUrl) + "}],");
     }
 
     /** Addresses or host name of a server. */

@@ -213,7 +213,7 @@ class InitCommandTest {
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5/33 | is not a prefix length",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5,10.0.0.5/24 | is the same",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 127.0.0.2 | cannot move",
-                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --elections-only | takes no --address or --interface",
+                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --elections-only | takes no --address, --interface or --check",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --interface e:1 | no network",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --interface e,f | no network",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --address 10.0.0.5 --port 0 | 1 to 65535, not 0"
@@ -263,5 +263,16 @@ class InitCommandTest {
         Ended ended = init("a=10.0.0.1," + second + " b=10.0.0.2 c=10.0.0.3" + REST);
 
         assertThat(ended.failure()).contains(error);
+    }
+
+    @Test
+    void aCheckIsWrittenAndAWrongOneIsRefused() throws IOException {
+        assertThat(init(SERVERS + REST + " --check localhost:80").failure()).contains("--check", "http://127.0.0.1/");
+        assertThat(file()).doesNotExist();
+
+        assertThat(init(SERVERS + REST + " --check http://127.0.0.1:8404/health")
+                        .code())
+                .isZero();
+        assertThat(written()).contains("\"health\": [{\"http\": \"http://127.0.0.1:8404/health\"}],");
     }
 }

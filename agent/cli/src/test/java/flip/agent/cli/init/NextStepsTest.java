@@ -15,7 +15,8 @@ class NextStepsTest {
             true,
             2200,
             ImmutableList.of("10.0.0.50"),
-            "eth0");
+            "eth0",
+            "");
 
     @Test
     void theOperatorLearnsWhoHoldsWhatAndWhatMayFail() {
