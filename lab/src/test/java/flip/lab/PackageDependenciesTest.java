@@ -70,7 +70,7 @@ class PackageDependenciesTest {
             metrics     -> api net
             control.change  -> runtime api config net script telemetry
             control.keys    -> control.change runtime api config config.json disk net telemetry
-            control.file    -> control.change control.keys runtime api config config.json disk telemetry
+            control.file    -> control.change control.keys runtime api config disk script telemetry
             control.status  -> runtime api config driver net
             control.command -> control.change control.keys control.file control.status
             control.command -> runtime api config config.json disk telemetry
@@ -82,11 +82,11 @@ class PackageDependenciesTest {
     private static final String CLI_TABLE = """
             cli.common  -> api config
             cli.demo    -> cli.common cli.init api config dump kernel net
-            cli.doctor  -> cli.common api config config.json net script kernel helper.jobs
+            cli.doctor  -> cli.common control.file api config config.json net script kernel helper.jobs
             cli.elect   -> process cli.common api config driver kernel helper.io helper.jobs
             cli.init    -> cli.common config config.json
             cli.migrate -> cli.common config address config.json dump
-            cli.cluster -> cli.common api config config.json script
+            cli.cluster -> cli.common control.keys api config config.json script
             cli         -> cli.common cli.demo cli.doctor cli.elect cli.init cli.migrate cli.cluster
             cli         -> api config config.json disk driver dump net plugins script telemetry
             """;

@@ -65,9 +65,9 @@ final class KnownConfigs {
                 .map(reader)
                 .orElse(file);
         // A new cluster forms with the file. A recovery keeps the text of the former cluster,
-        // unless the file has replaced it.
+        // unless the file has a higher version.
         boolean recovers = persistentState.filter(it -> !it.recovery().isNone()).isPresent();
-        latest = known.isFormed() || (recovers && !isOtherFile(remembered)) ? remembered : file;
+        latest = known.isFormed() || (recovers && !isFileNewer(remembered)) ? remembered : file;
         candidate = persistentState
                 .map(PersistentState::candidateText)
                 .filter(text -> !text.isEmpty())
@@ -84,12 +84,8 @@ final class KnownConfigs {
         }
     }
 
-    ClusterConfig own() {
-        return own;
-    }
-
-    private boolean isOtherFile(ClusterConfig than) {
-        return own.file().version() >= than.file().version() && !own.file().equals(than.file());
+    private boolean isFileNewer(ClusterConfig than) {
+        return own.file().version() > than.file().version();
     }
 
     /** Configuration that the view puts in force; before a cluster is formed, that of the file. */
@@ -102,7 +98,7 @@ final class KnownConfigs {
      * is newer.
      */
     ClusterConfig forFormation(View known) {
-        return known.isFormed() && own.file().version() > latest.file().version() ? own : latest;
+        return known.isFormed() && isFileNewer(latest) ? own : latest;
     }
 
     /** This server's own file. */
@@ -132,11 +128,6 @@ final class KnownConfigs {
     void learned(View known) {
         inForce(known).ifPresent(found -> latest = found);
         candidate = candidate.filter(it -> candidateEpoch == known.epoch());
-    }
-
-    /** Returns whether this server's own file is not in force, and is not older either. */
-    boolean isFileIgnored(View known) {
-        return known.isFormed() && inForce(known).filter(this::isOtherFile).isPresent();
     }
 
     /** Returns whether this server cannot use the configuration in force, however long it waits. */

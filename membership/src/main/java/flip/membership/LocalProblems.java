@@ -65,9 +65,6 @@ final class LocalProblems {
                 problems.add(Header.Problem.DETOUR);
             }
         }
-        if (self.knownConfigs().isFileIgnored(self.knownView())) {
-            problems.add(Header.Problem.OTHER_FILE);
-        }
         if (!self.stateTracker().isBehind() || writtenAt.equals(Moment.NEVER)) {
             writtenAt = now;
         }

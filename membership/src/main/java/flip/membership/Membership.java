@@ -444,8 +444,8 @@ public final class Membership {
         return joinStatus.reason();
     }
 
-    /** This server's own file, as it was read last. */
-    public ClusterConfig ownFile() {
-        return self.knownConfigs().own();
+    /** Last configuration that was in force here; that of the file if there was none. */
+    public ClusterConfig latestConfiguration() {
+        return self.knownConfigs().latest();
     }
 }

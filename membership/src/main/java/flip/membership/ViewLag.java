@@ -55,8 +55,8 @@ final class ViewLag {
 
     private String reason() {
         return isDurable(durable)
-                ? "the agreed configuration does not reach this server: the others take over its data until then"
-                : "the disk has not taken what was agreed: the others take over the data of this server until then";
+                ? "the agreed configuration does not reach this server: the others take over from it until then"
+                : "the disk has not taken what was agreed: the others take over from this server until then";
     }
 
     private boolean isDurable(View reached) {

@@ -3,17 +3,25 @@ package flip.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.PossibleHoldings;
+import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Configurations that one server keeps. */
 class KnownConfigsTest {
@@ -105,5 +113,19 @@ class KnownConfigsTest {
         assertThatThrownBy(
                         () -> new ClusterConfig(6, 1, 2, FIRST.roster(), FIRST.timing(), text, FIRST.configVersion()))
                 .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** A file of the same version may be one that the cluster has refused. */
+    @ParameterizedTest
+    @CsvSource({"4, false", "5, false", "6, true"})
+    void aRecoveryFormsWithTheFileOnlyIfItsVersionIsHigher(long version, boolean isFileUsed) {
+        RecoveryOrder order = new RecoveryOrder(
+                ImmutableSortedSet.of(new ServerId("b"), new ServerId("c")), ImmutableList.of(1L), 9, Duration.ZERO);
+        PersistentState state =
+                StateTracker.fresh(new SplittableRandom(1), FIRST.text(), PossibleHoldings.NOTHING, order);
+        ClusterConfig file = of(version, 77);
+
+        assertThat(new KnownConfigs(text -> FIRST, file, Optional.of(state)).latest())
+                .isEqualTo(isFileUsed ? file : FIRST);
     }
 }

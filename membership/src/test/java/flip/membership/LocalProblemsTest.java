@@ -2,7 +2,6 @@ package flip.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
@@ -38,17 +37,5 @@ class LocalProblemsTest {
 
         cluster.heal().runFor(SECOND);
         assertThat(heardBy("c", "a")).isEmpty();
-    }
-
-    @Test
-    void aFileOfTheSameVersionAndAnotherContentIsTold() {
-        cluster.offers("a", 2, 9);
-        cluster.runFor(SECOND);
-        assertThat(heardBy("c", "b")).as("an older file").isEmpty();
-
-        ClusterConfig edited = Files.of(2, MembershipCluster.quick(), 2, "a", "b", "c");
-        cluster.crash("a").file("a", edited).start("a").runFor(SECOND);
-
-        assertThat(heardBy("c", "a")).containsExactly(Header.Problem.OTHER_FILE);
     }
 }

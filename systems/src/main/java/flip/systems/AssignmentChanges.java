@@ -141,7 +141,7 @@ final class AssignmentChanges {
                 .orElse(
                         isRevised(before, after)
                                 ? "the orders or the configuration changed"
-                                : "the data of missing servers are dealt anew");
+                                : "the share of missing servers is dealt anew");
     }
 
     private static boolean isRevised(Plan before, Plan after) {
@@ -155,7 +155,7 @@ final class AssignmentChanges {
 
     private static String stays(ServerId server, String system, Plan plan) {
         return plan.owners(system).contains(server)
-                ? "; it keeps its data while no other server is known to be fit"
+                ? "; it keeps what it has while no other server is known to be fit"
                 : "";
     }
 }

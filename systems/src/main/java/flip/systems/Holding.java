@@ -333,7 +333,7 @@ final class Holding {
                         + (urgentSinceStart
                                 ? "at once"
                                 : "in " + Backoff.OF_DOWN.after(downFailures).toMillis() + " ms")
-                        + "; until it succeeds the datum counts as held here";
+                        + "; until it succeeds, this counts as held here";
             case UNLEASED -> "asked again with the next lease";
             case ACQUIRED, NOT_ACQUIRED, DOWN_DUE, RELEASED -> "";
         };

@@ -463,9 +463,9 @@ public final class Node {
         return reconciler.links().working();
     }
 
-    /** This server's own file, as the node got it last. */
-    public ClusterConfig ownFile() {
-        return membership.ownFile();
+    /** Last configuration that was in force here; that of the file if there was none. */
+    public ClusterConfig latestConfiguration() {
+        return membership.latestConfiguration();
     }
 
     /** Plan that is in force. */

@@ -93,7 +93,7 @@ final class RunResults {
                     publish(new Notice.Told(
                                     Notice.Code.DATUM_FAILED,
                                     placed
-                                            + " goes on without its new datum "
+                                            + " goes on without the new "
                                             + holding.name().datum()
                                             + ": correct that, or try again with `flip failback`")
                             .with("system", placed.spec().name())

@@ -161,7 +161,7 @@ class ConstraintsTest {
                 .hasMessageStartingWith("no other server is ready to take ip/x from c");
         assertThatThrownBy(() -> give(Kind.MOVE, "a", "ip", "x"))
                 .hasMessage("a cannot take ip/x now, because it is drained");
-        assertThatThrownBy(() -> give(Kind.MOVE, "c", "ip", "z")).hasMessage("system ip has no datum z");
+        assertThatThrownBy(() -> give(Kind.MOVE, "c", "ip", "z")).hasMessage("system ip has no address or job z");
         assertThatThrownBy(() -> give(Kind.DRAIN, "d", "", ""))
                 .hasMessage("there is no server d; the servers are [a, b, c]");
     }

@@ -82,7 +82,8 @@ class FitnessTest {
                 .hasSize(1);
         assertThat(all.testNode("b").notices)
                 .extracting(Notice::sentence)
-                .contains("c is unfit for ip: the reason; it keeps its data while no other server is known to be fit")
+                .contains(
+                        "c is unfit for ip: the reason; it keeps what it has while no other server is known to be fit")
                 .anyMatch(it -> it.endsWith("from a to c, because a is unfit"));
     }
 

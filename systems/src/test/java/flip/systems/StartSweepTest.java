@@ -59,7 +59,7 @@ class StartSweepTest {
                     .extracting(Notice::sentence)
                     .containsExactly("down of ip/1 failed after 5 ms: exit code 2; tried again in "
                             + wait.toMillis()
-                            + " ms; until it succeeds the datum counts as held here");
+                            + " ms; until it succeeds, this counts as held here");
 
             assertThat(stage.reconciler.wakeAt()).isEqualTo(stage.now().plus(wait));
             stage.passes(wait.minusMillis(1));

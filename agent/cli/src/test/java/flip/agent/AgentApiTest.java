@@ -10,6 +10,7 @@ import flip.agent.api.StatusReport;
 import flip.agent.cli.Commands;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.control.file.StartSettings;
 import flip.agent.http.Exchange;
 import flip.agent.http.OpenApi;
 import flip.agent.net.FreePort;
@@ -189,7 +190,7 @@ class AgentApiTest {
 
     private static void start(String id, String config) throws IOException {
         Path file = Files.writeString(Files.createDirectory(folder.resolve(id)).resolve("flip.json"), config);
-        ReadResult result = AgentMain.readSettings(file, new LocalIdSource.Named(id));
+        ReadResult result = StartSettings.read(file, new LocalIdSource.Named(id));
         assertThat(result).as(result.report()).isInstanceOf(ReadResult.Accepted.class);
         Agent agent = new Agent(file, ((ReadResult.Accepted) result).settings());
         agents.put(agent, Threads.supplyAsync(agent::run));

@@ -9,6 +9,7 @@ import flip.agent.api.StatusReport;
 import flip.agent.cli.Commands;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.control.file.StartSettings;
 import flip.agent.net.FreePort;
 import flip.agent.net.KeyRing;
 import java.io.IOException;
@@ -226,7 +227,9 @@ class AgentClusterTest {
 
         awaitHeld("flip1-192.168.0.1");
         await().atMost(BOUND).until(() -> report("flip2").quorum().need() == 3);
-        assertThat(order(0, "explain")).startsWith("ip/192.168.0.1 belongs to flip1");
+        assertThat(order(0, "why 192.168.0.1")).startsWith("ip/192.168.0.1 belongs to flip1");
+        assertThat(order(0, "why ip/192.168.0.1 --json")).contains("\"placement\"", "\"datum\": \"192.168.0.1\"");
+        assertThat(order(1, "why 192.168.0.2")).contains("no address or job 192.168.0.2");
     }
 
     /** Nodes start with a state file and without one, and a new configuration is agreed in between. */
@@ -316,7 +319,7 @@ class AgentClusterTest {
         // Whoever deletes the file means it.
         stop("flip1");
         Files.delete(file("flip1"));
-        assertThat(AgentMain.readSettings(file("flip1"), new LocalIdSource.Named("flip1")))
+        assertThat(StartSettings.read(file("flip1"), new LocalIdSource.Named("flip1")))
                 .isInstanceOf(ReadResult.Refused.class);
     }
 
@@ -325,7 +328,7 @@ class AgentClusterTest {
         write("flip", 0, "");
         Files.writeString(file("flip"), Files.readString(file("flip")).replace("guard", "gaurd"));
 
-        assertThat(AgentMain.readSettings(file("flip"), new LocalIdSource.Named("flip")))
+        assertThat(StartSettings.read(file("flip"), new LocalIdSource.Named("flip")))
                 .isInstanceOf(ReadResult.Refused.class);
     }
 
@@ -359,17 +362,16 @@ class AgentClusterTest {
         assertThat(order(0, "config --diff")).contains("has the configuration in force");
 
         write("flip2", 0, TWO);
-        assertThat(order(1, "reload")).contains("`version` is not above 5", "flip apply");
-        List<Problem> afterReload = report("flip2").problems();
-        assertThat(afterReload).extracting(Problem::code).containsExactly(ProblemCode.CONFIG_DRIFT);
+        assertThat(order(2, "reload")).contains("`version` is not above 5", "flip apply");
         stop("flip2");
         start("flip2");
-        order(0, "wait --ready");
-        await().atMost(BOUND)
-                .untilAsserted(() -> assertThat(report("flip2").problems()).isEqualTo(afterReload));
+        order(0, "wait --healthy");
+        assertThat(report("flip2").warnings()).extracting(Problem::code).containsOnlyOnce(ProblemCode.CONFIG_DRIFT);
         assertThat(order(1, "config --diff")).contains("- cluster.system.ip.data[192.168.0.3]");
+        assertThat(order(1, "apply --yes")).contains("removes 192.168.0.3", "--force");
+        assertThat(order(0, "apply --dry-run")).contains("warning: this change removes 192.168.0.3");
 
-        order(0, "apply --yes " + file("flip2"));
+        order(0, "apply --force");
 
         awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
         awaitHealthy("flip", "flip1", "flip2");
@@ -380,66 +382,87 @@ class AgentClusterTest {
     }
 
     @Test
-    void aChangeByCommandIsUndoneOnlyOnPurpose() {
-        String apply = "apply --yes " + file("flip2");
+    void aReloadRemovesWhatAStartLeaves() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
-        order(0, "data add ip 192.168.0.3");
-        assertThat(order(1, "reload")).contains("is older than the configuration in force");
-        awaitHealthy("flip2");
+        order(0, "data add 192.168.0.3");
 
-        for (int play = 0; play < 2; play++) {
-            write("flip2", 9, TWO);
-            assertThat(order(1, "reload")).contains("is stale", "192.168.0.3", "flip apply --force");
-            assertThat(order(1, apply)).contains("made by command", "192.168.0.3", "--force");
-            order(0, "config --save");
-            order(0, "reload");
+        stop("flip2");
+        write("flip2", 9, TWO);
+        start("flip2");
+        await().atMost(BOUND)
+                .until(() ->
+                        Files.readString(folder.resolve("flip2/data/events")).contains("A start does not do that"));
+        awaitHealthy("flip2");
+        assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
+
+        assertThat(order(0, "reload")).contains("warning: this change removes 192.168.0.3");
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+
+        stop("flip2");
+        write("flip2", 10, THREE);
+        start("flip2");
+        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1", "flip1-192.168.0.3");
+    }
+
+    @Test
+    void aReloadTakesInTheKeyAndThePrograms() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        List<String> all = List.of("flip2", "flip1", "flip");
+        for (String id : all) {
+            Files.writeString(
+                    file(id),
+                    Files.readString(file(id))
+                            .replace(
+                                    "\"a key of sixteen or more\"",
+                                    "\"another key, just as long\", \"programs\": [\"/bin/true\"]")
+                            .replace("\"type\"", "\"change\": \"/bin/true\", \"type\""));
         }
-        assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
+        assertThat(order(1, "apply --yes")).contains("names /bin/true", "flip reload");
 
-        // Once the deployed file has had the address, a later one may remove it.
-        write("flip2", 0, THREE);
-        order(0, apply);
-        write("flip2", 0, TWO);
-        order(0, apply);
-        awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
+        assertThat(order(2, "reload")).contains("flip apply", "now uses the new `key` and `programs`");
+        for (String id : all) {
+            await().atMost(BOUND).until(() -> report(id).problems().toString().contains("the keys differ"));
+        }
+        order("flip1", 2, "reload", new StringWriter());
+        order("flip", 2, "reload", new StringWriter());
+        awaitHealthy("flip", "flip1", "flip2");
 
-        // Another file than the server's own is a command, too.
-        write("elsewhere", 0, THREE);
-        order(0, "apply --yes " + file("elsewhere"));
-        order(1, apply);
-        order(0, apply + " --force");
+        assertThat(order(0, "apply --yes")).contains("+ cluster.system.ip.change");
         awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
     }
 
+    /** Neither its name nor its addresses tell which server this host is, as while the network comes up. */
     @Test
-    void aSavedFileThatIsAppliedKeepsAChangeByCommandProtected() throws IOException {
-        String apply = "apply --yes " + file("flip2");
+    void aMemberKeepsItsIdWhateverAddressesItsHostHas() throws IOException {
         startAll();
-        awaitHealthy("flip", "flip1", "flip2");
-        order(0, "data add ip 192.168.0.3");
-        order(0, "config --save");
-        order(0, apply);
-        edit("\"type\"", "\"retries\": 1, \"type\"");
-        assertThat(order(0, apply)).contains("+ cluster.system.ip.retries");
-
-        write("flip2", 0, TWO);
-
-        assertThat(order(1, apply)).contains("made by command: cluster.system.ip.data[192.168.0.3].");
-        assertThat(folder.resolve("held/flip1-192.168.0.3")).exists();
-    }
-
-    @Test
-    void aRefusalEndsWhenTheFileIsPutBack() {
-        startAll();
-        awaitHealthy("flip", "flip1", "flip2");
-        write("flip2", 0, THREE);
-        assertThat(order(1, "reload")).contains("is not in force");
-        assertThat(report("flip2").problems()).extracting(Problem::code).containsExactly(ProblemCode.CONFIG_DRIFT);
-
-        write("flip2", 0, TWO);
-
         awaitHealthy("flip2");
+        stop("flip2");
+        edit("\"id\": \"flip2\", ", "");
+
+        ReadResult read = StartSettings.read(file("flip2"), new LocalIdSource.OfHost("localhost"));
+
+        assertThat(read).isInstanceOfSatisfying(ReadResult.Accepted.class, it -> {
+            assertThat(it.settings().self().value()).isEqualTo("flip2");
+            assertThat(it.settings().fileErrors()).isEmpty();
+        });
+    }
+
+    @Test
+    void theStatusTellsOfTheFileAsItIsNow() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+
+        write("flip2", 0, THREE);
+        assertThat(order(0, "status")).contains("healthy", "[config_drift]");
+        assertThat(order("flip", 0, "status", new StringWriter())).doesNotContain("config_drift");
+
+        edit("\"type\"", "\"typo\"");
+        assertThat(order(1, "status")).contains("degraded", "[config_refused]");
+
+        write("flip2", 0, TWO);
+        assertThat(order(0, "status")).doesNotContain("config_drift");
     }
 
     @Test
@@ -490,6 +513,8 @@ class AgentClusterTest {
         assertThat(order(0, "plan --down flip --down flip1")).contains("no quorum");
         edit("\"type\"", "\"retries\": 1, \"type\"");
         assertThat(order(0, "apply --yes " + file("flip2"))).contains("Not checked on flip1");
+        edit("\"port\": " + ports.get("flip2"), "\"port\": " + ports.get("flip3"));
+        assertThat(order(1, "apply --force")).contains("would leave no quorum. First start or remove flip1");
         script("up", "test $FLIP_SERVER = flip && touch '" + folder + "/held/flip-'$1");
         start("flip1");
 
@@ -571,7 +596,7 @@ class AgentClusterTest {
         startAll();
         order(0, "wait --healthy --owner 192.168.0.1 flip1 --owner ip/192.168.0.2 flip");
         assertThat(order(2, "wait --owner 192.168.0.1 flip --timeout 0s")).contains("gave up");
-        assertThat(order(1, "wait --owner 192.168.0.9 flip")).contains("no datum");
+        assertThat(order(1, "wait --owner 192.168.0.9 flip")).contains("no address or job");
 
         assertThat(order(0, "drill --yes"))
                 .containsPattern("192.168.0.1 moved from flip1 to flip, and back: gaps of up to \\d")
@@ -654,7 +679,7 @@ class AgentClusterTest {
     }
 
     private flip.agent.config.Settings settings(String id) {
-        ReadResult readResult = AgentMain.readSettings(file(id), new LocalIdSource.Named(id));
+        ReadResult readResult = StartSettings.read(file(id), new LocalIdSource.Named(id));
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
         return ((ReadResult.Accepted) readResult).settings();
     }
@@ -737,5 +762,24 @@ class AgentClusterTest {
         int code = Commands.run(arguments, (config, named) -> 0, new PrintWriter(out), new PrintWriter(err));
         assertThat(err.toString()).isEmpty();
         return new Ended(code, out.toString());
+    }
+
+    @Test
+    void aServerThatHasMissedAllNewPortsFindsTheOthersByASavedFile() throws IOException {
+        fourth = true;
+        startAll();
+        start("flip3");
+        awaitHealthy("flip", "flip1", "flip2", "flip3");
+        stop("flip3");
+        for (String id : List.of("flip", "flip1", "flip2")) {
+            Integer former = ports.put(id, FreePort.onLoopback());
+            edit("\"port\": " + former, "\"port\": " + ports.get(id));
+            order(0, "apply --yes");
+        }
+
+        write("flip3", 3, TWO);
+        start("flip3");
+
+        awaitHealthy("flip3", "flip");
     }
 }

@@ -6,7 +6,6 @@ import flip.agent.api.ProblemCode;
 import flip.agent.api.Tokens;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
-import flip.agent.config.Guarantees;
 import flip.agent.config.Settings;
 import flip.agent.control.DefaultAdminService;
 import flip.agent.control.change.HostValidator;
@@ -61,6 +60,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The agent's process. Puts the parts together, runs one node after another, and ends. */
 final class Agent {
@@ -112,16 +112,11 @@ final class Agent {
         this.hooks = new ProgramRunner(programs.folders(), settings, config);
         NodeGateway link = new NodeGateway();
         this.keys = new ClusterKeys(settings, link);
-        this.commandExecutor = new CommandExecutor(config, new HostValidator(settings, hooks::find), link, keys);
+        this.commandExecutor =
+                new CommandExecutor(config, new HostValidator(settings, programs, hooks::find), link, keys);
         this.configReloader = commandExecutor.configReloader();
-        List<Problem> warnings = Stream.concat(
-                        settings.warnings().stream()
-                                .filter(it -> !it.isUnsafe())
-                                .map(it -> Problem.of(ProblemCode.CONFIG_WARNING, it.line())),
-                        programs.leftOver(settings.clusterSpec()).stream()
-                                .map(it -> Problem.of(ProblemCode.PROGRAM_UNLISTED, it)))
-                .toList();
-        this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder, warnings, this::localProblems);
+        this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder);
+        adminService.addProblemSource(this::localProblems);
         adminService.addProblemSource(Logging::problems);
         InternalErrors internalErrors = new InternalErrors(System::nanoTime);
         Threads.setFailureHandler(internalErrors::add);
@@ -145,9 +140,10 @@ final class Agent {
                 settings.self(),
                 ProcessHandle.current().pid());
         log.info("data_dir is {}", settings.dataDir());
-        Guarantees.of(settings.clusterSpec()).sentences().forEach(line -> log.info("{}", line));
-        warnings.forEach(it -> log.warn("{}", it.message()));
-        configReloader.problems().forEach(it -> log.error("{}", it.message()));
+        configReloader
+                .problems()
+                .forEach(it ->
+                        log.atLevel(it.isWarning() ? Level.WARN : Level.ERROR).log("{}", it.message()));
     }
 
     /** Runs the agent to its end, and returns the exit code. */
@@ -172,7 +168,7 @@ final class Agent {
 
             keys.load();
             Plugins plugins = Plugins.load(settings.pluginsDir());
-            file.storePrograms(programs.toLines());
+            programs.storeIn(file);
             notePaths();
             LastValidFile.update(config, settings);
             CompletableFuture<?> warm = Threads.supplyAsync(runner::warmUp);

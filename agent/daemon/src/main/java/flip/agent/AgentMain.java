@@ -1,21 +1,12 @@
 package flip.agent;
 
-import flip.agent.config.ConfigurationFile;
-import flip.agent.config.DefaultPaths;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
-import flip.agent.control.file.LastValidFile;
-import flip.agent.disk.DataDirException;
-import flip.agent.disk.StateFile;
-import flip.agent.disk.StateFileContent;
+import flip.agent.control.file.StartSettings;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
-import flip.membership.protocol.PersistentState;
-import flip.membership.wire.Wire;
-import flip.membership.wire.WireException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +26,7 @@ public final class AgentMain {
      * @return exit code for the process
      */
     public static int run(Path config, Optional<String> id) {
-        ReadResult readResult = readSettings(config, LocalIdSource.of(id));
+        ReadResult readResult = StartSettings.read(config, LocalIdSource.of(id));
         if (readResult instanceof ReadResult.Accepted accepted) {
             Logging.startAsync(accepted.settings());
             try {
@@ -56,34 +47,6 @@ public final class AgentMain {
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));
         return Agent.CANNOT_START;
-    }
-
-    /** Reads the settings with which an agent starts. */
-    static ReadResult readSettings(Path config, LocalIdSource self) {
-        return ConfigurationFile.readAtStart(config, self, AgentMain::documentInForce, () -> formerTexts(config));
-    }
-
-    private static List<String> formerTexts(Path config) {
-        try {
-            return LastValidFile.find(DefaultPaths.notesDir(config), config);
-        } catch (IOException e) {
-            System.err.println(TextSanitizer.printable("cannot look for a former file: " + e.getMessage()));
-            return List.of();
-        }
-    }
-
-    private static Optional<String> documentInForce(Path dataDir) {
-        try {
-            if (StateFile.isPrivate(dataDir) && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
-                PersistentState state = Wire.decodeState(payload.bytes());
-                return Optional.of(state.configurationText())
-                        .filter(text -> state.knownView().isFormed() && !text.isEmpty());
-            }
-        } catch (DataDirException | WireException e) {
-            // The log has not started yet.
-            System.err.println(TextSanitizer.printable("cannot read the state in " + dataDir + ": " + e.getMessage()));
-        }
-        return Optional.empty();
     }
 
     private static HeapMonitor heapMonitor(Path config, Settings settings, Agent agent) {

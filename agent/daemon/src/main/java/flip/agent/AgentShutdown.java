@@ -26,7 +26,7 @@ final class AgentShutdown {
     /** Signals within this time count as one request, because a process and its group may both get one. */
     private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
 
-    static final String HELD = "data may still be held here; run `flip release`";
+    static final String HELD = "addresses or jobs may still be held here; run `flip release`";
 
     private final ServerId self;
     private final LongSupplier nanoTime;

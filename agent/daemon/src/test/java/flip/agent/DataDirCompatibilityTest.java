@@ -15,6 +15,7 @@ import flip.agent.compatibility.Release;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.control.file.StartSettings;
 import flip.agent.disk.AgentPaths;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -57,7 +58,7 @@ class DataDirCompatibilityTest {
     void anAgentStartsFromItAndKnowsTheSame(Release release) throws IOException {
         copy(release);
         Path file = configuration(release);
-        ReadResult read = AgentMain.readSettings(file, new LocalIdSource.Named("web1"));
+        ReadResult read = StartSettings.read(file, new LocalIdSource.Named("web1"));
         assertThat(read).as(read.report()).isInstanceOf(ReadResult.Accepted.class);
         Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings());
 
@@ -102,7 +103,7 @@ class DataDirCompatibilityTest {
     void theKeptConfigurationsAreRead(Release release) throws IOException {
         try (Stream<Path> files = Files.list(release.path("data_dir"))) {
             assertThat(files.map(it -> "data_dir/" + it.getFileName()).filter(it -> it.endsWith(".json")))
-                    .hasSizeGreaterThan(1)
+                    .isNotEmpty()
                     .allSatisfy(it -> assertThat(new AgreedSpecReader(new ServerId("web1"))
                                     .read(release.text(it))
                                     .systems())
@@ -210,8 +211,7 @@ class DataDirCompatibilityTest {
                             .setExecutable(true))
                     .isTrue();
         }
-        JsonObject file =
-                JsonParser.parseString(release.text("data_dir/agreed.json")).getAsJsonObject();
+        JsonObject file = JsonParser.parseString(release.text("data_dir.json")).getAsJsonObject();
         Random random = new Random();
         String own = """
                 {"key": "not the key that data_dir has", "data_dir": "data", "scripts_dir": ".",

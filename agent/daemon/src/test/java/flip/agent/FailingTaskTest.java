@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.control.file.StartSettings;
 import flip.agent.http.Exchange;
 import flip.agent.net.FreePort;
 import flip.agent.os.Threads;
@@ -32,7 +33,7 @@ class FailingTaskTest {
                  "admin": {"socket": "s"}, "elections": {"socket": "elect"},
                  "servers": {"a": {"ip": "127.0.0.1", "port": %d}}}
                 """.formatted(FreePort.onLoopback()));
-        ReadResult read = AgentMain.readSettings(file, new LocalIdSource.Named("a"));
+        ReadResult read = StartSettings.read(file, new LocalIdSource.Named("a"));
         Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings());
         CompletableFuture<Integer> running = Threads.supplyAsync(agent::run);
         try {

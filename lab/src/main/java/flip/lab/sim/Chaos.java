@@ -421,7 +421,8 @@ final class Chaos {
                             .orElse(usual)
                     : usual;
             // An agent refuses a file that does not name its server.
-            (next.has(host.id()) ? Optional.of(host) : cluster.anyOf(next)).ifPresent(it -> cluster.offer(it, next));
+            (next.has(host.id()) ? Optional.of(host) : cluster.anyOf(next))
+                    .ifPresent(it -> cluster.offerEitherWay(it, next));
         }
     }
 

@@ -146,6 +146,21 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     /** An operator writes another configuration, and has it read on that host. */
     void offer(SimHost host, SimConfig changed) {
+        note(host, changed);
+        proposer.apply(host, SimConfigCodec.write(changed));
+    }
+
+    /** The same, or the operator gives a command there, and leaves the file as it is. */
+    void offerEitherWay(SimHost host, SimConfig changed) {
+        if (simulation.random("way").nextBoolean()) {
+            offer(host, changed);
+        } else {
+            note(host, changed);
+            proposer.command(host, SimConfigCodec.write(changed));
+        }
+    }
+
+    private void note(SimHost host, SimConfig changed) {
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
         simConfig = changed;
         Duration span = changed.timing().longestBinding();
@@ -155,7 +170,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
-        proposer.apply(host, SimConfigCodec.write(changed));
     }
 
     SimConfigProposer proposer() {

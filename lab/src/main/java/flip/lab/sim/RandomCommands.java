@@ -86,7 +86,7 @@ final class RandomCommands {
         if (highest.get().voters().stream().anyMatch(next.voters()::contains)) {
             cluster.anyOf(next)
                     .filter(host -> cluster.proposer().inForce(host).isPresent())
-                    .ifPresent(host -> cluster.offer(host, next));
+                    .ifPresent(host -> cluster.offerEitherWay(host, next));
         }
     }
 

@@ -103,21 +103,6 @@ final class SimConfigCodec implements ClusterSpecReader {
         return text.toString();
     }
 
-    /** Each line of a file by what it is about, except for the version. */
-    static Map<String, String> settings(String text) {
-        Map<String, String> settings = new TreeMap<>();
-        String system = "";
-        for (String line : text.lines().toList()) {
-            List<String> words = WORDS.splitToList(line);
-            String kind = words.get(0);
-            system = kind.equals("system") ? words.get(1) + "." : system;
-            boolean isNamed = kind.equals("server") || kind.equals("group") || kind.equals("check");
-            settings.put(system + kind + (isNamed ? "." + words.get(1) : ""), line);
-        }
-        settings.remove("version");
-        return settings;
-    }
-
     private static void line(StringBuilder text, Object... words) {
         text.append(ImmutableList.copyOf(words).stream().map(Object::toString).collect(joining(" ")))
                 .append('\n');

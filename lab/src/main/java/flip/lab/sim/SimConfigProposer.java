@@ -6,8 +6,11 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.RefusedChangeException;
-import flip.systems.command.ConfigFilePolicy;
+import flip.systems.command.ConfigPolicy;
+import flip.systems.command.ConfigPolicy.Trigger;
+import flip.systems.command.ConfigPolicy.Verdict;
 import flip.systems.command.ConstraintTimers;
+import flip.systems.command.Risk;
 import flip.systems.placement.DocumentDraft;
 import java.util.Map;
 import java.util.Objects;
@@ -26,22 +29,24 @@ final class SimConfigProposer {
 
     private final Map<ServerId, AgentState> agents = new TreeMap<>();
 
-    /** File that its operator applies by force if it is refused as stale. */
+    /** Configuration that an operator applies by command on each host, again and again until it is in force. */
+    private final Map<ServerId, String> commands = new TreeMap<>();
+
+    /** File that its operator applies by force if a start has refused it. */
     private String intended = "";
 
     /** Memory of one process. */
     private static final class AgentState {
         final String startedWith;
-        final ConfigFilePolicy policy;
         final ConstraintTimers timers = new ConstraintTimers();
         boolean isFilePending = true;
+        Trigger trigger = Trigger.START;
 
         /** Number of the latest timer. Earlier ones do nothing. */
         int timer;
 
-        AgentState(String startedWith, ClusterSpec file) {
+        AgentState(String startedWith) {
             this.startedWith = startedWith;
-            policy = new ConfigFilePolicy(SimConfigCodec::settings, Optional.of(file));
         }
     }
 
@@ -102,7 +107,17 @@ final class SimConfigProposer {
         host.deliver(new Event.Propose(base.version(), text));
     }
 
-    /** An operator reloads a file, and runs {@code flip apply} if that is refused as stale. */
+    /** An operator runs {@code flip apply --force}, or a short cut for it. The file of the host stays. */
+    void command(SimHost host, String configuration) {
+        commands.put(host.id(), configuration);
+        if (host.isRunning()) {
+            reconcile(host);
+        }
+    }
+
+    /**
+     * An operator reloads a file, and runs {@code flip apply --force} if a start has come first, and has refused it.
+     */
     void apply(SimHost host, String file) {
         intended = file;
         reload(host, file);
@@ -114,13 +129,14 @@ final class SimConfigProposer {
         host.deliver(new Event.ConfigRead(reader.first(file).configuration().text()));
         if (host.isRunning()) {
             agent(host).isFilePending = true;
+            agent(host).trigger = Trigger.RELOAD;
             reconcile(host);
         }
     }
 
     /** A process begins on that host. */
     void started(SimHost host) {
-        agents.put(host.id(), new AgentState(host.file(), reader.read(host.file())));
+        agents.put(host.id(), new AgentState(host.file()));
         reconcileAfter(host, PERIOD_NANOS);
     }
 
@@ -168,6 +184,7 @@ final class SimConfigProposer {
                 host.now().nanos());
         due.ifPresent(it -> reconcileAfter(host, it.nextCheck().toNanos()));
         followFile(host, inForce);
+        followCommand(host, inForce);
         due.map(ConstraintTimers.Due::expired)
                 .filter(it -> !it.isEmpty())
                 .ifPresent(expired -> propose(host, draft -> draft.removeIf(expired::contains)));
@@ -176,20 +193,34 @@ final class SimConfigProposer {
     /** A proposal that fails is repeated: by the agent, or by another reload of the operator. */
     private void followFile(SimHost host, ClusterSpec inForce) {
         AgentState agent = agent(host);
-        ClusterSpec file = reader.read(host.file());
-        if (agent.policy.isSame(file, inForce)) {
-            host.fileBase(host.file());
-        }
-        if (!agent.isFilePending) {
-            return;
-        }
-        ConfigFilePolicy.Decision decision = agent.policy.decide(file, inForce, host.fileBase());
-        simulation.trace().log(simulation.nowNanos(), host.id(), () -> "its file: " + decision);
-        agent.isFilePending = decision instanceof ConfigFilePolicy.Propose
-                || (decision instanceof ConfigFilePolicy.Stale && host.file().equals(intended));
         if (agent.isFilePending) {
-            reconcileAfter(host, PERIOD_NANOS);
-            propose(host, draft -> draft.configure(file));
+            Verdict verdict = offer(host, inForce, host.file(), agent.trigger);
+            if (verdict == Verdict.NEEDS_FORCE && host.file().equals(intended)) {
+                commands.put(host.id(), intended);
+            }
+            agent.isFilePending = verdict == Verdict.PROPOSE;
         }
+    }
+
+    private void followCommand(SimHost host, ClusterSpec inForce) {
+        String configuration = commands.get(host.id());
+        // Versions count the operator's changes here. So an older one is a command that a later one has replaced.
+        if (configuration != null && ConfigPolicy.isNewer(reader.read(configuration), inForce)) {
+            offer(host, inForce, configuration, Trigger.FORCE);
+        }
+    }
+
+    /** The one way of a configuration into the cluster, as in the agent's ConfigPlanner. */
+    private Verdict offer(SimHost host, ClusterSpec inForce, String text, Trigger trigger) {
+        ClusterSpec next = reader.read(text);
+        Verdict verdict = ConfigPolicy.decide(trigger, inForce, next, Risk.between(inForce, next));
+        simulation
+                .trace()
+                .log(simulation.nowNanos(), host.id(), () -> "its configuration, at " + trigger + ": " + verdict);
+        if (verdict == Verdict.PROPOSE) {
+            reconcileAfter(host, PERIOD_NANOS);
+            propose(host, draft -> draft.configure(next));
+        }
+        return verdict;
     }
 }

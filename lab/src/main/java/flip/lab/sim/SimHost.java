@@ -62,9 +62,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private Optional<Core> core = Optional.empty();
     private String file;
 
-    /** Last text in force that the file agreed with. The disk keeps it. */
-    private Optional<String> fileBase = Optional.empty();
-
     private boolean paused;
     private Sleep sleep = Sleep.SUSPENDED;
     private int life;
@@ -182,7 +179,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     void loseDisk() {
         log("loses its disk");
         disk.wipe();
-        fileBase = Optional.empty();
         simWorld.forgetDisk();
     }
 
@@ -359,14 +355,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     String file() {
         return file;
-    }
-
-    Optional<String> fileBase() {
-        return fileBase;
-    }
-
-    void fileBase(String text) {
-        fileBase = Optional.of(text);
     }
 
     /** Time on the clock of the process. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -54,7 +55,7 @@ class EverydayTest {
 
         assertThat(flip("drain flip1 --reason kernel")).contains("flip undrain flip1");
         awaitOwners("flip", "flip", "");
-        assertThat(flip("explain ip " + FIRST)).contains("drained", "kernel");
+        assertThat(flip("why ip " + FIRST)).contains("drained", "kernel");
         assertThat(fixture.refused("flip", "drain", "flip")).contains("no other server is ready");
         assertThat(fixture.refused("flip", "move", "ip", FIRST, "flip1")).contains("it is drained");
         assertThat(fixture.refused("flip", "drain", "web9")).contains("there is no server web9");
@@ -62,9 +63,9 @@ class EverydayTest {
         awaitOwners("flip1", "flip", "");
 
         assertThat(flip("move " + SECOND + " flip1 --dry-run")).contains("would move from flip to flip1");
-        long banned = System.nanoTime();
-        flip("ban flip1 ip --for 4s");
-        fixture.awaitTimeline(it -> it.since(banned).stream()
+        long drained = System.nanoTime();
+        flip("drain flip1 ip --for 4s");
+        fixture.awaitTimeline(it -> it.since(drained).stream()
                 .anyMatch(change -> change.present() && change.host().equals("flip")));
         awaitOwners("flip1", "flip", "");
 
@@ -112,7 +113,7 @@ class EverydayTest {
     @Test
     void aStaleFileTakesNoAddressAway() throws IOException {
         long begun = System.nanoTime();
-        assertThat(JsonParser.parseString(flip("data add ip " + THIRD + " --json"))
+        assertThat(JsonParser.parseString(flip("data add " + THIRD + " --json"))
                         .getAsJsonObject()
                         .get("undo")
                         .getAsString())
@@ -120,19 +121,18 @@ class EverydayTest {
         awaitOwners("flip1", "flip", "flip1");
 
         ClusterFile stale = file.copy();
-        stale.json().addProperty("version", 9);
         fixture.agents().reload("flip", stale);
-        fixture.awaitProblem("flip", "is stale, and is refused");
+        fixture.awaitLogLine(Pattern.compile("differs from the configuration in force.*flip apply"), "flip");
         assertThat(fixture.lab().timeline().since(begun)).hasSize(1);
 
         fixture.ask("flip", "config", "--save");
-        fixture.awaitStatus("flip", status -> status.problems().isEmpty());
+        assertThat(fixture.ask("flip", "status")).doesNotContain("config_drift");
         Path saved = fixture.agents().folder().resolve("flip.json");
         assertThat(Files.readString(saved)).contains(THIRD, "the key of the laboratory");
 
         String old = fixture.agents().folder().resolve("flip1.json").toString();
         assertThat(flip("apply " + old + " --dry-run --force")).contains(THIRD);
-        flip("apply " + old + " --yes --force");
+        flip("apply " + old + " --force");
         awaitOwners("flip1", "flip", "");
     }
 

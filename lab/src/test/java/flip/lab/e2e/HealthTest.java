@@ -50,7 +50,7 @@ class HealthTest {
             web.cause(trouble, order.get(0));
             web.awaitAnswer(order.get(1));
             fixture.awaitProblem("flip2", order.get(0) + " is unfit for ip: " + REASONS.get(trouble));
-            assertThat(fixture.ask("flip2", "explain", "ip", ClusterExtension.FIRST))
+            assertThat(fixture.ask("flip2", "why", "ip", ClusterExtension.FIRST))
                     .contains(REASONS.get(trouble));
             assertThat(fixture.ask(order.get(1), "events", "--details"))
                     .containsSubsequence(
@@ -74,10 +74,15 @@ class HealthTest {
 
     @Test
     void aCrashIsFencedEverybodyIsToldAndTheFailbackWaits() {
-        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT)
+                .driver("ip_driver")
+                .policy("stop")
+                .with("ip", "{'kernel_lease': true}");
         String hook = fixture.script(
                 "hook", "#!/bin/sh\necho \"$1 from $FLIP_PREVIOUS_OWNER to $FLIP_OWNER.\"\n", "rwxr-xr-x");
-        file.with("ip", "{'failback': 'manual', 'fence': '%1$s', 'change': '%1$s'}".formatted(hook));
+        file.with(
+                "ip",
+                "{'failback': 'manual', 'fence': '%1$s', 'fence_timeout': '1 min', 'change': '%1$s'}".formatted(hook));
         fixture.agents().startAll();
         fixture.awaitAllUp();
 

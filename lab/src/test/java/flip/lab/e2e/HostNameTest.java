@@ -21,7 +21,7 @@ class HostNameTest {
 
     /** The installer of Debian writes such a line. */
     @Test
-    void aServerWhoseNameMeansLoopbackHearsTheOthers() {
+    void aServerWhoseNameMeansLoopbackHearsTheOthersEvenWithoutANameServer() {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         for (String server : file.serverIds()) {
             file.server(server).addProperty("ip", server + ".example.org");
@@ -32,6 +32,12 @@ class HostNameTest {
             fixture.agents().startAfter(server, "mount --bind " + hosts + " /etc/hosts");
         }
 
+        fixture.awaitTable(ALL_UP);
+
+        // No name has an address now, as if the name server were behind a moving address.
+        file.serverIds().forEach(fixture::crash);
+        fixture.awaitTable(ClusterExtension.NOBODY_HAS_ANY);
+        file.serverIds().forEach(fixture::bootAndStart);
         fixture.awaitTable(ALL_UP);
     }
 
@@ -89,7 +95,7 @@ class HostNameTest {
         assertThat(fixture.agents().agent("flip1").awaitLine(GONE, TIMEOUT)).isTrue();
         fixture.awaitStatus(
                 "flip1",
-                status -> status.problems().toString().contains(flip1.ip() + ", on which this agent listens, is gone"));
+                status -> status.problems().toString().contains(flip1.ip() + " is not an address of this host"));
 
         flip1.namespace().ip("addr", "add", own, "dev", Host.INTERFACE);
         fixture.awaitTable(ALL_UP);

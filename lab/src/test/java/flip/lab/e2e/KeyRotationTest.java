@@ -1,7 +1,6 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -58,15 +57,36 @@ class KeyRotationTest {
 
     /** Without that file, a restart would bring a retired key of flip.json back. */
     @Test
-    void deletedKeysAreStoredAgainWithTheNextView() throws IOException {
+    void deletedKeysAreStoredAgainAndANewDiskNeedsTheSavedKey() throws IOException {
         fixture.allUp(Timings.TOLERANT);
-        fixture.ask("flip", "key", "add");
+        String added = next(fixture.ask("flip", "key", "add"));
+
         Files.delete(keys("flip1"));
+        String former = next(fixture.ask("flip", "key", "use", added));
+        fixture.ask("flip", "key", "remove", former);
 
-        fixture.ask("flip", "drain", "flip2");
-
-        await().atMost(ClusterExtension.TIMEOUT).until(() -> Files.exists(keys("flip1")));
         assertThat(keys("flip1")).hasSameTextualContentAs(keys("flip"));
+
+        fixture.crash("flip2");
+        fixture.agents().wipeDisk("flip2");
+        fixture.bootAndStart("flip2");
+        fixture.awaitProblem("flip2", "the keys differ: flip2 cannot read the packets of flip, flip1");
+        fixture.awaitProblem("flip", "the keys differ: flip cannot read the packets of flip2");
+
+        Daemon doctor = fixture.agents().look("flip2", "true", "doctor");
+        assertThat(doctor.awaitLine(Pattern.compile("is not reached: .*the keys differ"), ClusterExtension.TIMEOUT))
+                .isTrue();
+
+        fixture.ask("flip", "config", "--save");
+        fixture.agents().reload("flip2", withKeyOf("flip"));
+        fixture.awaitAllUp();
+    }
+
+    private ClusterFile withKeyOf(String host) throws IOException {
+        ClusterFile saved =
+                ClusterFile.of(Files.readString(fixture.agents().folder().resolve(host + ".json")));
+        saved.json().remove("elections");
+        return saved;
     }
 
     /** The id in the command that an answer names as the next one. */

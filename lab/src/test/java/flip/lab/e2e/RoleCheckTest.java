@@ -33,7 +33,7 @@ class RoleCheckTest {
         fixture.awaitAnswer(FIRST, "flip");
         fixture.awaitStatus("flip2", it -> it.problems().isEmpty() && it.failuresTolerated() == 0);
         assertThat(fixture.ask("flip2", "status")).contains("primary of ip", "standby of ip");
-        assertThat(fixture.ask("flip2", "explain", "ip", FIRST))
+        assertThat(fixture.ask("flip2", "why", "ip", FIRST))
                 .contains("follows the primary", "to no server if flip fails");
         assertThat(fixture.refused("flip2", "move", "ip", FIRST, "flip1")).contains("a standby");
         assertThat(fixture.refused("flip2", "drain", "flip")).contains("promote");

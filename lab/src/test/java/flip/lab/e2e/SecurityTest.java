@@ -88,7 +88,7 @@ class SecurityTest {
 
         fixture.agents().startAll();
 
-        Daemon first = firstToSay(file, "halted: no new cluster forms: .*guessed.*flip keygen");
+        Daemon first = firstToSay(file, "halted: no new cluster forms: .*guessed.*flip key generate");
         assertThat(exitCode(first)).isEqualTo(2);
         assertThat(fixture.lab().timeline().since(begun)).isEmpty();
     }
@@ -137,7 +137,7 @@ class SecurityTest {
         next.json().addProperty("key", "a much better key than before");
         fixture.agents().reload("flip2", next);
         awaitProblem("flip2", "mode 770");
-        awaitProblem("flip2", "the old `key` is in force");
+        awaitProblem("flip2", "the keys differ");
         Daemon doctor = fixture.agents().look("flip", "true", "doctor");
         assertThat(exitCode(doctor)).isEqualTo(1);
         assertThat(doctor.lines(Pattern.compile("fail +configuration"))).hasSize(2);

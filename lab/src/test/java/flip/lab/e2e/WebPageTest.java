@@ -117,7 +117,7 @@ class WebPageTest {
         browser.awaitText(DIALOG, "does not accept this token");
         browser.type("//input[@id='token']", TOKEN + "\n");
         browser.awaitText(DIALOG, "Would move", FIRST, "flip1", "flip");
-        assertThat(fixture.ask(ARBITER, "explain", "ip", FIRST)).doesNotContain("undrain");
+        assertThat(fixture.ask(ARBITER, "why", "ip", FIRST)).doesNotContain("undrain");
 
         browser.type("//input[@name='reason']", MARKUP);
         browser.click("//button[contains(., 'Drain now')]");

@@ -23,7 +23,8 @@ class WrongSettingsTest {
 
         assertThat(fixture.refused("flip2", "apply", "--yes", withInterface(file, "ens3")))
                 .containsPattern("interface ens3, which flip1? does not have");
-        assertThat(fixture.refused("flip2", "apply", "--yes", write(file.copy().driver("ip_drivr"))))
+        assertThat(fixture.refused(
+                        "flip2", "apply", "--force", write(file.copy().driver("ip_drivr"))))
                 .contains("ip_drivr");
 
         // This interface exists, so nobody refuses it. But it has no cable.
@@ -33,7 +34,7 @@ class WrongSettingsTest {
         Command.Result unplugged = Command.attempt(
                 "", ClusterExtension.TIMEOUT, fixture.command("flip2", "apply", "--yes", withInterface(file, "card0")));
         assertThat(unplugged.exitCode()).as(unplugged.output()).isEqualTo(2);
-        fixture.awaitProblem("flip2", "flip1 holds data with former settings");
+        fixture.awaitProblem("flip2", "flip1 holds something with former settings");
 
         assertThat(fixture.lab().timeline().since(begun)).isEmpty();
         fixture.awaitAnswer(FIRST, "flip1");

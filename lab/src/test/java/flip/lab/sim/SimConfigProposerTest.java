@@ -27,17 +27,23 @@ class SimConfigProposerTest {
         return inForce().configuration().file().version();
     }
 
-    @Test
-    void aStaleFileTakesNothingBackNotEvenAfterARestart() {
-        assertThat(versionAfterReload("a", config(2, "x", "y"))).isEqualTo(2);
-
-        assertThat(versionAfterReload("b", config(3, "x", "z"))).isEqualTo(2);
-        stage.host("b").crash();
-        stage.host("b").start();
+    private long versionAfterStart(String host, SimConfig file) {
+        stage.host(host).crash();
+        stage.host(host).file(SimConfigCodec.write(file));
+        stage.host(host).start();
         stage.run(10_000);
+        return inForce().configuration().file().version();
+    }
 
-        assertThat(inForce().configuration().file().version()).isEqualTo(2);
-        assertThat(versionAfterReload("b", config(3, "x", "y", "z"))).isEqualTo(3);
+    @Test
+    void aStartRemovesNothingThatACommandHasAddedButAReloadDoes() {
+        proposer.command(stage.host("a"), SimConfigCodec.write(config(2, "x", "y")));
+        stage.run(5_000);
+
+        assertThat(versionAfterStart("b", config(3, "x", "z"))).isEqualTo(2);
+        assertThat(versionAfterStart("b", config(3, "x", "y", "z"))).isEqualTo(3);
+        assertThat(versionAfterReload("b", config(3, "x"))).isEqualTo(3);
+        assertThat(versionAfterReload("b", config(4, "x"))).isEqualTo(4);
     }
 
     @Test

@@ -49,8 +49,6 @@ public record Header(
         DATA_MISSING,
         /** It reaches another server only through a third one. */
         DETOUR,
-        /** Its configuration file is not what is in force. */
-        OTHER_FILE,
         /** Its disk takes no writes, so its vote is missing. */
         DISK,
         /** Its disk is slow, so agreements that need its vote take longer. */

@@ -126,7 +126,6 @@ final class HeaderCodec {
         return switch (problem) {
             case DATA_MISSING -> 4;
             case DETOUR -> 8;
-            case OTHER_FILE -> 16;
             case DISK -> 32;
             case SLOW_DISK -> 64;
             case LEAVING -> 128;

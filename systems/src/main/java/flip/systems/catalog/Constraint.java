@@ -22,7 +22,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
     public enum Kind {
         /** The server holds nothing, and still votes. */
         DRAIN,
-        /** The server does not hold a system, or one group of it. */
+        /** The server does not hold a system, or one group of it. Operators know this as a drain of that part. */
         BAN,
         /** The group is on the server whenever that may have it. */
         MOVE,
@@ -136,7 +136,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
                 .orElse(system);
         return switch (kind) {
             case DRAIN -> server + " is drained";
-            case BAN -> server + " is banned from " + what;
+            case BAN -> server + " is drained of " + what;
             case MOVE -> what + " is moved to " + server;
             case PAUSE -> "flip is paused";
             case FAILBACK -> (what.isEmpty() ? "everything" : what) + " goes home";

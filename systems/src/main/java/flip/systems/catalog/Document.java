@@ -5,7 +5,6 @@ import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Lists;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
@@ -25,7 +24,6 @@ import java.util.function.BiFunction;
  * <pre>
  * revision  NUMBER  AUTHOR  SUMMARY
  * key       ID
- * manual    PATH
  * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [INITIATOR  INCARNATION]
  * homes     SYSTEM  SERVERS  SERVERS ...
  * </pre>
@@ -96,7 +94,6 @@ public final class Document {
         StringBuilder text = new StringBuilder();
         line(text, "revision", number, revision.author(), revision.summary());
         revision.keyIds().forEach(id -> line(text, "key", id));
-        revision.manualChanges().paths().forEach(path -> line(text, "manual", path));
         for (Constraint it : revision.constraints()) {
             Constraint.Metadata note = it.note();
             line(
@@ -148,12 +145,10 @@ public final class Document {
         List<List<String>> lines = Lists.transform(Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);
         ImmutableList.Builder<Constraint> constraints = ImmutableList.builder();
         ImmutableList.Builder<String> keyIds = ImmutableList.builder();
-        ImmutableSortedSet.Builder<String> manual = ImmutableSortedSet.naturalOrder();
         Map<String, List<String>> homes = new TreeMap<>();
         for (List<String> line : lines) {
             switch (line.get(0)) {
                 case "key" -> keyIds.add(field(line, 1));
-                case "manual" -> manual.add(field(line, 1));
                 case "order" -> constraints.add(constraint(line));
                 case "homes" -> homes.put(field(line, 1), line);
                 default -> {}
@@ -163,12 +158,7 @@ public final class Document {
         return of(
                 file,
                 number(field(first, 1), 10),
-                new Revision(
-                        field(first, 2),
-                        field(first, 3),
-                        constraints.build(),
-                        keyIds.build(),
-                        new ManualChanges(manual.build())),
+                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build()),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
                     return servers(spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));

@@ -9,17 +9,11 @@ import com.google.common.collect.ImmutableList;
  * @param summary that change, as one line
  * @param constraints oldest first
  * @param keyIds ids of the cluster's keys, the sealing one first; empty while the files decide
- * @param manualChanges settings that commands have changed, and that no file has confirmed
  */
 public record Revision(
-        String author,
-        String summary,
-        ImmutableList<Constraint> constraints,
-        ImmutableList<String> keyIds,
-        ManualChanges manualChanges) {
+        String author, String summary, ImmutableList<Constraint> constraints, ImmutableList<String> keyIds) {
     /** Revision of a file that nobody has changed. */
-    public static final Revision FIRST =
-            new Revision("", "", ImmutableList.of(), ImmutableList.of(), ManualChanges.NONE);
+    public static final Revision FIRST = new Revision("", "", ImmutableList.of(), ImmutableList.of());
 
     public Revision {
         if (!Constraint.isLine(author)

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -15,12 +16,10 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Document;
-import flip.systems.catalog.ManualChanges;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +36,6 @@ public final class DocumentDraft {
     private final List<Constraint> given = new ArrayList<>();
     private ClusterSpec file;
     private ImmutableList<String> keyIds;
-    private ManualChanges manualChanges;
     private Predicate<String> failbacks = system -> false;
 
     /** Begins with the document that the view puts in force. */
@@ -47,7 +45,6 @@ public final class DocumentDraft {
         file = inForce;
         constraints = new ArrayList<>(inForce.revision().constraints());
         keyIds = inForce.revision().keyIds();
-        manualChanges = inForce.revision().manualChanges();
     }
 
     /** The document with which a cluster of this file begins. */
@@ -55,22 +52,8 @@ public final class DocumentDraft {
         return Document.of(file, file.configuration().file().version(), Revision.FIRST, Balancer.first(file)::of);
     }
 
-    /**
-     * Replaces the configuration with a server's own file, which has or overrules all changes by command. Orders stay,
-     * unless their server or their data are gone.
-     */
+    /** Replaces the configuration. Orders stay, unless their server or their data are gone. */
     public DocumentDraft configure(ClusterSpec next) {
-        manualChanges = ManualChanges.NONE;
-        return replace(next);
-    }
-
-    /** Replaces the configuration for a command, and records the paths that it changes. */
-    public DocumentDraft configureManually(ClusterSpec next, Collection<String> changedPaths) {
-        manualChanges = manualChanges.with(changedPaths);
-        return replace(next);
-    }
-
-    private DocumentDraft replace(ClusterSpec next) {
         constraints.replaceAll(constraint -> following(constraint, next));
         file = next;
         return this;
@@ -91,6 +74,11 @@ public final class DocumentDraft {
                 .map(it -> new Constraint(
                         constraint.kind(), constraint.server(), constraint.system(), it.name(), constraint.note()))
                 .orElse(constraint);
+    }
+
+    /** The configuration that the draft has now. */
+    public ClusterConfig configuration() {
+        return file.configuration();
     }
 
     public DocumentDraft keys(ImmutableList<String> ids) {
@@ -129,10 +117,9 @@ public final class DocumentDraft {
                 || !keyIds.equals(inForce.revision().keyIds());
     }
 
-    /** Returns whether this draft ends the protection of changes by command. */
-    public boolean endsManualChanges() {
-        return manualChanges.paths().isEmpty()
-                && !inForce.revision().manualChanges().paths().isEmpty();
+    /** Returns whether the draft differs from the document in force. */
+    public boolean isChanged() {
+        return !file.configuration().file().equals(inForce.configuration().file()) || hasOtherConstraintsOrKeys();
     }
 
     /** Reason why an order has no object; empty if it has one. */
@@ -150,7 +137,7 @@ public final class DocumentDraft {
                     .filter(it -> !constraint.system().isEmpty());
         }
         if (!constraint.group().isEmpty() && group(spec, constraint).isEmpty()) {
-            return Optional.of("system " + spec.name() + " has no datum " + constraint.group());
+            return Optional.of("system " + spec.name() + " has no address or job " + constraint.group());
         }
         if (!constraint.server().isEmpty() && !spec.servers().contains(new ServerId(constraint.server()))) {
             return Optional.of(constraint.server()
@@ -173,7 +160,7 @@ public final class DocumentDraft {
     /** Deals the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
         removeIf(constraint -> whyVoid(constraint).isPresent());
-        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, manualChanges);
+        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds);
         long number = Math.max(
                 inForce.configuration().version() + 1,
                 file.configuration().file().version());
@@ -202,7 +189,7 @@ public final class DocumentDraft {
         return Document.of(
                 inForce,
                 inForce.configuration().version() + 1,
-                new Revision(author, summary, former.constraints(), former.keyIds(), former.manualChanges()),
+                new Revision(author, summary, former.constraints(), former.keyIds()),
                 (spec, group) -> group.preferenceList());
     }
 
@@ -263,7 +250,7 @@ public final class DocumentDraft {
                         + move.from().get(0)
                         + (isOnlyPrimary
                                 ? ", the only primary; first promote a standby"
-                                : "; `flip explain` says why"));
+                                : "; `flip why ADDRESS` says why"));
             }
         }
     }

@@ -98,7 +98,7 @@ public final class Placement {
             return Optional.of("leaving");
         }
         if (group.blockingConstraint(server).isPresent()) {
-            return group.blockingConstraint(server).map(it -> it.drains(server.value()) ? "drained" : "banned");
+            return group.blockingConstraint(server).map(it -> "drained");
         }
         if (Leadership.rulesOut(spec, view, server)) {
             return spec.supervision().follow().map(path -> "not the leader of " + path);

@@ -2,10 +2,12 @@ package flip.agent.cli;
 
 import static java.util.Comparator.comparingInt;
 
+import com.google.common.collect.ImmutableListMultimap;
 import flip.agent.cli.cluster.ConstraintCommands;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
+import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import flip.agent.cli.demo.DemoCommand;
 import flip.agent.cli.doctor.DoctorCommand;
@@ -22,14 +24,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -56,6 +61,17 @@ public final class Commands implements Runnable {
     /** Options that may also stand before the command. Each has a value. */
     private static final Set<String> CLIENT_OPTIONS =
             Set.of("-s", "--socket", "-u", "--url", "--token-file", "--ca-file");
+
+    private static final int HELP_COLUMNS = 80;
+
+    /** The commands, as the help groups them. */
+    private static final ImmutableListMultimap<String, String> GROUPS = ImmutableListMultimap.<String, String>builder()
+            .putAll("Look", "status", "why", "events", "plan", "help")
+            .putAll("Operate", "drain", "undrain", "move", "failback", "pause", "resume", "drill", "wait", "elect")
+            .putAll("Configure", "init", "import", "validate", "apply", "config", "data", "server", "key", "token")
+            .putAll("Rescue", "doctor", "recover")
+            .putAll("For systemd and developers", "agent", "reload", "release", "demo", "debug")
+            .build();
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -96,34 +112,34 @@ public final class Commands implements Runnable {
     /** Sets up the commands that these arguments may need. Without arguments, those are all. */
     static CommandLine commandLine(String[] arguments, AgentRunner agents, PrintWriter out, PrintWriter err) {
         CommandLine line = new CommandLine(new Commands());
-        List<Object> commands = new ArrayList<>();
-        Collections.addAll(
-                commands,
-                new InitCommand(System.in, () -> TextColors.isTerminal(0)),
-                new ImportCommand(System.in, () -> TextColors.isTerminal(0)),
-                new StatusCommand(),
-                new EventsCommand(),
-                new WhyCommand(),
-                new PlanCommand());
+        List<Object> commands =
+                new ArrayList<>(List.of(new StatusCommand(), new ReleaseCommand(DefaultPaths.stateDirectory())));
         // Monitoring asks for the status again and again, and each command takes time to set up.
         if (arguments.length == 0 || !List.of("status", "release").contains(arguments[0])) {
             commands.addAll(ConstraintCommands.all(System.in));
+            Collections.addAll(
+                    commands,
+                    new InitCommand(System.in, () -> TextColors.isTerminal(0)),
+                    new ImportCommand(System.in, () -> TextColors.isTerminal(0)),
+                    new EventsCommand(),
+                    new WhyCommand(),
+                    new PlanCommand(),
+                    new ElectCommand(),
+                    new DoctorCommand(),
+                    new ValidateCommand(),
+                    new TokenCommand(),
+                    new AgentCommand(agents),
+                    new RecoverCommand(System.in),
+                    new DebugCommand(),
+                    new DemoCommand(),
+                    new HelpCommand(),
+                    new ManualCommand());
         }
-        Collections.addAll(
-                commands,
-                new ElectCommand(),
-                new DoctorCommand(),
-                new ValidateCommand(),
-                new KeygenCommand(),
-                new TokenCommand(),
-                new AgentCommand(agents),
-                new ReleaseCommand(DefaultPaths.stateDirectory()),
-                new RecoverCommand(System.in),
-                new DebugCommand(),
-                new DemoCommand(),
-                new HelpCommand(),
-                new ManualCommand());
-        commands.forEach(line::addSubcommand);
+        List<String> order = GROUPS.values().asList();
+        commands.stream()
+                .map(it -> it instanceof CommandLine made ? made : new CommandLine(it))
+                .sorted(comparingInt(it -> order.indexOf(it.getCommandName())))
+                .forEach(line::addSubcommand);
         line.setOut(out)
                 .setErr(err)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
@@ -133,7 +149,28 @@ public final class Commands implements Runnable {
                         (failure, all) -> exitCode(failure.getCommandLine(), misunderstood(failure, err)))
                 .setExecutionExceptionHandler((failure, command, all) -> exitCode(command, failed(failure, err)));
         addHelp(line);
+        // Only here: the setters of a command line would also change its subcommands.
+        Map<String, IHelpSectionRenderer> sections = new LinkedHashMap<>(line.getHelpSectionMap());
+        sections.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        sections.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Commands::groups);
+        line.getCommandSpec().usageMessage().sectionMap(sections);
         return line;
+    }
+
+    private static String groups(CommandLine.Help help) {
+        StringBuilder text = new StringBuilder();
+        GROUPS.asMap().forEach((heading, names) -> {
+            text.append('\n').append(heading).append(":\n");
+            for (String name : names) {
+                String purpose = Objects.requireNonNull(help.subcommands().get(name))
+                        .commandSpec()
+                        .usageMessage()
+                        .description()[0];
+                text.append(Terminal.labeled("  %-10s".formatted(name), purpose, HELP_COLUMNS))
+                        .append('\n');
+            }
+        });
+        return text.toString();
     }
 
     @Override
@@ -161,7 +198,7 @@ public final class Commands implements Runnable {
         CommandSpec command = line.getCommandSpec();
         command.mixinStandardHelpOptions(true);
         UsageMessageSpec usage = command.usageMessage();
-        usage.width(80)
+        usage.width(HELP_COLUMNS)
                 .descriptionHeading("%n")
                 .parameterListHeading("%n")
                 .optionListHeading("%n")

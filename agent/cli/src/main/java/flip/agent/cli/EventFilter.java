@@ -1,6 +1,7 @@
 package flip.agent.cli;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.Streams;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Failover;
 import flip.agent.api.StatusReport;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Options that select events and failovers by their subject. */
 final class EventFilter {
@@ -18,17 +20,27 @@ final class EventFilter {
     @Option(names = "--system", paramLabel = "SYSTEM", description = "Only what names this system.")
     private Optional<String> system = Optional.empty();
 
-    @Option(names = "--datum", paramLabel = "DATUM", description = "Only what names this address or job.")
-    private Optional<String> datum = Optional.empty();
+    @Parameters(
+            paramLabel = "[SYSTEM] ADDRESS",
+            arity = "0..2",
+            hideParamSyntax = true,
+            description = "Only this address or job. Name the system if several have it.")
+    private List<String> words = List.of();
 
-    boolean hasDatum() {
-        return datum.isPresent();
+    /** The address or job that is named. */
+    Optional<String> datum() {
+        return Streams.findLast(words.stream());
+    }
+
+    /** The system that is named, by its option or before the datum. */
+    Optional<String> system() {
+        return words.size() == 2 ? Optional.of(words.get(0)) : system;
     }
 
     boolean matches(Failover failover) {
         boolean isCutShort = failover.count() > failover.data().size();
         return matchesServer(Stream.concat(failover.from().stream(), failover.to().stream()))
-                && system.map(failover.system()::equals).orElse(true)
+                && system().map(failover.system()::equals).orElse(true)
                 && (isCutShort || matchesDatum(failover.system(), failover.data().stream()));
     }
 
@@ -42,7 +54,7 @@ final class EventFilter {
         }
         String ofSystem = fields.getOrDefault("system", "");
         return matchesServer(values(fields, "server", "from", "to", "by").flatMap(Splitter.on(' ')::splitToStream))
-                && system.map(ofSystem::equals).orElse(true)
+                && system().map(ofSystem::equals).orElse(true)
                 && matchesDatum(ofSystem, values(fields, "datum", "group"));
     }
 
@@ -50,11 +62,11 @@ final class EventFilter {
         return server.isEmpty() || servers.anyMatch(server.get()::equals);
     }
 
-    /** The option may have the system in front, and may lack the prefix length. */
+    /** The name may have the system in front, and may lack the prefix length. */
     private boolean matchesDatum(String ofSystem, Stream<String> data) {
-        return datum.isEmpty()
+        return datum().isEmpty()
                 || data.flatMap(id -> Stream.of(id, id.replaceFirst("/\\d+$", ""), ofSystem + "/" + id))
-                        .anyMatch(datum.get()::equals);
+                        .anyMatch(datum().orElseThrow()::equals);
     }
 
     private static Stream<String> values(Map<String, String> fields, String... names) {
@@ -68,7 +80,7 @@ final class EventFilter {
                         + it
                         + "; the servers are "
                         + report.servers().keySet())
-                .or(() -> system.filter(it -> !report.systems().containsKey(it))
+                .or(() -> system().filter(it -> !report.systems().containsKey(it))
                         .map(it -> "there is no system "
                                 + it
                                 + "; the systems are "

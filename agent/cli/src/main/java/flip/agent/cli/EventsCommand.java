@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  flip events --since 1h",
             "  flip events --since 03:00 --until 03:30 --details",
-            "  flip events --datum 10.0.0.50",
+            "  flip events 10.0.0.50",
             "  flip events --follow --json"
         })
 final class EventsCommand implements Callable<Integer> {
@@ -76,6 +76,9 @@ final class EventsCommand implements Callable<Integer> {
     private long lastId;
     private final Set<String> unknownCodes = new HashSet<>();
     private boolean printed;
+
+    /** Date and zone of the last event on a terminal. */
+    private String day = "";
 
     @Override
     public Integer call() throws CliException, InterruptedException {
@@ -136,14 +139,12 @@ final class EventsCommand implements Callable<Integer> {
                 return;
             }
             int columns = Terminal.columns();
-            List<Failover> failovers = filter.hasDatum() ? WhyCommand.failovers(client) : List.of();
+            List<Failover> failovers = filter.datum().isPresent() ? WhyCommand.failovers(client) : List.of();
             for (EventRecord event : events) {
                 if ((details || !event.code().isDetail())
                         && period.contains(Instant.parse(event.time()))
                         && filter.matches(event, failovers)) {
-                    spec.commandLine()
-                            .getOut()
-                            .println(json ? ApiJson.writeLine(event) : Terminal.wrapped(line(event), columns));
+                    spec.commandLine().getOut().println(json ? ApiJson.writeLine(event) : text(event, columns));
                     printed = true;
                 }
             }
@@ -172,12 +173,22 @@ final class EventsCommand implements Callable<Integer> {
     /** The part of an event that every version can read. */
     private record Head(long id, String code) {}
 
-    private String line(EventRecord event) {
-        return "%s  %-7s  %s%s"
-                .formatted(
-                        TimeText.format(event.time()),
-                        Ascii.toLowerCase(event.severity().name()),
-                        details ? "%-20s  ".formatted(event.code().label()) : "",
-                        event.message());
+    /**
+     * In a pipe each event is one line. A terminal gets the date only when it changes, which leaves room for the text.
+     */
+    String text(EventRecord event, int columns) {
+        String severity =
+                "  %-7s  ".formatted(Ascii.toLowerCase(event.severity().name()));
+        if (columns == Terminal.UNBOUNDED) {
+            return TimeText.format(event.time())
+                    + severity
+                    + (details ? "%-20s  ".formatted(event.code().label()) : "")
+                    + event.message();
+        }
+        String before = day;
+        day = TimeText.day(event.time());
+        String message = event.message() + (details ? " [" + event.code().label() + "]" : "");
+        return (day.equals(before) ? "" : day + "\n")
+                + Terminal.labeled(TimeText.timeOfDay(event.time()) + severity, message, columns);
     }
 }

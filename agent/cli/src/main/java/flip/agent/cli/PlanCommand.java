@@ -111,7 +111,11 @@ final class PlanCommand implements Callable<Integer> {
 
     private static Table table(PlanPreview.Answer now, PlanPreview.Answer then) {
         TextColors textColors = TextColors.ofOutput();
-        Table table = new Table("SYSTEM", "DATUM", "SERVER", "");
+        Table table = new Table(
+                "SYSTEM",
+                Table.dataHeading(then.systems().values().stream().flatMap(it -> it.keySet().stream())),
+                "SERVER",
+                "");
         then.systems()
                 .forEach((system, data) -> data.forEach((datum, servers) -> table.add(
                         system,

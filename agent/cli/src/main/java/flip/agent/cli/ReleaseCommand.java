@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
         name = "release",
         description = {
             "Releases everything that a stopped or killed agent may have left on this host.",
-            "It runs `down` for all data in the agent's last record. Without a readable record, it"
-                    + " releases all configured data. Beside a running agent it does nothing. The service"
+            "It runs `down` for all addresses and jobs in the agent's last record. Without a readable record, it"
+                    + " releases all that are configured. Beside a running agent it does nothing. The service"
                     + " manager runs it whenever the agent has ended.",
             "Without --name it acts for the server whose files are in `data_dir`. It needs no valid configuration: the agent notes its folders when it starts."
         },

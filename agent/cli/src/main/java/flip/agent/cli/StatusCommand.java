@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:The cluster is healthy.",
             "1:Degraded: the cluster works, but something is wrong.",
-            "2:Critical: a datum is on no server, there is no quorum, or the agent has stalled.",
+            "2:Critical: an address or job is on no server, there is no quorum, or the agent has stalled.",
             "3:Unknown: no agent answers, or the command line is wrong."
         },
         footer = {"  flip status", "  flip status --watch"})
@@ -42,8 +42,8 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--details",
-            description =
-                    "Show also leases, round trips, the epoch, and what releases the data if the" + " agent is killed.")
+            description = "Show also leases, round trips, the epoch, and what releases the addresses if the"
+                    + " agent is killed.")
     private boolean details;
 
     @Option(

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 /** Reads and writes points in time for people. */
 final class TimeText {
     private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS z", Locale.US);
+    private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("yyyy-MM-dd z", Locale.US);
+    private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.US);
     private static final Pattern TIME_OF_DAY = Pattern.compile("\\d{1,2}:.*");
 
     private TimeText() {}
@@ -27,6 +29,16 @@ final class TimeText {
     /** Writes a time of the API in the zone of this host. */
     static String format(String time) {
         return FORMAT.format(Instant.parse(time).atZone(ZoneId.systemDefault()));
+    }
+
+    /** The date of such a time, with the zone. */
+    static String day(String time) {
+        return DAY.format(Instant.parse(time).atZone(ZoneId.systemDefault()));
+    }
+
+    /** The rest of such a time. */
+    static String timeOfDay(String time) {
+        return CLOCK.format(Instant.parse(time).atZone(ZoneId.systemDefault()));
     }
 
     /**

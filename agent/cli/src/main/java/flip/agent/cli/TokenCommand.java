@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "token",
         description = {
             "Prints this agent's token for the page and the API.",
-            "The admin token allows drain, move, ban, pause and failback. Only the management socket tells it."
+            "The admin token allows drain, move, pause and failback. Only the management socket tells it."
         },
         exitCodeList = {"0:The token is printed.", "1:The agent has no such token.", "3:No agent answers."},
         footer = {"  sudo flip token", "  sudo flip token --read | install -m 600 /dev/stdin read.token"})

@@ -1,7 +1,9 @@
 package flip.agent.cli;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
 import flip.agent.api.ApiJson;
+import flip.agent.api.Explanation;
 import flip.agent.api.Failover;
 import flip.agent.api.Severity;
 import flip.agent.api.StatusReport;
@@ -10,6 +12,8 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
 import java.io.PrintWriter;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,21 +21,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Shows a failover as a time line. */
+/** Shows a failover as a time line, and why an address is where it is. */
 @Command(
         name = "why",
         description = {
-            "Shows the last failover as a time line, and what would have made it shorter.",
-            "The new owner knows the times best. Planned moves count, too."
+            "Explains the last failover, or why an address is where it is.",
+            "A failover is shown as a time line, with what would have made it shorter. The new owner knows the times best. Planned moves count, too.",
+            "For an address or job, it first tells whom that belongs to, and what would move it. `flip status` shows whether it is really held."
         },
-        exitCodeList = {"0:A failover is shown.", "1:The agent remembers none.", "3:No agent answers."},
-        footer = {"  flip why", "  flip why --datum 10.0.0.50"})
+        exitCodeList = {
+            "0:It is explained.",
+            "1:The agent remembers no failover, or there is no such address or job.",
+            "3:No agent answers."
+        },
+        footer = {"  flip why", "  flip why 10.0.0.50"})
 final class WhyCommand implements Callable<Integer> {
     private static final int COLUMNS = 80;
 
@@ -44,7 +54,9 @@ final class WhyCommand implements Callable<Integer> {
     @Mixin
     private EventFilter filter = new EventFilter();
 
-    @Option(names = "--json", description = "Print the failover as JSON.")
+    @Option(
+            names = "--json",
+            description = "Print the failover as JSON. For an address, that is `failover` beside `placement`.")
     private boolean json;
 
     @Mixin
@@ -64,18 +76,30 @@ final class WhyCommand implements Callable<Integer> {
         List<Failover> matching = all.stream()
                 .filter(it -> filter.matches(it) && id.orElse(it.id()) == it.id())
                 .toList();
+        PrintWriter out = spec.commandLine().getOut();
+        if (filter.datum().isPresent()) {
+            Explanation placement = explain(filter.datum().get());
+            if (json) {
+                out.println(ApiJson.write(new Answer(placement, Iterables.getLast(matching, null))));
+                return 0;
+            }
+            ExplanationTable.lines(placement).forEach(out::println);
+            if (matching.isEmpty() && id.isEmpty()) {
+                return 0;
+            }
+            out.println();
+        }
         if (matching.isEmpty()) {
             throw new CliException(
                     ExitCode.FAILED,
                     all.isEmpty()
-                            ? "this agent has seen no failover yet"
+                            ? "this agent has seen no failover yet; `flip why ADDRESS` tells why an address is where it is"
                             : "no failover matches; this agent remembers the numbers %d to %d"
                                     .formatted(
                                             all.get(0).id(),
                                             all.get(all.size() - 1).id()));
         }
         Failover last = matching.get(matching.size() - 1);
-        PrintWriter out = spec.commandLine().getOut();
         if (json) {
             out.println(ApiJson.write(last));
             return 0;
@@ -87,6 +111,19 @@ final class WhyCommand implements Callable<Integer> {
                 .ifPresent(it -> lines.add("The last failure (%s): flip why --id %d".formatted(it.reason(), it.id())));
         lines.forEach(line -> out.println(Terminal.wrapped(line, COLUMNS)));
         return 0;
+    }
+
+    /** What {@code --json} prints for an address or job. */
+    private record Answer(Explanation placement, @Nullable Failover failover) {}
+
+    private Explanation explain(String datum) throws CliException {
+        AdminClient.Response answer = client.get(
+                "/v1/explain?system=" + URLEncoder.encode(filter.system().orElse(""), StandardCharsets.UTF_8)
+                        + "&datum=" + URLEncoder.encode(datum, StandardCharsets.UTF_8));
+        if (!answer.isOk()) {
+            throw new CliException(ExitCode.FAILED, answer.errorMessage());
+        }
+        return answer.as(text -> ApiJson.read(text, Explanation.class));
     }
 
     /** An outage without a quorum is no failover yet, but it is what the reader asks about. */
@@ -114,7 +151,7 @@ final class WhyCommand implements Callable<Integer> {
         boolean isMeasured =
                 failover.steps().stream().anyMatch(it -> it.step() == Failover.Stage.ACQUIRED && !it.estimated());
         if (failover.endedAt() == null) {
-            lines.add("`flip status` tells what the data wait for.");
+            lines.add("`flip status` tells what the move waits for.");
         } else if (!isMeasured && !failover.to().isEmpty() && !failover.to().contains(self)) {
             lines.add("The new owner may know more: run `flip why` on "
                     + failover.to().get(0) + ".");

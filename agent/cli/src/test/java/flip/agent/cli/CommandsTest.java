@@ -82,13 +82,11 @@ class CommandsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "explain",
+                "why",
                 "drain",
                 "undrain",
                 "move",
                 "failback",
-                "ban",
-                "unban",
                 "pause",
                 "resume",
                 "drill",
@@ -118,9 +116,25 @@ class CommandsTest {
 
         assertThat(ended.code()).isZero();
         assertThat(ended.out())
-                .contains("init", "status", "drain", "explain", "agent", "release", "demo", "help")
+                .containsSubsequence(
+                        "Look:",
+                        "status",
+                        "Operate:",
+                        "drain",
+                        "Configure:",
+                        "apply",
+                        "Rescue:",
+                        "recover",
+                        "For systemd and developers:",
+                        "agent")
                 .doesNotContain("manual");
-        assertThat(ended.out().lines()).hasSizeLessThan(60);
+        assertThat(ended.out().lines()).hasSizeLessThan(65).allMatch(it -> it.length() <= 80);
+        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+        assertThat(Commands.commandLine(new String[0], (config, id) -> 0, nowhere, nowhere)
+                        .getSubcommands()
+                        .keySet())
+                .filteredOn(it -> !ended.out().contains("\n  " + it + " "))
+                .containsExactly("manual");
     }
 
     @ParameterizedTest
@@ -131,7 +145,7 @@ class CommandsTest {
                 "plan",
                 "doctor",
                 "validate",
-                "keygen",
+                "key generate",
                 "elect",
                 "agent",
                 "release",
@@ -195,9 +209,9 @@ class CommandsTest {
     }
 
     @Test
-    void keygenPrintsANewKeyEachTime() {
-        String one = flip("keygen").out().strip();
-        String other = flip("keygen").out().strip();
+    void keyGeneratePrintsANewKeyEachTime() {
+        String one = flip("key", "generate").out().strip();
+        String other = flip("key", "generate").out().strip();
 
         assertThat(one).hasSize(43).matches("[A-Za-z0-9_-]+").isNotEqualTo(other);
     }

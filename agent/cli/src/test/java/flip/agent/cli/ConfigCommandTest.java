@@ -6,6 +6,9 @@ import flip.agent.api.ConfigReport;
 import flip.agent.api.FakeAgent;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.ConfigEdit;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
 import flip.agent.http.AdminServer;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,7 +61,7 @@ class ConfigCommandTest {
             strings = {
                 ", \"health\": [{\"command\": [\"/bin/sh\", \"-c\", \"id\"]}]",
                 ", \"change\": [\"/bin/sh\", \"-c\", \"id\"]",
-                ", \"fence\": \"/bin/sh\""
+                ", \"fence\": \"/bin/sh\", \"fence_timeout\": 1000"
             })
     void aNewProgramIsSavedOnlyWithConsent(String keys) throws Exception {
         assertThat(config(keys, "--save")).isEqualTo(ExitCode.USAGE);
@@ -70,7 +73,7 @@ class ConfigCommandTest {
         assertThat(config(keys + ", \"retries\": 7", "--save")).isZero();
     }
 
-    /** To remove the kernel lease, or to mend the spelling, would offer the program. */
+    /** To add the missing timeout, or to mend the spelling, would offer the program. */
     @ParameterizedTest
     @ValueSource(strings = {"fence", "fense"})
     void aProgramWithoutEffectIsNotSaved(String key) throws Exception {
@@ -164,5 +167,32 @@ class ConfigCommandTest {
         assertThat(run(SYSTEM.formatted("").replace("\"a\": {", "\"b\": {"), "--save"))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(file).hasContent(SYSTEM.formatted(""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\"key\": \"the former key, as long\"",
+                "\"keys\": [\"the former key, as long\"]",
+                "\"key_file\": \"key\""
+            })
+    void theKeyInForceIsSavedWhereTheFileHasItsKey(String written) throws Exception {
+        Path keyFile = Files.writeString(file.resolveSibling("key"), "the former key, as long\n");
+        Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
+        Files.writeString(
+                file,
+                SYSTEM.formatted("")
+                        .replace("\"key\": \"a key of sixteen or more\"", written + ", \"data_dir\": \"data\""));
+        Files.writeString(
+                Files.createDirectory(file.resolveSibling("data")).resolve("keys"), "[\"the key that is in force\"]");
+
+        assertThat(config("", "--save")).as("%s", said).isZero();
+
+        ReadResult saved = ConfigurationFile.read(file, new LocalIdSource.Named("a"), false);
+        assertThat(((ReadResult.Accepted) saved).settings().keys().values())
+                .containsExactly("the key that is in force");
+        assertThat(file).content().contains(written.substring(0, written.indexOf(':')));
+        assertThat(Files.getPosixFilePermissions(keyFile)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(said.toString()).doesNotContain("the key that is in force");
     }
 }

@@ -115,4 +115,19 @@ class EventsCommandTest {
         }
         return text.toString().lines().toList();
     }
+
+    @Test
+    void aTerminalGetsTheDateOnceAndNoLineOfMoreThanItsWidth() {
+        EventRecord moved = event(
+                1,
+                Duration.ZERO,
+                "ip/10.0.0.50 moved from web1 to web2, because web1 is unfit; no owner for up to 1.2 s");
+        EventsCommand command = new EventsCommand();
+
+        assertThat(command.text(moved, 80).lines())
+                .hasSize(3)
+                .startsWith(TimeText.day(moved.time()))
+                .allMatch(it -> it.length() <= 80);
+        assertThat(command.text(moved, 80).lines()).hasSize(2);
+    }
 }

@@ -94,8 +94,8 @@ class FailoverCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "events --datum 10.0.0.2, moved",
-        "events --datum 10.0.0.20, no event matches",
+        "events 10.0.0.2, moved",
+        "events 10.0.0.20, no event matches",
         "events --server a --system ip, moved",
         "events --server flip2, no event matches",
         "events --server c, there is no server c",

@@ -17,15 +17,23 @@ public sealed interface AdminCommand {
         List<String> without();
     }
 
-    /** Empties a server. */
+    /** Empties a server, or keeps only a system or a datum away from it. */
     record Drain(
             String server,
+            String system,
+            String datum,
             boolean atOnce,
             @SerializedName("for") String duration,
-            String reason) implements Order {}
+            String reason)
+            implements Order {
+        /** Returns whether the server is to hold nothing at all. */
+        public boolean isWhole() {
+            return system.isEmpty() && datum.isEmpty();
+        }
+    }
 
-    /** Ends a drain, also one that is under way. */
-    record Undrain(String server) implements Order {}
+    /** Ends a drain, also one that is under way. With a system, it ends all drains of that system and its data. */
+    record Undrain(String server, String system, String datum) implements Order {}
 
     /** Keeps a datum on a server. */
     record Move(
@@ -37,17 +45,6 @@ public sealed interface AdminCommand {
 
     /** Sends data home. */
     record Failback(String system, String datum) implements Order {}
-
-    /** Keeps a system or a datum away from a server. */
-    record Ban(
-            String server,
-            String system,
-            String datum,
-            @SerializedName("for") String duration,
-            String reason) implements Order {}
-
-    /** Ends a ban. Without a datum, ends all bans of the server from that system. */
-    record Unban(String server, String system, String datum) implements Order {}
 
     /** Stops all scripts and failovers. */
     record Pause(@SerializedName("for") String duration, String reason) implements Order {}
@@ -61,7 +58,7 @@ public sealed interface AdminCommand {
     /**
      * Replaces the configuration with this text.
      *
-     * @param force whether it may undo changes that commands have made
+     * @param force whether it may remove a datum or a server, or weaken the protection from two owners
      */
     record Apply(String configuration, boolean force) implements AdminCommand {}
 
@@ -75,10 +72,10 @@ public sealed interface AdminCommand {
     /** Removes a server. */
     record RemoveServer(String server) implements AdminCommand {}
 
-    /** Adds data to a system. */
+    /** Adds data to a system. Without one, that is the only system that fits. */
     record AddData(String system, List<String> data) implements AdminCommand {}
 
-    /** Removes data from a system. */
+    /** Removes data from a system. Without one, that is the system that has them. */
     record RemoveData(String system, List<String> data) implements AdminCommand {}
 
     /**

@@ -11,7 +11,6 @@ import flip.agent.api.AdminCommand.AddData;
 import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.AdminCommand.AddServer;
 import flip.agent.api.AdminCommand.Apply;
-import flip.agent.api.AdminCommand.Ban;
 import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Drill;
 import flip.agent.api.AdminCommand.Failback;
@@ -22,7 +21,6 @@ import flip.agent.api.AdminCommand.RemoveData;
 import flip.agent.api.AdminCommand.RemoveKey;
 import flip.agent.api.AdminCommand.RemoveServer;
 import flip.agent.api.AdminCommand.Resume;
-import flip.agent.api.AdminCommand.Unban;
 import flip.agent.api.AdminCommand.Undrain;
 import flip.agent.api.AdminCommand.UseKey;
 import java.util.Optional;
@@ -45,8 +43,17 @@ public record CommandRequest(AdminCommand command, String remark, Optional<Long>
             new Syntax<>(
                     "drain",
                     Drain.class,
-                    it -> new Drain(it.text("server"), it.flag("at_once"), it.optional("for"), it.optional("reason"))),
-            new Syntax<>("undrain", Undrain.class, it -> new Undrain(it.text("server"))),
+                    it -> new Drain(
+                            it.text("server"),
+                            it.optional("system"),
+                            it.optional("datum"),
+                            it.flag("at_once"),
+                            it.optional("for"),
+                            it.optional("reason"))),
+            new Syntax<>(
+                    "undrain",
+                    Undrain.class,
+                    it -> new Undrain(it.text("server"), it.optional("system"), it.optional("datum"))),
             new Syntax<>(
                     "move",
                     Move.class,
@@ -57,19 +64,6 @@ public record CommandRequest(AdminCommand command, String remark, Optional<Long>
                             it.optional("for"),
                             it.optional("reason"))),
             new Syntax<>("failback", Failback.class, it -> new Failback(it.optional("system"), it.optional("datum"))),
-            new Syntax<>(
-                    "ban",
-                    Ban.class,
-                    it -> new Ban(
-                            it.text("server"),
-                            it.optional("system"),
-                            it.optional("datum"),
-                            it.optional("for"),
-                            it.optional("reason"))),
-            new Syntax<>(
-                    "unban",
-                    Unban.class,
-                    it -> new Unban(it.text("server"), it.optional("system"), it.optional("datum"))),
             new Syntax<>("pause", Pause.class, it -> new Pause(it.optional("for"), it.optional("reason"))),
             new Syntax<>("resume", Resume.class, it -> new Resume()),
             new Syntax<>("drill", Drill.class, it -> new Drill(it.optional("system"), it.optional("datum"))),
@@ -85,8 +79,8 @@ public record CommandRequest(AdminCommand command, String remark, Optional<Long>
                             it.flag("arbiter"),
                             it.flag("no_vote"))),
             new Syntax<>("server remove", RemoveServer.class, it -> new RemoveServer(it.text("server"))),
-            new Syntax<>("data add", AddData.class, it -> new AddData(it.text("system"), it.list("data"))),
-            new Syntax<>("data remove", RemoveData.class, it -> new RemoveData(it.text("system"), it.list("data"))),
+            new Syntax<>("data add", AddData.class, it -> new AddData(it.optional("system"), it.list("data"))),
+            new Syntax<>("data remove", RemoveData.class, it -> new RemoveData(it.optional("system"), it.list("data"))),
             new Syntax<>("key add", AddKey.class, it -> new AddKey(it.optional("secret"))),
             new Syntax<>("key use", UseKey.class, it -> new UseKey(it.text("key"), it.list("without"))),
             new Syntax<>("key remove", RemoveKey.class, it -> new RemoveKey(it.text("key"), it.list("without"))));

@@ -42,6 +42,21 @@ public record CommandResponse(
                 outcome, revision, why, undo, differences, moves, warnings, restartNeeded, false, operation);
     }
 
+    /** The same answer with another outcome and message. */
+    public CommandResponse with(String newOutcome, String newMessage) {
+        return new CommandResponse(
+                newOutcome,
+                revision,
+                newMessage,
+                undo,
+                differences,
+                moves,
+                warnings,
+                restartNeeded,
+                complete,
+                operation);
+    }
+
     public CommandResponse withOperation(String id) {
         return new CommandResponse(
                 outcome, revision, message, undo, differences, moves, warnings, restartNeeded, complete, id);

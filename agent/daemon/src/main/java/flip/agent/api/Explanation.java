@@ -53,8 +53,11 @@ public record Explanation(
         SystemSpec spec = selection.spec();
         DataGroup group = selection.groups().get(0);
         List<ServerId> owners = Objects.requireNonNull(Placement.of(spec, view).get(group.name()));
+        String name = spec.groupOf(datum).isEmpty() && datum.startsWith(spec.name() + "/")
+                ? datum.substring(spec.name().length() + 1)
+                : datum;
         return new Writer(clusterSpec, view, spec, group, Placement.candidates(spec, group), owners)
-                .explanation(datum.equals(group.name()) ? selection.datum() : datum);
+                .explanation(name.equals(group.name()) ? selection.datum() : name);
     }
 
     private record Writer(
@@ -191,7 +194,7 @@ public record Explanation(
                 String undo = bar.get().drains(id)
                         ? ShellQuoting.flip("undrain", id)
                         : ShellQuoting.flip(
-                                "unban",
+                                "undrain",
                                 id,
                                 spec.name(),
                                 spec.displayName(bar.get().group()));

@@ -44,7 +44,8 @@ public enum ProblemCode {
 
     // Data.
     NO_ELIGIBLE_SERVER(
-            Severity.CRITICAL, "Start or repair a server of the system. `flip explain` tells why each is ruled out."),
+            Severity.CRITICAL,
+            "Start or repair a server of the system. `flip why ADDRESS` tells why each is ruled out."),
     OUTAGE(Severity.CRITICAL, "Run `flip status` on the server that should hold it, and repair what that names."),
     NOT_HELD(Severity.ERROR, "Wait for the move to end. If it lasts, read the log of that server."),
     SCRIPT_FAILED(
@@ -70,7 +71,8 @@ public enum ProblemCode {
     ADDRESS_REMOVED(Severity.ERROR, "Tell the network manager to leave the address alone."),
     ADDRESS_UNROUTABLE(Severity.ERROR, "Give the interface an address of its own, or set `prefix`."),
     ADDRESS_IN_USE(Severity.NOTICE, "Start the other agents, and stop whatever has managed the address so far."),
-    LISTEN_ADDRESS_LOST(Severity.ERROR, "Restore it, or correct `ip` in the file and restart the agent."),
+    LISTEN_ADDRESS_LOST(
+            Severity.ERROR, "Restore it, or put the new `ip` in force with `flip apply` on another server."),
     NO_CARRIER(Severity.ERROR, "Check the cable and the switch port."),
     LINK_SILENT(Severity.ERROR, "Check the switch ports, VLANs and firewalls of that network."),
     PATH_LOST(Severity.ERROR, "Check the cables, the switch and the firewall of that path."),
@@ -84,21 +86,21 @@ public enum ProblemCode {
     PROGRAM_MISSING(Severity.ERROR, "Install the program, or correct its permissions."),
     PROGRAM_UNLISTED(
             Severity.WARNING,
-            "Remove it from the cluster, wait until `down` has succeeded here, and then restart the agent."),
+            "Remove it from the cluster, wait until `down` has succeeded here, and then run `flip reload`."),
     PLUGIN_FAILED(Severity.ERROR, "Repair or remove the plugin, and restart the agent."),
     WATCH_FAILED(Severity.WARNING, "Repair the cause. flip starts the watch again by itself."),
 
     // Configuration and keys.
     CONFIG_DRIFT(
-            Severity.ERROR,
-            "`flip config --diff` there shows the differences. Put the file in force with `flip apply`, or drop its changes with `flip config --save` and `flip reload`."),
-    CONFIG_REFUSED(Severity.ERROR, "Correct the file, check it with `flip validate`, and run `flip reload`."),
+            Severity.NOTICE,
+            "`flip apply` puts the file in force, and `flip config --save` overwrites it. `flip config --diff` compares them."),
+    CONFIG_REFUSED(Severity.ERROR, "Correct the file. `flip validate` shows the line."),
     CONFIG_UNSAFE(Severity.ERROR, "Correct the setting, and restart the agent."),
     CONFIG_WARNING(Severity.WARNING, "Correct the file. `flip validate` shows the line."),
     RESTART_NEEDED(Severity.ERROR, "Restart this agent."),
     KEY_MISSING(Severity.ERROR, "Compare the servers with `flip key list`, and check that data_dir can be written."),
-    KEY_WEAK(Severity.ERROR, "Change to a key from `flip keygen`, and remove this one with `flip key remove`."),
-    KEY_DRIFT(Severity.WARNING, "Write the cluster's key into the configuration file, or its key_file."),
+    KEY_WEAK(Severity.ERROR, "Change to a key from `flip key generate`, and remove this one with `flip key remove`."),
+    KEY_DRIFT(Severity.WARNING, "Run `flip config --save` on this server."),
 
     // The agent itself.
     INTERNAL_ERROR(

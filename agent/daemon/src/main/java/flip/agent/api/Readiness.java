@@ -61,7 +61,7 @@ public final class Readiness {
 
     private static Optional<String> obstacle(OrderReport order, String id) {
         if (order.kind().equals("pause")) {
-            return Optional.of("flip is paused, so no server takes data");
+            return Optional.of("flip is paused, so no server takes anything");
         }
         return order.kind().equals("drain") && order.server().equals(id)
                 ? Optional.of(id + " is drained")

@@ -32,7 +32,7 @@ public record RecoveryReport(String state, String detail, String clusterId) {
             return new RecoveryReport(REFUSED, outcome.substring(REFUSAL.length()), clusterId);
         }
         if (!status.view().isFormed() || outcome.startsWith(AGREED)) {
-            String waiting = status.waitingFor().orElse("all data are released first");
+            String waiting = status.waitingFor().orElse("everything is released first");
             return new RecoveryReport(FORMING, waiting, clusterId);
         }
         return outcome.isEmpty()

@@ -1,5 +1,6 @@
 package flip.agent.api;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import flip.agent.os.IpAddress;
 import flip.systems.catalog.ClusterSpec;
@@ -24,6 +25,13 @@ public record Selection(SystemSpec spec, String group) {
      */
     public static Selection of(ClusterSpec document, String system, String datum) {
         Collection<SystemSpec> all = document.systems().values();
+        List<String> parts = Splitter.on('/').limit(2).splitToList(datum);
+        if (system.isEmpty()
+                && parts.size() == 2
+                && document.systems().containsKey(parts.get(0))
+                && find(all, datum).isEmpty()) {
+            return of(document, parts.get(0), parts.get(1)); // As messages name it.
+        }
         if (!datum.isEmpty()) {
             return system.isEmpty()
                     ? only(find(all, datum), datum, "there is")
@@ -70,7 +78,8 @@ public record Selection(SystemSpec spec, String group) {
 
     private static Selection only(List<Selection> found, String datum, String where) {
         if (found.isEmpty()) {
-            throw new BadRequestException("datum", where + " no datum " + datum + "; `flip status` lists them");
+            throw new BadRequestException(
+                    "datum", where + " no address or job " + datum + "; `flip status` lists them");
         }
         if (found.size() > 1) {
             throw new BadRequestException(

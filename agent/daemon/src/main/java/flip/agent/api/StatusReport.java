@@ -132,7 +132,7 @@ public record StatusReport(
      * @param silentMs time since the last round trip
      * @param roundTripUs smoothed; 0 before the first
      * @param leased whether the server says that it has a lease
-     * @param problems problems that the server tells all others: data_missing, detour, other_file
+     * @param problems problems that the server tells all others: data_missing, detour, disk
      * @param settled the epoch for which the server last said that it settled; -1 for none
      * @param suspected whether the agent suspects it, because it does not answer
      * @param arbiter whether it only votes, while other servers carry systems

@@ -52,8 +52,7 @@ public final class ConfigDifferences {
         return (now.containsKey(path) ? "+ " : "- ") + path + (value.isEmpty() ? "" : ": " + value);
     }
 
-    /** Each value by its path, except for the version. */
-    public static Map<String, String> settings(String text) {
+    private static Map<String, String> settings(String text) {
         return Maps.filterKeys(values(text), path -> !path.equals(VERSION));
     }
 

@@ -13,6 +13,7 @@ import com.google.gson.JsonPrimitive;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.RefusedChangeException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -47,6 +48,32 @@ public final class ConfigEdit {
     /** Returns whether only a server's own file may change the configuration. */
     public boolean isManagedByFile() {
         return new JsonPrimitive(true).equals(root.get("managed_by_file"));
+    }
+
+    /** Ids of the servers whose own config of some system has this key. */
+    public List<String> serversWithConfig(String key) {
+        return servers().keySet().stream()
+                .filter(id -> servers().getAsJsonObject(id).get("config") instanceof JsonObject config
+                        && config.asMap().values().stream()
+                                .anyMatch(it -> it instanceof JsonObject ofSystem && ofSystem.has(key)))
+                .toList();
+    }
+
+    /** Replaces the secrets where the file has them itself: the first in {@code key}, or all in {@code keys}. */
+    public ConfigEdit secrets(List<String> secrets) {
+        if (root.has("key")) {
+            root.addProperty("key", secrets.get(0));
+        } else if (root.has("keys")) {
+            root.add("keys", GSON.toJsonTree(secrets));
+        }
+        return this;
+    }
+
+    /** The {@code key_file} as it is written; empty if the file has its key itself. */
+    public Optional<String> keyFile() {
+        return Optional.ofNullable(root.get("key_file"))
+                .filter(JsonElement::isJsonPrimitive)
+                .map(JsonElement::getAsString);
     }
 
     public ConfigEdit version(long version) {
@@ -167,7 +194,7 @@ public final class ConfigEdit {
                         && list(object, "group").asList().removeIf(isIt);
             }
             if (!found && !data.asList().removeIf(isIt)) {
-                throw new RefusedChangeException("system " + system + " has no datum " + id);
+                throw new RefusedChangeException("system " + system + " has no address or job " + id);
             }
         }
         data.asList()

@@ -263,7 +263,6 @@ public final class ConfigurationFile {
             ServerId self,
             ClusterSpec clusterSpec,
             List<Problem> errors) {
-        Server here = clusterSpec.configuration().roster().find(self).orElseThrow();
         boolean alone = DefaultPaths.isAlone(clusterSpec, self);
         Path usual = DefaultPaths.dataDir(FileAccess.folderOf(path), self, alone);
         Path dataDir = own.dataDir().orElse(usual);
@@ -288,7 +287,7 @@ public final class ConfigurationFile {
                 dataDir,
                 own.scriptsDirs(),
                 own.pluginsDir(),
-                own.bind().map(ImmutableList::of).orElse(here.hosts()),
+                own.bind(),
                 socket,
                 own.http(),
                 new ElectionSettings(

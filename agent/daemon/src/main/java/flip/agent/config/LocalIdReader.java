@@ -30,7 +30,10 @@ final class LocalIdReader {
         if (self instanceof LocalIdSource.OfHost host && !file.has("id")) {
             String name = host.hostName();
             String how = "the file has no \"id\", and the name of this host is " + ProblemText.quoted(name);
-            return byName(ids, name).or(() -> byAddress(servers)).or(() -> among(ids, name, "servers", how, file));
+            return byName(ids, name)
+                    .or(() -> host.formerId().filter(ids::contains).map(ServerId::new))
+                    .or(() -> byAddress(servers))
+                    .or(() -> among(ids, name, "servers", how, file));
         }
         return servers.stream().map(Server::id).findFirst();
     }

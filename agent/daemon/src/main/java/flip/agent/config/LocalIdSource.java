@@ -32,8 +32,17 @@ public sealed interface LocalIdSource {
     /** Id named by an operator. The id in the file does not matter. */
     record Named(String id) implements LocalIdSource {}
 
-    /** Id in the file, or else the name of the host. */
-    record OfHost(String hostName) implements LocalIdSource {}
+    /**
+     * Id in the file, or else the name of the host, or else the former id, or else the server with an address of the
+     * host.
+     *
+     * @param formerId with which this host has joined a cluster. Its addresses may have changed since, or be late
+     */
+    record OfHost(String hostName, Optional<String> formerId) implements LocalIdSource {
+        public OfHost(String hostName) {
+            this(hostName, Optional.empty());
+        }
+    }
 
     /** Id in the file, or else any, because the file is only checked. */
     record Anyone() implements LocalIdSource {}

@@ -1,8 +1,6 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.protocol.Server;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -13,36 +11,20 @@ public final class RestartKeys {
 
     /** Lists those keys that differ between the start of the agent and the file as it is now. */
     public static ImmutableList<String> changed(Settings running, Settings read) {
-        String server = "servers." + running.self() + ".";
         Map<String, Function<Settings, Object>> keys = new LinkedHashMap<>();
-        keys.put("key", Settings::keys);
         keys.put("log_level", Settings::logLevel);
         keys.put("log", Settings::log);
         keys.put("data_dir", Settings::dataDir);
         keys.put("scripts_dir", settings -> settings.scriptsDirs().folders());
-        keys.put("programs", settings -> settings.scriptsDirs().programs());
         keys.put("plugins_dir", Settings::pluginsDir);
         keys.put("admin.socket", Settings::adminSocket);
         keys.put("admin.http", Settings::http);
         keys.put("elections.socket", settings -> settings.elections().socket());
-        boolean moved = !server(running).hosts().equals(server(read).hosts());
-        // An agent opens further addresses while it runs.
-        if (!moved || Collections.disjoint(running.bindHosts(), read.bindHosts())) {
-            keys.put(moved ? server + "ip" : "bind", Settings::bindHosts);
-        }
-        keys.put(server + "port", settings -> server(settings).port());
+        keys.put("bind", Settings::bind);
         return keys.entrySet().stream()
                 .filter(key ->
                         !key.getValue().apply(running).equals(key.getValue().apply(read)))
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());
-    }
-
-    private static Server server(Settings settings) {
-        return settings.clusterSpec()
-                .configuration()
-                .roster()
-                .find(settings.self())
-                .orElseThrow();
     }
 }

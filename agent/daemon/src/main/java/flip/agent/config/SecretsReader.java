@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Reads the shared secrets: {@code key}, {@code key_file} or {@code keys}. */
 final class SecretsReader {
-    private static final String REMEDY = "`flip keygen` makes a good one.";
+    private static final String REMEDY = "`flip key generate` makes a good one.";
     private static final String ORDER = "The first one encrypts, and all decrypt.";
 
     private final JsonFields file;

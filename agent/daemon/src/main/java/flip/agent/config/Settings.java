@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import flip.agent.config.json.Problem;
 import flip.agent.os.SocketFile;
+import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
@@ -22,7 +23,7 @@ import org.slf4j.event.Level;
  * @param dataDir folder of the persistent state
  * @param scriptsDirs folders of the scripts
  * @param pluginsDir folder of the plugins; it may be missing
- * @param bindHosts addresses on which to listen, or a name of this host
+ * @param bind address on which to listen; empty for the {@code ip} of this server
  * @param adminSocket path of the management socket
  * @param http where to serve the API over TCP; empty for nowhere
  * @param elections where programs take part in elections
@@ -40,7 +41,7 @@ public record Settings(
         Path dataDir,
         ScriptsDirs scriptsDirs,
         Path pluginsDir,
-        ImmutableList<String> bindHosts,
+        Optional<String> bind,
         Path adminSocket,
         Optional<HttpSettings> http,
         ElectionSettings elections,
@@ -51,9 +52,45 @@ public record Settings(
     /** Longest path of a socket. */
     public static final int MAX_SOCKET_BYTES = SocketFile.MAX_PATH_BYTES;
 
-    /** The first of {@code bindHosts} that this host has now, or else the first. One path is enough for a start. */
+    /** The same settings with the configuration in force, unless this server is not in that. */
+    public Settings inForce(ClusterSpec spec) {
+        if (spec.configuration().roster().find(self).isEmpty()) {
+            return this;
+        }
+        return new Settings(
+                self,
+                keys,
+                logLevel,
+                log,
+                dataDir,
+                scriptsDirs,
+                pluginsDir,
+                bind,
+                adminSocket,
+                http,
+                elections,
+                spec,
+                warnings,
+                fileErrors,
+                programsInFile);
+    }
+
+    /** This server, as {@code clusterSpec} has it. */
+    public Server server() {
+        return clusterSpec.configuration().roster().find(self).orElseThrow();
+    }
+
+    /** Addresses on which to listen, or a name of this host. */
+    public ImmutableList<String> bindHosts() {
+        return bind.map(ImmutableList::of).orElse(server().hosts());
+    }
+
+    /** The first of {@link #bindHosts} that this host has now, or else the first. One path is enough for a start. */
     public String bindHost() {
-        return bindHosts.stream().filter(HostAddress::isOfThisHost).findFirst().orElse(bindHosts.get(0));
+        return bindHosts().stream()
+                .filter(HostAddress::isOfThisHost)
+                .findFirst()
+                .orElse(bindHosts().get(0));
     }
 
     /** The cluster's part of the file; empty if the file is refused. */
@@ -68,6 +105,6 @@ public record Settings(
 
     /** Tells whether the whole cluster is on loopback. Nothing counts as unsafe there. */
     public boolean isTrial() {
-        return HostSecurityCheck.isTrial(clusterSpec.configuration().roster().servers(), Optional.of(bindHosts.get(0)));
+        return HostSecurityCheck.isTrial(clusterSpec.configuration().roster().servers(), bind);
     }
 }

@@ -57,26 +57,14 @@ public final class DefaultAdminService implements AdminService {
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
     private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
 
-    /**
-     * Begins without a node.
-     *
-     * @param warnings about the configuration file at the start
-     * @param reload tells the problems of the file that was read last
-     */
-    public DefaultAdminService(
-            NodeGateway link,
-            CommandExecutor commandExecutor,
-            StepRecorder stepRecorder,
-            List<Problem> warnings,
-            Supplier<List<Problem>> reload) {
+    /** Begins without a node. */
+    public DefaultAdminService(NodeGateway link, CommandExecutor commandExecutor, StepRecorder stepRecorder) {
         this.link = link;
         this.commandExecutor = commandExecutor;
         this.stepRecorder = stepRecorder;
-        addProblemSource(() -> warnings);
-        addProblemSource(reload);
     }
 
-    /** Adds a source of problems and warnings to the status. Any thread asks it, and often, so it must not block. */
+    /** Adds a source of problems and warnings to the status. Any thread asks it, and often, so it must be quick. */
     public void addProblemSource(Supplier<List<Problem>> source) {
         statusReader.addProblemSource(source);
     }

@@ -150,7 +150,7 @@ public final class StateFile implements AutoCloseable {
      * Writes a payload, and returns when it is durable. After an exception the file has either this payload or the one
      * before.
      */
-    public void store(byte[] payload) throws DataDirException {
+    public synchronized void store(byte[] payload) throws DataDirException {
         // Without the note, the programs of an earlier file could not release their data.
         if (programs.isPresent() && Files.notExists(dataDir.file(PROGRAMS_NAME))) {
             storePrograms(programs.get());
@@ -169,8 +169,8 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    /** Notes, beside the state, the absolute paths of the programs that this host offers. */
-    public void storePrograms(Set<String> paths) throws DataDirException {
+    /** Notes, beside the state, the absolute paths of the programs that this host offers. Any thread may call this. */
+    public synchronized void storePrograms(Set<String> paths) throws DataDirException {
         programs = Optional.of(ImmutableSet.copyOf(paths));
         Path note = dataDir.file(PROGRAMS_NAME);
         if (FileAccess.of(note).filter(FileAccess::isOpen).isPresent()

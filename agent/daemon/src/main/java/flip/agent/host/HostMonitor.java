@@ -100,7 +100,7 @@ public final class HostMonitor implements AutoCloseable {
             BooleanSupplier watchRuns) {}
 
     private final ServerId self;
-    private final InetAddress own;
+    private final Supplier<InetAddress> own;
     private final Sources sources;
     private final Listener listener;
     private final List<NetworkCapability> missingCapabilities = NetworkCapability.missing();
@@ -143,10 +143,10 @@ public final class HostMonitor implements AutoCloseable {
     /**
      * Makes a monitor that waits for its first request for a scan.
      *
-     * @param own address on which this agent listens
+     * @param own tells the address on which this agent listens
      * @param file counts until {@link #use} names the cluster spec in force
      */
-    public HostMonitor(ServerId self, InetAddress own, ClusterSpec file, Sources sources, Listener listener) {
+    public HostMonitor(ServerId self, Supplier<InetAddress> own, ClusterSpec file, Sources sources, Listener listener) {
         this.self = self;
         this.own = own;
         this.clusterSpec = file;
@@ -279,7 +279,7 @@ public final class HostMonitor implements AutoCloseable {
         ClusterSpec spec = clusterSpec;
         LocalNetwork network;
         try {
-            network = LocalNetwork.read(spec, self, own);
+            network = LocalNetwork.read(spec, self, own.get());
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
             stayAlert();
@@ -318,7 +318,7 @@ public final class HostMonitor implements AutoCloseable {
     private void validateNow() {
         ClusterSpec spec = clusterSpec;
         try {
-            validate(spec, interfaceFacts(spec, LocalNetwork.read(spec, self, own)));
+            validate(spec, interfaceFacts(spec, LocalNetwork.read(spec, self, own.get())));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
         }

@@ -142,7 +142,7 @@ public final class HttpListener implements AutoCloseable {
         } catch (IOException e) {
             found.add(Problem.of(
                             ProblemCode.HTTP_UNAVAILABLE, "the " + kind + " token is not accepted: " + e.getMessage())
-                    .withRemedy("Write a new one as the agent's user: `flip keygen | install -m 600 /dev/stdin "
+                    .withRemedy("Write a new one as the agent's user: `flip key generate | install -m 600 /dev/stdin "
                             + ShellQuoting.quoted(file)
                             + "`."));
             return "";

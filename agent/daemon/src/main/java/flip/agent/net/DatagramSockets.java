@@ -103,6 +103,16 @@ final class DatagramSockets {
     /** Opens the shared socket. Any thread may call this. */
     DatagramSockets(IoEventLoop loop, InetSocketAddress at, PacketHandler payloadIntake, NetworkEventLog counts)
             throws PortBindException {
+        this(loop, at, payloadIntake, counts, false);
+    }
+
+    private DatagramSockets(
+            IoEventLoop loop,
+            InetSocketAddress at,
+            PacketHandler payloadIntake,
+            NetworkEventLog counts,
+            boolean hasPort)
+            throws PortBindException {
         this.loop = loop;
         this.at = at;
         this.payloadIntake = payloadIntake;
@@ -110,7 +120,8 @@ final class DatagramSockets {
         try {
             // The port is shared only after the bind, so a second agent still finds it in use.
             // Other users may still get at a high port.
-            shared = open(socket -> socket.bind(at)
+            shared = open(socket -> socket.setOption(StandardSocketOptions.SO_REUSEPORT, hasPort)
+                    .bind(at)
                     .setOption(StandardSocketOptions.SO_REUSEPORT, true)
                     .setOption(StandardSocketOptions.SO_SNDBUF, OUTBOX_BYTES));
         } catch (IOException | UnsupportedOperationException e) {
@@ -143,6 +154,18 @@ final class DatagramSockets {
         own.stream().filter(address -> !isOpenOn(address)).forEach(this::openShared);
         keepOnly(Sets.filter(before.keySet(), server -> sourceFor(server).equals(before.get(server))));
         return own.stream().allMatch(this::isOpenOn);
+    }
+
+    /** Opens the sockets that replace these, and closes these. After a failure, these stay open. */
+    DatagramSockets moveTo(InetSocketAddress next) throws PortBindException {
+        DatagramSockets opened = new DatagramSockets(loop, next, payloadIntake, counts, next.getPort() == at.getPort());
+        close();
+        return opened;
+    }
+
+    /** Addresses with a shared socket of their own. */
+    Set<InetAddress> furtherAddresses() {
+        return ofSources.keySet();
     }
 
     boolean isOpenOn(InetAddress address) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Address on which this agent listens. The host may lose it. Thread-safe. */
+/** Address at which the others reach this agent. The host may lose it. Thread-safe. */
 final class LocalAddress {
     /**
      * Time for which the host's answer is kept. A question lists all addresses, which takes 10 ms with 3,000 of them.
@@ -27,6 +27,7 @@ final class LocalAddress {
     Optional<String> trouble() {
         return isHere.get()
                 ? Optional.empty()
-                : Optional.of(address.getHostAddress() + ", on which this agent listens, is gone from this host");
+                : Optional.of(address.getHostAddress()
+                        + " is not an address of this host, so no server reaches this agent there");
     }
 }

@@ -3,6 +3,10 @@ package flip.agent.net;
 import flip.agent.net.PayloadReceiver.Transport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 
 /** Border of the agent: opens packets from the network, and passes on the valid ones. */
 final class PacketHandler {
@@ -13,10 +17,27 @@ final class PacketHandler {
     private final PayloadReceiver payloadReceiver;
     private final NetworkEventLog counts;
 
+    private Set<InetSocketAddress> servers = Set.of();
+
+    /** When the last datagram came from a server's address, if no key of this server has opened it. */
+    private final Map<InetSocketAddress, Long> otherKeyNanos = new HashMap<>();
+
     PacketHandler(Opener opener, PayloadReceiver payloadReceiver, NetworkEventLog counts) {
         this.opener = opener;
         this.payloadReceiver = payloadReceiver;
         this.counts = counts;
+    }
+
+    /** Takes the addresses of the servers. Nothing is remembered of other senders. */
+    void expect(Set<InetSocketAddress> addresses) {
+        servers = addresses;
+        otherKeyNanos.keySet().retainAll(addresses);
+    }
+
+    /** Addresses of servers whose last datagram was sealed with another key, and is not older than this. */
+    Set<InetSocketAddress> withOtherKey(Duration maxAge) {
+        otherKeyNanos.values().removeIf(at -> System.nanoTime() - at > maxAge.toNanos());
+        return Set.copyOf(otherKeyNanos.keySet());
     }
 
     /** Tells whether a datagram costs more than a ping: it is long, or it needs a new key. */
@@ -35,7 +56,13 @@ final class PacketHandler {
         boolean datagram = way == Transport.DATAGRAM;
         if (openResult instanceof OpenResult.Refused refused) {
             counts.count(refused.why(), from);
+            boolean isOtherKey = refused.why() == NetworkEvent.REFUSED_UNKNOWN_KEY
+                    || refused.why() == NetworkEvent.REFUSED_NOT_AUTHENTIC;
+            if (isOtherKey && servers.contains(from)) {
+                otherKeyNanos.put(from, System.nanoTime());
+            }
         } else if (openResult instanceof OpenResult.Payload payload) {
+            otherKeyNanos.remove(from);
             counts.count(datagram ? NetworkEvent.DATAGRAM_RECEIVED : NetworkEvent.TRANSFER_RECEIVED);
             payloadReceiver.received(from, way, payload.bytes());
         }

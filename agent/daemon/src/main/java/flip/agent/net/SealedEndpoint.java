@@ -2,25 +2,27 @@ package flip.agent.net;
 
 import com.google.common.collect.Maps;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +47,7 @@ public final class SealedEndpoint implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SealedEndpoint.class);
 
     private final EventLoop loop;
-    private final InetSocketAddress at;
-    private final LocalAddress own;
+    private final PacketHandler payloadIntake;
     private final NetworkEventLog counts = new NetworkEventLog(System::nanoTime, log::warn);
     private final Opener opener;
 
@@ -54,13 +55,18 @@ public final class SealedEndpoint implements AutoCloseable {
     private final InboundTransfers inboundTransfers;
     private final OutboundTransfers outboundTransfers;
 
-    private final DatagramSockets udp;
-    private final Channel tcp;
-
-    /** TCP listeners on the further addresses of this server. */
-    private final Map<InetAddress, ChannelFuture> furtherTcp = new HashMap<>();
+    /** TCP listeners, by their address. */
+    private final Map<InetSocketAddress, ChannelFuture> tcp = new ConcurrentHashMap<>();
 
     private final Future<?> flushing;
+    private volatile InetSocketAddress at;
+    private volatile LocalAddress own;
+    private DatagramSockets udp;
+
+    /** Whether a send has failed for want of the own address, since {@link #listenAt}. */
+    private boolean isAddressLost;
+
+    private boolean isClosed;
     private KeyRing keys;
     private Sealer sealer;
 
@@ -78,14 +84,15 @@ public final class SealedEndpoint implements AutoCloseable {
         this.sealer = new Sealer(keys, new SecureRandom());
         this.opener = new Opener(keys);
         warmUp(sealer, opener);
-        PacketHandler payloadIntake = new PacketHandler(opener, payloadReceiver, counts);
+        this.payloadIntake = new PacketHandler(opener, payloadReceiver, counts);
         this.udp = new DatagramSockets((IoEventLoop) loop, at, payloadIntake, counts);
         this.frameOpener = new FrameOpener(loop, keys, payloadIntake);
-        this.inboundTransfers = new InboundTransfers(frameOpener, counts, transferTimeout, udp::isOfServer);
-        this.outboundTransfers = new OutboundTransfers(loop, counts, transferTimeout, udp::sourceFor);
+        this.inboundTransfers =
+                new InboundTransfers(frameOpener, counts, transferTimeout, address -> udp.isOfServer(address));
+        this.outboundTransfers = new OutboundTransfers(loop, counts, transferTimeout, to -> udp.sourceFor(to));
 
         try {
-            this.tcp = awaitBound("tcp", connections().bind(at));
+            tcp.put(at, awaitBound("tcp", connections().bind(at)));
         } catch (PortBindException e) {
             frameOpener.close();
             loop.submit(udp::close).awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
@@ -145,31 +152,76 @@ public final class SealedEndpoint implements AutoCloseable {
         }
     }
 
+    /** Address on which the port is open. Any thread may call this. */
+    public InetAddress address() {
+        return at.getAddress();
+    }
+
     /**
-     * Listens on the addresses by which the other servers know this one, and sends from them. Only on the event loop.
+     * Moves the port, unless it is there already. {@link #listenOnTcp} must follow. Only on the event loop.
+     *
+     * @param expected address at which the others send to this server, which the host should have
+     * @return whether the port is there. If not, it stays where it was: call this again later
+     */
+    boolean listenAt(InetSocketAddress next, InetAddress expected) {
+        isAddressLost = false;
+        own = new LocalAddress(expected, PortBindException::isOfThisHost);
+        if (isClosed || next.equals(at)) {
+            return true;
+        }
+        try {
+            udp = udp.moveTo(next);
+        } catch (PortBindException e) {
+            counts.count(NetworkEvent.BIND_FAILED, next);
+            log.debug("{}", e.getMessage());
+            return false;
+        }
+        at = next;
+        log.info("listens on {} port {}", next.getAddress().getHostAddress(), next.getPort());
+        return true;
+    }
+
+    /** Returns whether a send has failed because the host has lost the own address. Only on the event loop. */
+    boolean isAddressLost() {
+        return isAddressLost;
+    }
+
+    /**
+     * Listens on the addresses by which the other servers know this one, and sends from them. {@link #listenOnTcp} must
+     * follow. Only on the event loop.
      *
      * @param sources own address for each address of a server
      * @return whether all are open. If not, call this again later
      */
     boolean useAddresses(List<InetAddress> addresses, Map<InetSocketAddress, InetAddress> sources) {
-        boolean isComplete = udp.useAddresses(addresses, sources);
-        if (at.getAddress().isAnyLocalAddress() || !tcp.isOpen()) {
-            return isComplete;
+        return udp.useAddresses(addresses, sources);
+    }
+
+    /**
+     * Listens for TCP wherever the UDP port is open, and nowhere else. Only on the event loop.
+     *
+     * @return whether all listeners are open. If not, call this again later
+     */
+    boolean listenOnTcp() {
+        if (isClosed) {
+            return true;
         }
-        Map<InetAddress, ChannelFuture> former = Maps.filterKeys(furtherTcp, address -> !addresses.contains(address));
+        Set<InetSocketAddress> wanted = new HashSet<>(Set.of(at));
+        if (!at.getAddress().isAnyLocalAddress()) {
+            udp.furtherAddresses().forEach(it -> wanted.add(new InetSocketAddress(it, at.getPort())));
+        }
+        Map<InetSocketAddress, ChannelFuture> former = Maps.filterKeys(tcp, it -> !wanted.contains(it));
         former.values().forEach(binding -> binding.channel().close());
         former.clear();
-        furtherTcp.values().removeIf(binding -> binding.cause() != null);
-        for (InetAddress address : addresses) {
-            if (!address.equals(at.getAddress()) && udp.isOpenOn(address)) {
-                isComplete &= furtherTcp.computeIfAbsent(address, this::bindTcp).isSuccess();
-            }
+        tcp.values().removeIf(binding -> binding.cause() != null);
+        boolean isComplete = true;
+        for (InetSocketAddress local : wanted) {
+            isComplete &= tcp.computeIfAbsent(local, this::bindTcp).isSuccess();
         }
         return isComplete;
     }
 
-    private ChannelFuture bindTcp(InetAddress address) {
-        InetSocketAddress local = new InetSocketAddress(address, at.getPort());
+    private ChannelFuture bindTcp(InetSocketAddress local) {
         return connections().bind(local).addListener(done -> {
             if (!done.isSuccess()) {
                 loop.execute(() -> counts.count(NetworkEvent.BIND_FAILED, local));
@@ -177,9 +229,15 @@ public final class SealedEndpoint implements AutoCloseable {
         });
     }
 
+    /** Addresses of servers whose last datagram had another key, and is not older than this. Only on the event loop. */
+    Set<InetSocketAddress> withOtherKey(Duration maxAge) {
+        return payloadIntake.withOtherKey(maxAge);
+    }
+
     /** Puts all other addresses under the limits for strangers. Only on the event loop. */
     public void keepOnly(Set<InetSocketAddress> servers) {
         udp.keepOnly(servers);
+        payloadIntake.expect(servers);
     }
 
     /**
@@ -242,15 +300,15 @@ public final class SealedEndpoint implements AutoCloseable {
         if (!loop.inEventLoop()) {
             closed.awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
 
-            tcp.closeFuture().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
+            tcp.values().forEach(it -> it.channel().closeFuture().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis()));
         }
     }
 
     private void closeAll() {
         flushing.cancel(false);
         counts.flush();
-        tcp.close();
-        furtherTcp.values().forEach(binding -> binding.channel().close());
+        isClosed = true;
+        tcp.values().forEach(binding -> binding.channel().close());
         udp.close();
 
         inboundTransfers.close();
@@ -265,7 +323,8 @@ public final class SealedEndpoint implements AutoCloseable {
                 counts.count(NetworkEvent.SEND_DROPPED, to);
             }
         } catch (IOException | UnsupportedAddressTypeException e) {
-            counts.count(problem().isEmpty() ? NetworkEvent.SEND_FAILED : NetworkEvent.SEND_WITHOUT_ADDRESS, to);
+            isAddressLost = problem().isPresent();
+            counts.count(isAddressLost ? NetworkEvent.SEND_WITHOUT_ADDRESS : NetworkEvent.SEND_FAILED, to);
         }
     }
 
@@ -287,10 +346,13 @@ public final class SealedEndpoint implements AutoCloseable {
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                // A closed listener keeps its port until the next turn of the loop. The UDP port keeps a second agent
+                // out.
+                .option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true)
                 .childHandler(inboundTransfers);
     }
 
-    private Channel awaitBound(String protocol, ChannelFuture binding) throws PortBindException {
+    private ChannelFuture awaitBound(String protocol, ChannelFuture binding) throws PortBindException {
         if (!binding.awaitUninterruptibly(BIND_TIMEOUT.toMillis())) {
             binding.channel().close();
             throw PortBindException.of(protocol, at, new IllegalStateException("no answer within " + BIND_TIMEOUT));
@@ -299,6 +361,6 @@ public final class SealedEndpoint implements AutoCloseable {
         if (cause != null) {
             throw PortBindException.of(protocol, at, cause);
         }
-        return binding.channel();
+        return binding;
     }
 }

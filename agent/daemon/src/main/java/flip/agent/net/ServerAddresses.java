@@ -1,20 +1,26 @@
 package flip.agent.net;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import flip.agent.os.HostNameResolver;
 import flip.agent.os.IpAddress;
 import flip.agent.os.Threads;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,13 +67,15 @@ public final class ServerAddresses implements AutoCloseable {
 
     /** Finds the address of a name, which may take long. */
     @FunctionalInterface
-    interface Resolver {
+    public interface Resolver {
         InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException;
     }
 
     private final Resolver resolver;
-    private final boolean ipv4;
-    private final boolean listensOnAll;
+    private final Optional<String> bind;
+    private final ListenFallback fallback;
+    private volatile boolean ipv4;
+    private volatile boolean listensOnAll;
     private volatile Roster roster;
 
     /** Address of each host in the roster, as far as it is known. */
@@ -79,8 +87,17 @@ public final class ServerAddresses implements AutoCloseable {
     private final UnlistedAddresses unlistedAddresses = new UnlistedAddresses();
     private final NetworkPaths paths = new NetworkPaths(System::nanoTime);
 
-    /** Servers that have had several addresses, in the file or since. Only on the event loop. */
-    private final Set<ServerId> multihomed = new HashSet<>();
+    /**
+     * Where servers were reached before a change of their {@code ip} or {@code port}. A server listens there until it
+     * has that change, so it gets a copy of each message. Only on the event loop.
+     */
+    private final SetMultimap<ServerId, InetSocketAddress> former = HashMultimap.create();
+
+    /** Where a newer file has the servers. They get copies there, until they are heard where the roster says. */
+    private final SetMultimap<ServerId, InetSocketAddress> inNewerFile = HashMultimap.create();
+
+    /** View that has put the last such change in force. */
+    private View movedBy = View.NONE;
 
     /** When to try again to listen on all own addresses; empty if none is missing. */
     private OptionalLong bindRetryNanos = OptionalLong.empty();
@@ -101,24 +118,38 @@ public final class ServerAddresses implements AutoCloseable {
     private final ThreadPoolExecutor each = pool();
 
     /**
-     * Starts with all servers that have an address. Those with a name follow a little later.
+     * Starts with all servers whose address is known. The other names follow a little later.
      *
      * @param own address on which this server listens. Only addresses of the same family can be reached from it
+     * @param bind the key of that name
+     * @param newerFile servers of the own file, if that has a higher version than the roster. They may have moved while
+     *     this server was off
+     * @param lastKnown addresses that names had in an earlier run. They count until a look-up succeeds
      */
-    public ServerAddresses(Roster roster, InetAddress own) {
-        this(roster, own, ServerAddresses::lookUp);
-    }
-
-    ServerAddresses(Roster roster, InetAddress own, Resolver resolver) {
+    public ServerAddresses(
+            Roster roster,
+            InetAddress own,
+            Optional<String> bind,
+            Optional<Roster> newerFile,
+            Map<String, InetAddress> lastKnown,
+            Resolver resolver) {
         this.resolver = resolver;
         this.roster = roster;
+        this.bind = bind;
+        this.fallback = new ListenFallback(newerFile, System.nanoTime());
+        for (Server server : newerFile.map(Roster::servers).orElse(ImmutableList.of())) {
+            server.hosts().stream()
+                    .flatMap(it -> ListenAddress.literal(it).or(() -> Optional.ofNullable(lastKnown.get(it))).stream())
+                    .forEach(it -> inNewerFile.put(server.id(), new InetSocketAddress(it, server.port())));
+        }
         this.ipv4 = own instanceof Inet4Address;
         this.listensOnAll = own.isAnyLocalAddress();
+        found.putAll(Maps.filterValues(lastKnown, it -> !ipv4 || it instanceof Inet4Address));
         take(roster);
     }
 
     /** Looks up the address of one host, and waits for it. */
-    static InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException {
+    public static InetAddress lookUp(String host, boolean preferIpv4) throws UnknownHostException {
         List<InetAddress> all = HostNameResolver.SYSTEM.lookUp(host);
         return all.stream()
                 .filter(address -> address instanceof Inet4Address == preferIpv4)
@@ -126,25 +157,34 @@ public final class ServerAddresses implements AutoCloseable {
                 .orElse(all.get(0));
     }
 
-    /** Takes the roster that is in force now. Only on the event loop. */
-    public void use(Roster newRoster) {
+    /** Takes the roster that a view has put in force. Only on the event loop. */
+    public void use(Roster newRoster, View view) {
         if (!newRoster.equals(roster)) {
             for (Server server : roster.servers()) {
                 if (newRoster.find(server.id()).isEmpty()) {
                     of(server.id()).stream().findFirst().ifPresent(at -> unlistedAddresses.removed(server.id(), at));
+                    former.removeAll(server.id());
+                } else if (isMoved(server, newRoster.find(server.id()).orElseThrow())) {
+                    former.putAll(server.id(), of(server.id()));
+                    movedBy = view;
                 }
             }
             // A server with a new name keeps its address until the name is looked up.
             for (Server server : newRoster.servers()) {
                 roster.find(server.id())
-                        .flatMap(former -> resolved(former).stream().findFirst())
+                        .flatMap(was -> resolved(was).stream().findFirst())
                         .ifPresent(address -> found.putIfAbsent(name(server), address));
             }
             roster = newRoster;
+            inNewerFile.clear();
             unlistedAddresses.forget(newRoster);
             take(newRoster);
             hasChanged.set(true);
         }
+    }
+
+    private static boolean isMoved(Server was, Server now) {
+        return was.port() != now.port() || !now.hosts().containsAll(was.hosts());
     }
 
     private void take(Roster from) {
@@ -157,9 +197,6 @@ public final class ServerAddresses implements AutoCloseable {
                 for (String host : server.hosts()) {
                     found.put(host, IpAddress.parse(host).orElseThrow().inetAddress());
                 }
-            }
-            if (server.isMultihomed()) {
-                multihomed.add(server.id());
             }
         }
         if (listensOnAll || !from.servers().stream().allMatch(ServerAddresses::isAddress)) {
@@ -176,12 +213,31 @@ public final class ServerAddresses implements AutoCloseable {
                 return; // A driver sends it from any address.
             }
             paths.received(sender, from.getAddress());
-            if (!resolved(listed.get()).contains(from.getAddress()) && IpAddress.isLiteral(name(listed.get()))) {
+            fallback.heard(System.nanoTime());
+            boolean isExpected = former.containsEntry(sender, from);
+            // The former address may be that of a copy of the server by now. So it ends as early as it can.
+            if (former.containsKey(sender)
+                    && (hasChange(message.header())
+                            || (!isExpected && of(sender).contains(from)))) {
+                former.removeAll(sender);
+            }
+            if (inNewerFile.containsKey(sender) && of(sender).contains(from)) {
+                inNewerFile.removeAll(sender);
+            }
+            if (!isExpected
+                    && !inNewerFile.containsEntry(sender, from)
+                    && !resolved(listed.get()).contains(from.getAddress())
+                    && IpAddress.isLiteral(name(listed.get()))) {
                 compare(listed.get(), from.getAddress());
             }
         } else {
             unlistedAddresses.received(from, message);
         }
+    }
+
+    private boolean hasChange(Header header) {
+        return header.epoch() >= movedBy.epoch()
+                && header.configVersion().version() >= movedBy.configVersion().version();
     }
 
     /** Warns, once for each address, when somebody else may speak as a server. */
@@ -219,19 +275,61 @@ public final class ServerAddresses implements AutoCloseable {
         return paths.lost();
     }
 
+    /** Servers whose last datagram was sealed with another key, and is not older than this. Only on the event loop. */
+    public List<ServerId> withOtherKey(SealedEndpoint endpoint, Duration maxAge) {
+        Set<InetSocketAddress> senders = endpoint.withOtherKey(maxAge);
+        return senders.isEmpty()
+                ? List.of()
+                : roster.ids().stream()
+                        .filter(it -> !Collections.disjoint(senders, of(it)))
+                        .toList();
+    }
+
     /** Sends to a server. Without an address, the payload is lost. Only on the event loop. */
     public void send(SealedEndpoint endpoint, ServerId self, ServerId to, byte[] payload) {
+        if (bindRetryNanos.isEmpty() && endpoint.isAddressLost()) {
+            retryLater();
+        }
         boolean isRetryDue = bindRetryNanos.isPresent() && System.nanoTime() - bindRetryNanos.getAsLong() >= 0;
-        if (hasChanged.getAndSet(false) || isRetryDue) {
+        if (hasChanged.getAndSet(false)
+                || isRetryDue
+                || (fallback.isDue(System.nanoTime()) && roster.find(self).isPresent())) {
             configure(endpoint, self);
         }
-        endpoint.send(of(to), payload, roster.find(to).isPresent());
+        List<InetSocketAddress> addresses = of(to);
+        endpoint.send(addresses, payload, roster.find(to).isPresent());
+        if (former.containsKey(to) || inNewerFile.containsKey(to)) {
+            endpoint.send(
+                    Sets.union(former.get(to), inNewerFile.get(to)).stream()
+                            .filter(it -> !addresses.contains(it))
+                            .toList(),
+                    payload,
+                    false);
+        }
         unlistedAddresses.sentTo(to);
+    }
+
+    private void retryLater() {
+        bindRetryNanos = OptionalLong.of(System.nanoTime() + BIND_RETRY_DELAY.toNanos());
+    }
+
+    /** Moves the port to where the roster has this server. Returns whether it is there for good. */
+    private boolean listen(SealedEndpoint endpoint, Server self) {
+        InetSocketAddress at = ListenAddress.select(bind, self, endpoint.address());
+        Optional<InetAddress> missing = ListenAddress.literal(name(self))
+                .filter(it -> bind.isEmpty() && at.getAddress().isAnyLocalAddress());
+        boolean isThere = endpoint.listenAt(at, missing.orElse(at.getAddress()));
+        ipv4 = endpoint.address() instanceof Inet4Address;
+        listensOnAll = endpoint.address().isAnyLocalAddress();
+        return isThere && missing.isEmpty();
     }
 
     /** Tells the endpoint the addresses of this server, and which of them reaches whom. */
     private void configure(SealedEndpoint endpoint, ServerId self) {
-        List<InetAddress> own = roster.find(self).map(this::resolved).orElse(List.of());
+        Optional<Server> listed = roster.find(self);
+        Optional<Server> place = listed.map(it -> fallback.select(it, System.nanoTime()));
+        boolean isComplete = place.isEmpty() || listen(endpoint, place.get());
+        List<InetAddress> own = listed.map(this::resolved).orElse(List.of());
         Set<InetSocketAddress> servers = new HashSet<>();
         Map<InetSocketAddress, InetAddress> sources = new HashMap<>();
         ImmutableSetMultimap.Builder<ServerId, InetAddress> expected = ImmutableSetMultimap.builder();
@@ -245,12 +343,17 @@ public final class ServerAddresses implements AutoCloseable {
             }
         }
         paths.expect(expected.build());
+        if (!own.isEmpty()) {
+            boolean isMultihomed = own.size() > 1;
+            // Behind NAT, the host never gets its only address.
+            isComplete &= endpoint.useAddresses(
+                            (listensOnAll || isMultihomed) && place.equals(listed) ? own : List.of(), sources)
+                    || !isMultihomed;
+        }
+        isComplete &= endpoint.listenOnTcp();
         bindRetryNanos = OptionalLong.empty();
-        if (!own.isEmpty() && (listensOnAll || multihomed.contains(self))) {
-            boolean isComplete = endpoint.useAddresses(own, sources);
-            if (!isComplete && multihomed.contains(self)) {
-                bindRetryNanos = OptionalLong.of(System.nanoTime() + BIND_RETRY_DELAY.toNanos());
-            }
+        if (!isComplete) {
+            retryLater();
         }
         endpoint.keepOnly(servers);
     }
@@ -312,10 +415,10 @@ public final class ServerAddresses implements AutoCloseable {
         } catch (UnknownHostException e) {
             if (troubled.add(name(server))) {
                 log.warn(
-                        "the name {} of server {} has no address: correct `ip` in the file, or the"
-                                + " entry in the name server",
+                        "the name {} of server {} has no address{}: correct its `ip`, or the entry in the name server",
                         name(server),
-                        server.id());
+                        server.id(),
+                        found.containsKey(name(server)) ? ", so its last one is used" : "");
             }
         } finally {
             underWay.remove(name(server));

@@ -97,12 +97,12 @@ final class FailoverTimeline {
                                     timing.guard().toMillis());
         }
         if (release.compareTo(NOTABLE) > 0 && release.compareTo(acquisition) >= 0) {
-            return "Most of the gap was the release. A faster `down`, or a higher `parallel` for many data, shortens it.";
+            return "Most of the gap was the release. A faster `down`, or a higher `parallel` for many addresses, shortens it.";
         }
         if (acquisition.compareTo(NOTABLE) > 0) {
             return cause == Cause.SERVER_DOWN && spec.supervision().fence().isPresent()
                     ? "Most of the gap was `fence` and `alive`. fence_timeout limits the wait for the fence."
-                    : "Most of the gap was the takeover. A faster `alive`, or a higher `parallel` for many data, shortens it.";
+                    : "Most of the gap was the takeover. A faster `alive`, or a higher `parallel` for many addresses, shortens it.";
         }
         return switch (cause) {
             case UNHEALTHY ->

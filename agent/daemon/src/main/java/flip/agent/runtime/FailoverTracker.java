@@ -419,7 +419,7 @@ final class FailoverTracker {
                         .orElse(
                                 spec.hasRoleCheck()
                                         ? "The gap includes the wait for a primary."
-                                        : "No server could take over. Look for a drain or a ban, or let one more server carry the system.");
+                                        : "No server could take over. Look for a drain, or let one more server carry the system.");
             }
         }
 

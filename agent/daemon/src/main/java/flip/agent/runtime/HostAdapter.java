@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Passes the scans of this host to the core: the facts to {@link HostFitness}, and its verdicts to the node. It also
@@ -68,12 +69,12 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     /**
      * Scans the interfaces once, and opens the sockets for link probes. That may block.
      *
-     * @param own address on which this agent listens
+     * @param own tells the address on which this agent listens
      * @param isHeld tells whether an address is held here
      */
     HostAdapter(
             Settings settings,
-            InetAddress own,
+            Supplier<InetAddress> own,
             Node node,
             NodeInput input,
             AgentClock clock,
@@ -86,7 +87,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         this.watch = services.watch();
         this.isHeld = isHeld;
         this.linkProber = linkProber;
-        firstScan = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), own);
+        firstScan = HostMonitor.scanOnce(settings.clusterSpec(), settings.self(), own.get());
         linkProber.open(firstScan.probed());
         HostMonitor.Sources sources =
                 new HostMonitor.Sources(services.drivers()::reports, services.scripts()::whyNotRun, watch::isReady);

@@ -25,7 +25,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.election.PacketCodec;
 import io.netty.channel.EventLoop;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * parts: nothing calls back before {@link #start}.
  */
 public final class NodeLoop {
+    /** Time for which a packet with another key counts. It spans the heartbeats of the profile {@code wan}. */
+    private static final Duration OTHER_KEY_RETENTION = Duration.ofSeconds(15);
+
     private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
 
     private final Node node;
@@ -68,7 +70,7 @@ public final class NodeLoop {
     /** Messages of one step. They wait until the disk and the scripts have started. */
     private final List<Runnable> unsent = new ArrayList<>();
 
-    /** Cluster spec in force; that of the file until a view and its configuration are known. */
+    /** Cluster spec in force; that of the start until a view and its configuration are known. */
     private ClusterSpec clusterSpec;
 
     private boolean isInForce;
@@ -77,10 +79,9 @@ public final class NodeLoop {
     /**
      * The bound port of a node.
      *
-     * @param local address on which it listens
      * @param addresses of the other servers
      */
-    record Port(SealedEndpoint endpoint, InetAddress local, ServerAddresses addresses) {}
+    record Port(SealedEndpoint endpoint, ServerAddresses addresses) {}
 
     /** Connects a node that has taken no step. That may block, so not on the event loop. */
     NodeLoop(
@@ -115,7 +116,7 @@ public final class NodeLoop {
         RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
-        host = new HostAdapter(settings, port.local(), node, input, clock, services, links, watch::holds);
+        host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
         adapters = List.of(
                 drivers,
                 watch,
@@ -273,9 +274,12 @@ public final class NodeLoop {
                 node.captureStatus(clock.now()),
                 view(),
                 clusterSpec,
-                node.ownFile(),
                 new NodeSnapshot.Probes(
-                        node.healthProblems(), node.links(), node.linkProblems(), List.copyOf(addresses.lostPaths())));
+                        node.healthProblems(),
+                        node.links(),
+                        node.linkProblems(),
+                        List.copyOf(addresses.lostPaths()),
+                        addresses.withOtherKey(endpoint, OTHER_KEY_RETENTION)));
     }
 
     // Steps.
@@ -390,7 +394,7 @@ public final class NodeLoop {
     private void use(ClusterSpec inForce) {
         clusterSpec = inForce;
         isInForce = true;
-        addresses.use(inForce.configuration().roster());
+        addresses.use(inForce.configuration().roster(), view());
         services.agreed().accept(inForce);
         adapters.forEach(it -> it.use(inForce));
     }

@@ -2,8 +2,8 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableListMultimap;
 import flip.agent.net.NetworkPaths;
-import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
@@ -20,16 +20,10 @@ import java.util.function.Supplier;
  * @param time the same, as a time of day
  * @param status builds the status, which takes milliseconds with thousands of data
  * @param clusterSpec in force, or that of the file until it is known
- * @param ownFile this server's file, as the node got it last
  */
 public record NodeSnapshot(
-        long nanos,
-        Instant time,
-        Supplier<NodeStatus> status,
-        View view,
-        ClusterSpec clusterSpec,
-        ClusterConfig ownFile,
-        Probes probes) {
+        long nanos, Instant time, Supplier<NodeStatus> status, View view, ClusterSpec clusterSpec, Probes probes) {
+
     /**
      * What this server has found by itself, without a quorum.
      *
@@ -37,12 +31,14 @@ public record NodeSnapshot(
      * @param links whether each probed interface works
      * @param silentLinks a sentence for each interface on which this server is not heard
      * @param lostPaths addresses of other servers from which nothing arrives
+     * @param withOtherKey servers whose last packets no key of this server opens
      */
     public record Probes(
             ImmutableListMultimap<String, HealthCondition> failingChecks,
             Map<String, Boolean> links,
             List<String> silentLinks,
-            List<NetworkPaths.LostPath> lostPaths) {}
+            List<NetworkPaths.LostPath> lostPaths,
+            List<ServerId> withOtherKey) {}
 
     public Duration age() {
         return Duration.ofNanos(System.nanoTime() - nanos);

@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
+import flip.agent.config.Guarantees;
 import flip.agent.config.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -12,9 +13,11 @@ import flip.agent.net.NetworkPaths;
 import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
+import flip.agent.os.IpAddress;
 import flip.agent.plugins.Plugins;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
@@ -22,15 +25,19 @@ import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.command.ConfigPolicy;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +81,19 @@ public final class RunningNode implements AutoCloseable {
         NodeStart nodeStart = new NodeStart(settings.self(), clock.now(), seed, configuration.text(), persistentState);
         nodeServices.stepRecorder().nodeStarts(nodeStart);
         Node core = core(nodeStart, settings, nodeServices.clusterSpecs(), file);
-        InetSocketAddress at = listenAt(settings);
-        addresses = new ServerAddresses(configuration.roster(), at.getAddress());
+        // The file may be an old one, or one that the cluster has refused.
+        Settings inForce = settings.inForce(
+                nodeServices.clusterSpecs().read(core.latestConfiguration().text()));
+        Guarantees.of(inForce.clusterSpec()).sentences().forEach(line -> log.info("{}", line));
+        Roster roster = inForce.clusterSpec().configuration().roster();
+        NameCache names = new NameCache(settings.dataDir(), roster);
+        boolean isMember = persistentState
+                .filter(it -> it.knownView().isFormed() || !it.recovery().isNone())
+                .isPresent();
+        InetSocketAddress at = listenAt(inForce, isMember, names.known());
+        Optional<Roster> newerFile = Optional.of(configuration.roster())
+                .filter(it -> ConfigPolicy.isNewer(settings.clusterSpec(), inForce.clusterSpec()));
+        addresses = new ServerAddresses(roster, at.getAddress(), settings.bind(), newerFile, names.known(), names);
         loop = group.next();
         // Data that were acquired under an older cluster spec may still have to be released.
         nodeServices.clusterSpecs().all().forEach(nodeServices.agreed());
@@ -84,8 +102,8 @@ public final class RunningNode implements AutoCloseable {
                 group, at, nodeServices.keys().ring(), (from, way, payload) -> receiver.received(from, way, payload));
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
-        NodeLoop.Port port = new NodeLoop.Port(endpoint, at.getAddress(), addresses);
-        node = new NodeLoop(core, loop, clock, settings, port, file, nodeServices);
+        NodeLoop.Port port = new NodeLoop.Port(endpoint, addresses);
+        node = new NodeLoop(core, loop, clock, inForce, port, file, nodeServices);
         node.start(() -> receiver = node::received);
     }
 
@@ -187,12 +205,15 @@ public final class RunningNode implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static InetSocketAddress listenAt(Settings settings) throws IOException {
-        Server self = settings.clusterSpec()
-                .configuration()
-                .roster()
-                .find(settings.self())
-                .orElseThrow();
+    /** A server that was never in a cluster must have its address: otherwise its id is probably wrong. */
+    private static InetSocketAddress listenAt(Settings settings, boolean isMember, Map<String, InetAddress> names)
+            throws IOException {
+        Server self = settings.server();
+        InetAddress ofName = names.get(self.hosts().get(0));
+        if (ofName != null || (isMember && IpAddress.isLiteral(settings.bindHost()))) {
+            return ListenAddress.select(
+                    settings.bind(), self, Objects.requireNonNullElse(ofName, InetAddress.getLoopbackAddress()));
+        }
         try {
             return new InetSocketAddress(ListenAddress.of(settings.bindHost()), self.port());
         } catch (UnknownHostException e) {

@@ -3,7 +3,9 @@ package flip.agent.script;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ScriptsDirs;
+import flip.agent.config.Settings;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
@@ -24,33 +26,90 @@ import java.util.TreeSet;
 
 /**
  * Programs that this host runs for the cluster. The agreed configuration only chooses among them, because everybody
- * with the key can change that.
- *
- * @param dirs the folders of scripts, and the programs that this host's file lists
- * @param paths all absolute paths that are offered
+ * with the key can change that. A program of an earlier file stays offered while the state needs it: its data may have
+ * to be released. Thread-safe.
  */
-public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> paths) {
+public final class ProgramAllowlist {
     /**
-     * Finds what the file of this host lists or names. A program of an earlier file stays offered while the state needs
-     * it: its data may have to be released.
+     * What is offered after one reading of the file.
+     *
+     * @param dirs the folders of scripts, and the programs that the file lists
+     * @param paths all absolute paths that are offered
+     * @param leftOver those of them that only an earlier file names
+     */
+    private record Offer(ScriptsDirs dirs, ImmutableSortedSet<String> paths, List<String> leftOver) {}
+
+    private final Path dataDir;
+    private volatile Offer offer;
+    private Optional<StateFile> note = Optional.empty();
+
+    private ProgramAllowlist(Path dataDir, Offer offer) {
+        this.dataDir = dataDir;
+        this.offer = offer;
+    }
+
+    /**
+     * Finds what the file of this host lists or names.
      *
      * @param file systems of that file; empty if it is refused
      */
     public static ProgramAllowlist of(
             ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader) {
+        return new ProgramAllowlist(dataDir, offer(dirs, file, dataDir, reader));
+    }
+
+    private static Offer offer(ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader) {
+        Set<String> named = file.map(ProgramAllowlist::pathsIn).orElse(Set.of());
         Set<String> paths = stillNeeded(dataDir, reader);
+        List<String> leftOver = paths.stream()
+                .filter(it -> file.isPresent() && !dirs.offers(it) && !named.contains(it))
+                .toList();
         paths.addAll(dirs.programs());
-        file.ifPresent(clusterSpec -> paths.addAll(pathsIn(clusterSpec)));
-        return new ProgramAllowlist(dirs, ImmutableSortedSet.copyOf(paths));
+        paths.addAll(named);
+        return new Offer(dirs, ImmutableSortedSet.copyOf(paths), leftOver);
+    }
+
+    /** Notes the programs in data_dir, now and after each reload. {@code flip release} needs them. */
+    public synchronized void storeIn(StateFile file) throws DataDirException {
+        note = Optional.of(file);
+        file.storePrograms(toLines(offer));
+    }
+
+    /**
+     * Takes the programs of a file that was read again. The folders of scripts stay until a restart.
+     *
+     * @throws DataDirException when they cannot be noted. The former programs then stay
+     */
+    public synchronized void reload(Settings read) throws DataDirException {
+        ScriptsDirs dirs = new ScriptsDirs(
+                offer.dirs().folders(),
+                offer.dirs().owners(),
+                read.scriptsDirs().programs());
+        Offer next = offer(dirs, read.specOfFile(), dataDir, new AgreedSpecReader(read.self()));
+        if (note.isPresent()) {
+            note.get().storePrograms(toLines(next));
+        }
+        offer = next;
     }
 
     /** Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash. */
-    public Set<String> toLines() {
-        Set<String> lines = new LinkedHashSet<>(paths);
-        if (dirs.owners().isEmpty()) {
-            dirs.folders().forEach(folder -> lines.add(folder + "/"));
+    private static Set<String> toLines(Offer offer) {
+        Set<String> lines = new LinkedHashSet<>(offer.paths());
+        if (offer.dirs().owners().isEmpty()) {
+            offer.dirs().folders().forEach(folder -> lines.add(folder + "/"));
         }
         return lines;
+    }
+
+    /** The {@code programs} of the file, as of the last reload. */
+    public Set<String> listed() {
+        return offer.dirs().programs();
+    }
+
+    /** Returns whether a configuration may name this script or driver. */
+    public boolean offers(String name) {
+        Offer present = offer;
+        return present.dirs().offers(name) || present.paths().contains(name);
     }
 
     /** The scripts_dir with which the agent ran last. Empty if it had none, or nobody knows. */
@@ -99,9 +158,8 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
     }
 
     /** Sentences about programs that only an earlier file names. */
-    public List<String> leftOver(ClusterSpec file) {
-        return paths.stream()
-                .filter(path -> !dirs.offers(path) && !pathsIn(file).contains(path))
+    public List<String> leftOver() {
+        return offer.leftOver().stream()
                 .map(path -> "the cluster has used "
                         + path
                         + ", which is not listed in \"programs\" on this host. It stays offered")
@@ -120,8 +178,8 @@ public record ProgramAllowlist(ScriptsDirs dirs, ImmutableSortedSet<String> path
         return reasons;
     }
 
-    /** The search that finds these programs, and no others. */
+    /** The search that finds these programs, and no others. It follows each reload. */
     public ScriptResolver folders() {
-        return new ScriptResolver(dirs.folders(), dirs::trusts, name -> dirs.offers(name) || paths.contains(name));
+        return new ScriptResolver(offer.dirs().folders(), offer.dirs()::trusts, this::offers);
     }
 }

@@ -105,7 +105,7 @@ public final class ScriptResolver {
                 ? Optional.empty()
                 : Optional.of("this host does not offer "
                         + TextSanitizer.printable(name)
-                        + ": if it should, list it in \"programs\", and restart the agent");
+                        + ": if it should, list it in \"programs\", and run `flip reload`");
     }
 
     /** A path into one of the folders gets the same checks as a name. */

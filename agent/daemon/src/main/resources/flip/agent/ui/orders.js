@@ -22,8 +22,8 @@ const KINDS = {
     { command: "failback", system, datum: group },
   ],
   ban: ({ server, system, group }) => [
-    `${server} is banned from ${group || system}`,
-    { command: "unban", server, system, datum: group || undefined },
+    `${server} is drained of ${group || system}`,
+    { command: "undrain", server, system, datum: group || undefined },
   ],
 };
 

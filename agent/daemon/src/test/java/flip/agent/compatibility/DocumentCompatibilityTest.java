@@ -74,8 +74,6 @@ class DocumentCompatibilityTest {
                             document.revision().author(),
                             document.revision().summary()));
             facts.add("keys " + document.revision().keyIds());
-            facts.add(
-                    "changed by command " + document.revision().manualChanges().paths());
             for (Constraint it : document.revision().constraints()) {
                 Constraint.Metadata note = it.note();
                 sampled.add(it.kind());

@@ -41,10 +41,10 @@ class DocumentationTest {
         int start = documentation.indexOf("```json\n") + "```json\n".length();
         String safe = documentation.substring(start, documentation.indexOf("```", start));
 
-        assertThat(Fixtures.problems(safe.replace("(what `flip keygen` prints)", SharedSecrets.random())))
+        assertThat(Fixtures.problems(safe.replace("(what `flip key generate` prints)", SharedSecrets.random())))
                 .isEmpty();
         assertThat(Guarantees.of(Fixtures.clusterSpec(safe)).sentences())
-                .anyMatch(line -> line.contains("datum of ip (stop)"))
+                .anyMatch(line -> line.contains("job of ip (stop)"))
                 .noneMatch(line -> line.contains("for the length of the partition"));
     }
 

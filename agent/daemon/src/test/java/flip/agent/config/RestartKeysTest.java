@@ -24,14 +24,12 @@ class RestartKeysTest {
 
     @ParameterizedTest
     @CsvSource({
-        "a secret that is long enough, another that is long enough, key",
         "info, debug, log_level",
         "/tmp/flip\", /tmp/flop\", data_dir",
         "/tmp/scripts, /tmp/texts, scripts_dir",
         "/tmp/flip.sock, /tmp/flop.sock, admin.socket",
         "/tmp/elect.sock, /tmp/other.sock, elections.socket",
-        "'\"bind\": \"127.0.0.1\"', '\"bind\": \"127.0.0.2\"', bind",
-        "2200, 2201, servers.flip.port"
+        "'\"bind\": \"127.0.0.1\"', '\"bind\": \"127.0.0.2\"', bind"
     })
     void aKeyThatNeedsARestartIsNamed(String before, String after, String key) {
         assertThat(FILE).contains(before);
@@ -41,11 +39,14 @@ class RestartKeysTest {
     }
 
     @Test
-    void aNewAddressToListenOnIsNamedByItsKey() {
-        String without = FILE.replace("\"bind\": \"127.0.0.1\", ", "");
+    void keyProgramsAddressAndPortNeedNoRestart() {
+        String before = FILE.replace("\"bind\": \"127.0.0.1\", ", "");
+        String after = before.replace("0.0.1\"", "0.0.9\"")
+                .replace("2200", "2201")
+                .replace("a secret", "another")
+                .replace("\"quorum\"", "\"programs\": [\"/bin/true\"], \"quorum\"");
 
-        assertThat(RestartKeys.changed(settings(without), settings(without.replace("0.0.1\"", "0.0.9\""))))
-                .containsExactly("servers.flip.ip");
+        assertThat(RestartKeys.changed(settings(before), settings(after))).isEmpty();
     }
 
     @Test

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.json.Problem;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
-import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.RunAs;
@@ -28,7 +26,6 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SupervisionReaderTest {
     private static String file(String keys) {
@@ -96,37 +93,10 @@ class SupervisionReaderTest {
         assertThat(read.fenceTimeout()).hasSeconds(7);
     }
 
-    @ParameterizedTest
-    @CsvSource({"stop, true, false", "stop, false, true", "freeze, true, true"})
-    void onlyAKernelLeaseUnderStopSparesTheFence(String policy, boolean lease, boolean isFenced) {
-        String keys =
-                "'driver': 'ip_driver', 'data': ['10.0.0.1'], 'config': {'interface': 'eth0'}, 'fence': 'off', 'no_quorum_policy': '%s', 'kernel_lease': %s"
-                        .formatted(policy, lease);
-
-        ClusterSpec clusterSpec = Fixtures.clusterSpec(file(keys).replace("\"run\": \"/bin/sleep 5\", ", ""));
-
-        assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
-                .isEqualTo(isFenced ? new Program(ImmutableList.of("off")) : Program.NONE);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"$server", "$cluster", "$system", "$datum"})
-    void aFenceStaysIfAnyConfigTurnsTheKernelLeaseOff(String place) {
-        String text = """
-                {"key": "a key of sixteen or more", "id": "a",
-                 "servers": {
-                   "a": {"ip": "127.0.0.1", "port": 1, "systems": ["s"]},
-                   "b": {"ip": "127.0.0.1", "port": 2, "systems": ["s"], "config": {"s": {"interface": "eth0"$server}}}},
-                 "cluster": {"config": {"interface": "eth0"$cluster}, "system": {"s": {
-                   "driver": "ip_driver", "no_quorum_policy": "stop", "kernel_lease": true,
-                   "fence": "off", "config": {"interface": "eth0"$system},
-                   "data": [{"id": "10.0.0.1", "config": {"interface": "eth0"$datum}}, "10.0.0.2"]}}}}
-                """.replace(place, ", \"kernel_lease\": false").replaceAll("\\$\\w+", "");
-
-        ClusterSpec clusterSpec = Fixtures.clusterSpec(text);
-
-        assertThat(clusterSpec.systems().values().asList().get(0).supervision().fence())
-                .isEqualTo(new Program(ImmutableList.of("off")));
+    @Test
+    void aFenceNeedsAWrittenTimeout() {
+        assertThat(Fixtures.problems(file("'fence': 'off'")))
+                .contains("error: ", "a fence needs a \"fence_timeout\"", "flip goes on");
     }
 
     @Test
@@ -149,8 +119,8 @@ class SupervisionReaderTest {
     void theClusterCanBringNeitherArgumentsNorPrograms(@TempDir Path folder) throws IOException {
         Path later = Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
         Settings own = Fixtures.accepted(file("'retries': 1"), new LocalIdSource.Anyone());
-        ScriptResolver folders = new ProgramAllowlist(
-                        own.scriptsDirs(), ImmutableSortedSet.copyOf(ProgramAllowlist.pathsIn(own.clusterSpec())))
+        ScriptResolver folders = ProgramAllowlist.of(
+                        own.scriptsDirs(), own.specOfFile(), folder, new AgreedSpecReader(own.self()))
                 .folders();
 
         try (ProgramRunner runner = new ProgramRunner(folders, own, later)) {

@@ -7,7 +7,6 @@ import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.runtime.SingleNodeFixture;
-import flip.systems.Event;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -57,25 +56,6 @@ class DefaultAdminServiceTest {
                 stall.release();
             }
             await().atMost(TIMEOUT).until(() -> service.status().serves("job", "1"));
-        });
-    }
-
-    @Test
-    void theStatusSaysWhyTheOwnFileIsNotInForce() throws Exception {
-        DefaultAdminService service = one.overview();
-        Event other =
-                new Event.ConfigRead(one.holding().clusterSpec().configuration().text());
-
-        one.live(one.settings(1), running -> {
-            await().atMost(TIMEOUT).until(() -> service.status().lease().held());
-            running.submit(other);
-
-            await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(service.status().problems())
-                            .singleElement()
-                            .extracting(Problem::message)
-                            .asString()
-                            .contains("it changes cluster.system", "its `version` is still 1"));
         });
     }
 }

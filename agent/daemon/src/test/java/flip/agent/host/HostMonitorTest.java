@@ -204,7 +204,7 @@ class HostMonitorTest {
 
     private HostMonitor monitor(ClusterSpec clusterSpec, Supplier<Map<String, DriverStatus>> drivers) {
         HostMonitor.Sources sources = new HostMonitor.Sources(drivers, name -> Optional.empty(), () -> false);
-        return new HostMonitor(A, OWN, clusterSpec, sources, new HostMonitor.Listener() {
+        return new HostMonitor(A, () -> OWN, clusterSpec, sources, new HostMonitor.Listener() {
             @Override
             public void scanned(HostMonitor.Scan scan) {
                 scans.add(scan);

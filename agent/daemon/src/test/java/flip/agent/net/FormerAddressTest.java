@@ -8,6 +8,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -42,8 +43,8 @@ class FormerAddressTest {
         at = new InetSocketAddress(OWN, FreePort.at(OWN));
         endpoint = SealedEndpoint.bind(loop, at, KeyRing.of("secret"), (from, way, payload) -> {});
         stranger = new DatagramSocket(0, InetAddresses.forString(FORMER));
-        addresses =
-                new ServerAddresses(roster(B, "b.example"), OWN, (host, preferIpv4) -> InetAddresses.forString(named));
+        addresses = ServerAddressesTest.of(
+                roster(B, "b.example"), OWN, (host, preferIpv4) -> InetAddresses.forString(named));
         await().until(() -> !addresses.of(B).isEmpty());
         send();
     }
@@ -58,14 +59,14 @@ class FormerAddressTest {
 
     @Test
     void theServerIsRemoved() {
-        addresses.use(roster(new ServerId("c"), LATER));
+        addresses.use(roster(new ServerId("c"), LATER), View.NONE);
 
         await().until(this::isFloodLimited);
     }
 
     @Test
     void theServerGetsAnotherAddress() {
-        addresses.use(roster(B, LATER));
+        addresses.use(roster(B, LATER), View.NONE);
 
         await().until(this::isFloodLimited);
     }
@@ -73,14 +74,14 @@ class FormerAddressTest {
     @Test
     void theNameOfTheServerGetsAnotherAddress() {
         named = LATER;
-        addresses.use(roster(B, "other.example"));
+        addresses.use(roster(B, "other.example"), View.NONE);
 
         await().until(this::isFloodLimited);
     }
 
     @Test
     void aRecordedMessageOfTheRemovedServerDirectsFewAnswersElsewhere() throws Exception {
-        addresses.use(roster(new ServerId("c"), LATER));
+        addresses.use(roster(new ServerId("c"), LATER), View.NONE);
         Message own = UnlistedAddressesTest.message(new ServerId("a"), 1, 0, new Message.Ping());
         addresses.sent(own);
         InetSocketAddress victim = new InetSocketAddress(InetAddresses.forString(LATER), 7);

@@ -44,7 +44,7 @@ class MissingZoneTest {
     @Test
     void aServerHasNoAddress() {
         try (ServerAddresses addresses =
-                new ServerAddresses(clusterSpec.configuration().roster(), InetAddresses.forString("::1"))) {
+                ServerAddressesTest.of(clusterSpec.configuration().roster(), InetAddresses.forString("::1"))) {
             assertThat(addresses.of(new ServerId("b"))).isEmpty();
         }
     }

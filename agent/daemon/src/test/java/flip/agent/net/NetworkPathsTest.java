@@ -9,6 +9,7 @@ import com.google.common.net.InetAddresses;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -59,7 +60,7 @@ class NetworkPathsTest {
     void shortAndLongPayloadsArriveWhileOnePathIsLost(String working) throws Exception {
         try (TestPeer a = TestPeer.bind("127.0.8.1", "secret");
                 TestPeer b = TestPeer.bind(working, "secret");
-                ServerAddresses ofA = new ServerAddresses(roster(a, b), a.at().getAddress())) {
+                ServerAddresses ofA = ServerAddressesTest.of(roster(a, b), a.at().getAddress())) {
             send(a, ofA, A, B, new byte[1]);
             send(a, ofA, A, B, LONG);
 
@@ -75,9 +76,9 @@ class NetworkPathsTest {
         try (TestPeer a = TestPeer.bind("127.0.8.1", "secret");
                 TestPeer b = TestPeer.bind("127.0.9.2", "secret");
                 ServerAddresses ofA =
-                        new ServerAddresses(Roster.of(List.of(server(A, a, "127.0.8.1"))), a.at().getAddress())) {
+                        ServerAddressesTest.of(Roster.of(List.of(server(A, a, "127.0.8.1"))), a.at().getAddress())) {
             send(a, ofA, A, B, new byte[1]);
-            ofA.use(roster(a, b));
+            ofA.use(roster(a, b), View.NONE);
             send(a, ofA, A, B, new byte[1]);
 
             InetSocketAddress added = TestPeer.address("127.0.9.1", a.at().getPort());

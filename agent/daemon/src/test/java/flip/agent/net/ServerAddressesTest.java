@@ -9,8 +9,13 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +38,7 @@ class ServerAddressesTest {
     @Test
     void anAddressIsKnownAtOnce() {
         Roster roster = roster("10.0.0.1", "fd00::2", 7);
-        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = of(roster, InetAddresses.forString("10.0.0.9"))) {
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).containsExactly(at("fd00::2", 7));
             assertThat(addresses.of(new ServerId("c"))).isEmpty();
@@ -43,7 +48,7 @@ class ServerAddressesTest {
     @Test
     void aNameIsLookedUpInTheAddressFamilyOfThisServer() {
         Roster roster = roster("10.0.0.1", "localhost", 7);
-        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = of(roster, InetAddresses.forString("10.0.0.9"))) {
             await().untilAsserted(() -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
         }
     }
@@ -51,8 +56,8 @@ class ServerAddressesTest {
     @Test
     void anAddressThatThisServerCannotReachReplacesNoOther() {
         AtomicInteger lookUps = new AtomicInteger();
-        try (ServerAddresses addresses = new ServerAddresses(
-                roster("10.0.0.1", "10.0.0.2", 7), InetAddresses.forString("0.0.0.0"), (host, preferIpv4) -> {
+        try (ServerAddresses addresses =
+                of(roster("10.0.0.1", "10.0.0.2", 7), InetAddresses.forString("0.0.0.0"), (host, preferIpv4) -> {
                     lookUps.incrementAndGet();
                     return InetAddresses.forString("fd00::2");
                 })) {
@@ -60,7 +65,7 @@ class ServerAddressesTest {
 
             // A name is looked up again only after the former answer was taken in.
             await().until(() -> {
-                addresses.use(roster("10.0.0.1", "name", port.incrementAndGet()));
+                addresses.use(roster("10.0.0.1", "name", port.incrementAndGet()), View.NONE);
                 return lookUps.get() >= 2;
             });
 
@@ -71,11 +76,11 @@ class ServerAddressesTest {
     @Test
     void aNameWithoutAnAddressDoesNotHoldUpOthers() {
         Roster roster = roster("10.0.0.1", "no-such-host.invalid", 7);
-        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = of(roster, InetAddresses.forString("10.0.0.9"))) {
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).isEmpty();
 
-            addresses.use(roster("10.0.0.1", "localhost", 7));
+            addresses.use(roster("10.0.0.1", "localhost", 7), View.NONE);
 
             await().untilAsserted(() -> assertThat(addresses.of(B)).containsExactly(at("127.0.0.1", 7)));
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
@@ -93,7 +98,7 @@ class ServerAddressesTest {
             return InetAddresses.forString("10.0.0.2");
         };
         try (ServerAddresses addresses =
-                new ServerAddresses(roster("slow", "quick", 7), InetAddresses.forString("10.0.0.9"), resolver)) {
+                of(roster("slow", "quick", 7), InetAddresses.forString("10.0.0.9"), resolver)) {
             await().untilAsserted(() -> assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7)));
             assertThat(addresses.of(A)).isEmpty();
 
@@ -106,8 +111,8 @@ class ServerAddressesTest {
     @Test
     void anotherConfigurationHasOtherAddresses() {
         Roster roster = roster("10.0.0.1", "10.0.0.2", 7);
-        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
-            addresses.use(roster("10.0.0.3", "10.0.0.2", 8));
+        try (ServerAddresses addresses = of(roster, InetAddresses.forString("10.0.0.9"))) {
+            addresses.use(roster("10.0.0.3", "10.0.0.2", 8), View.NONE);
 
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.3", 8));
             assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 8));
@@ -118,13 +123,13 @@ class ServerAddressesTest {
     @Test
     void aRemovedServerIsReachedAtItsFormerAddress() {
         Roster roster = roster("10.0.0.1", "10.0.0.2", 7);
-        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
-            addresses.use(alone("10.0.0.1"));
+        try (ServerAddresses addresses = of(roster, InetAddresses.forString("10.0.0.9"))) {
+            addresses.use(alone("10.0.0.1"), View.NONE);
 
             assertThat(addresses.of(A)).containsExactly(at("10.0.0.1", 7));
             assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7));
 
-            addresses.use(roster("10.0.0.1", "10.0.0.3", 7));
+            addresses.use(roster("10.0.0.1", "10.0.0.3", 7), View.NONE);
 
             assertThat(addresses.of(B)).containsExactly(at("10.0.0.3", 7));
         }
@@ -133,7 +138,7 @@ class ServerAddressesTest {
     @Test
     void anUnlistedServerIsAnsweredWhereItsMessageCameFrom() {
         Message ping = ping(B);
-        try (ServerAddresses addresses = new ServerAddresses(alone("10.0.0.1"), InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = of(alone("10.0.0.1"), InetAddresses.forString("10.0.0.9"))) {
             assertThat(addresses.of(B)).isEmpty();
 
             addresses.received(at("10.0.0.4", 8), ping);
@@ -145,7 +150,7 @@ class ServerAddressesTest {
     @Test
     void aListedServerIsReachedAtItsConfiguredAddress() {
         Roster roster = roster("10.0.0.1", "no-such-host.invalid", 7);
-        try (ServerAddresses addresses = new ServerAddresses(roster, InetAddresses.forString("10.0.0.9"))) {
+        try (ServerAddresses addresses = of(roster, InetAddresses.forString("10.0.0.9"))) {
             addresses.received(at("10.0.0.4", 8), ping(A));
             addresses.received(at("10.0.0.4", 8), ping(B));
 
@@ -178,14 +183,40 @@ class ServerAddressesTest {
             return InetAddresses.forString("10.0.0.2");
         };
         try (ServerAddresses addresses =
-                new ServerAddresses(roster("10.0.0.1", "slow", 7), InetAddresses.forString("10.0.0.9"), resolver)) {
+                of(roster("10.0.0.1", "slow", 7), InetAddresses.forString("10.0.0.9"), resolver)) {
             made.complete(addresses);
             asked.await();
 
-            addresses.use(roster("10.0.0.3", "next", 8));
+            addresses.use(roster("10.0.0.3", "next", 8), View.NONE);
             answer.countDown();
 
             assertThat(seen.get(30, TimeUnit.SECONDS)).containsExactly(at("10.0.0.3", 8));
         }
+    }
+
+    @Test
+    void theLastKnownAddressCountsWhileALookUpFails() {
+        ServerAddresses.Resolver dead = (host, preferIpv4) -> {
+            throw new UnknownHostException(host);
+        };
+        Map<String, InetAddress> known = Map.of("b.example", InetAddresses.forString("10.0.0.2"));
+
+        try (ServerAddresses addresses = new ServerAddresses(
+                roster("10.0.0.1", "b.example", 7),
+                InetAddresses.forString("0.0.0.0"),
+                Optional.empty(),
+                Optional.empty(),
+                known,
+                dead)) {
+            assertThat(addresses.of(B)).containsExactly(at("10.0.0.2", 7));
+        }
+    }
+
+    static ServerAddresses of(Roster roster, InetAddress own) {
+        return of(roster, own, ServerAddresses::lookUp);
+    }
+
+    static ServerAddresses of(Roster roster, InetAddress own, ServerAddresses.Resolver resolver) {
+        return new ServerAddresses(roster, own, Optional.empty(), Optional.empty(), Map.of(), resolver);
     }
 }

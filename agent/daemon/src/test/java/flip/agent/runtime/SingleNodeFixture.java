@@ -18,6 +18,7 @@ import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
 import flip.agent.net.FreePort;
 import flip.agent.plugins.Plugins;
+import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.EventJournal;
@@ -79,14 +80,24 @@ public final class SingleNodeFixture {
     }
 
     public DefaultAdminService overview() throws IOException {
-        return new DefaultAdminService(link, commandExecutor(settings(1)), stepRecorder, List.of(), List::of);
+        return new DefaultAdminService(link, commandExecutor(settings(1)), stepRecorder);
     }
 
     /** The command executor of an agent that began with these settings. */
     public CommandExecutor commandExecutor(Settings settings) {
         ProgramRunner programs = new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file());
         CommandExecutor commandExecutor = new CommandExecutor(
-                file(), new HostValidator(settings, programs::find), link, new ClusterKeys(settings, link));
+                file(),
+                new HostValidator(
+                        settings,
+                        ProgramAllowlist.of(
+                                settings.scriptsDirs(),
+                                settings.specOfFile(),
+                                settings.dataDir(),
+                                new AgreedSpecReader(settings.self())),
+                        programs::find),
+                link,
+                new ClusterKeys(settings, link));
         agreedToo = commandExecutor.configReconciler()::scheduleReconcile;
         return commandExecutor;
     }

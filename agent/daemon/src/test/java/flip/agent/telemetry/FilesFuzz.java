@@ -15,7 +15,7 @@ public final class FilesFuzz {
     /** Entry point of the fuzzer. */
     public static void fuzzerTestOneInput(byte[] input) {
         try (Folder folder = new Folder()) {
-            for (String name : List.of("keys", "agreed.json", "programs", "events")) {
+            for (String name : List.of("keys", "programs", "events")) {
                 Files.write(folder.path().resolve(name), input);
             }
             ProgramAllowlist.notedDirs(folder.path());

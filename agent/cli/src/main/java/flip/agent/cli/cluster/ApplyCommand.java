@@ -1,12 +1,16 @@
 package flip.agent.cli.cluster;
 
 import flip.agent.api.AdminCommand;
+import flip.agent.api.ApiJson;
 import flip.agent.api.CommandResponse;
+import flip.agent.api.ConfigReport;
+import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,16 +23,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Puts a changed configuration in force on all servers.",
             "It shows the differences and what would move, and asks. The file needs no key, and no higher version. Orders stay.",
-            "To deploy or roll back, install the file as this server's own, and apply that. Any other file counts as a change by command."
+            "--yes is not enough for a change that removes an address, a job or a server, or weakens the protection from two owners. That needs --force, or an answer."
         },
-        footer = {"  flip config > new.json", "  flip apply new.json", "  flip apply --yes /etc/flip/flip.json"})
+        footer = {"  flip apply", "  flip config > new.json", "  flip apply new.json"})
 final class ApplyCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "The new configuration.")
-    private Path file = Path.of("");
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "The new configuration (this server's own file).")
+    private Optional<Path> file = Optional.empty();
 
-    @Option(
-            names = "--force",
-            description = "Also undo changes that were made by command. With --yes alone, such a file is refused.")
+    @Option(names = "--force", description = "Do not ask, whatever the change removes or weakens.")
     private boolean force;
 
     @Mixin
@@ -43,19 +45,31 @@ final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException, IOException {
+        Path path = file.isPresent() ? file.get() : ownFile();
         // Who is asked sees a warning first, so a yes is on purpose.
-        boolean mayUndo = force || (consent.asks() && !client.isDryRun());
-        AdminCommand command =
-                new AdminCommand.Apply(ClusterPartReader.read(file, client.err(), ExitCode.FAILED), mayUndo);
+        AdminCommand command = new AdminCommand.Apply(
+                ClusterPartReader.read(path, client.err(), ExitCode.FAILED), force || consent.asks());
         CommandResponse preview = client.preview(command);
         if (client.isDryRun()) {
             return client.print(preview);
         }
         if (!preview.outcome().equals(CommandResponse.UNCHANGED)) {
             client.printPreview(preview);
-            consent.require("Apply this?");
+            if (!force) {
+                consent.require("Apply this?");
+            }
         }
         // What the operator has seen is applied, or nothing.
         return client.run(command, preview);
+    }
+
+    private Path ownFile() throws CliException {
+        AdminClient.Response answer = client.agent().get("/v1/config");
+        if (!answer.isOk()) {
+            throw new CliException(ExitCode.FAILED, "refused: " + answer.errorMessage());
+        }
+        client.agent().requireTrustedAgent(); // Its answer names the file that is read, and sent to it.
+        return Path.of(answer.<ConfigReport>as(text -> ApiJson.read(text, ConfigReport.class))
+                .file());
     }
 }

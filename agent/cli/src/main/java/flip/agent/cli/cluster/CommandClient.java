@@ -11,7 +11,6 @@ import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
-import flip.agent.os.IpAddress;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -149,10 +148,11 @@ final class CommandClient {
             return;
         }
         TextColors colors = TextColors.ofOutput();
-        answer.differences().forEach(it -> out().println(it.startsWith("-") ? colors.warning(it) : it));
-        boolean addresses = answer.moves().stream()
-                .allMatch(it -> IpAddress.ofDatum(it.datum()).isPresent());
-        Table table = new Table("SYSTEM", addresses ? "ADDRESS" : "DATUM", "FROM", "TO");
+        int columns = Terminal.columns();
+        answer.differences()
+                .forEach(it -> out().println(Terminal.wrapped(it.startsWith("-") ? colors.warning(it) : it, columns)));
+        Table table =
+                new Table("SYSTEM", Table.dataHeading(answer.moves().stream().map(it -> it.datum())), "FROM", "TO");
         answer.moves()
                 .forEach(it -> table.add(it.system(), colors.strong(it.datum()), names(it.from()), names(it.to())));
         if (!answer.differences().isEmpty()) {

@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.gson.JsonParseException;
 import flip.agent.api.ApiJson;
 import flip.agent.api.ConfigReport;
+import flip.agent.api.StatusReport;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.config.AgreedSpecReader;
@@ -15,6 +16,8 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.json.Problems;
+import flip.agent.control.keys.ClusterKeys;
+import flip.agent.os.FileAccess;
 import flip.agent.os.ShellQuoting;
 import flip.agent.os.TextSanitizer;
 import flip.agent.script.ProgramAllowlist;
@@ -65,7 +68,7 @@ final class ConfigCommand implements Callable<Integer> {
     @Option(
             names = "--save",
             description =
-                    "Write it into this server's own file. Its key and its own settings stay. Asks first if the file would get a new program.")
+                    "Write it into this server's own file. The key in force goes where the file has its key. The settings of this server stay. Asks first if the file would get a new program.")
     private boolean save;
 
     @Option(
@@ -102,11 +105,15 @@ final class ConfigCommand implements Callable<Integer> {
         Path file = Path.of(report.file());
         String cannot = "cannot save into " + file + ": ";
         Path before;
+        Optional<Path> keyFile = Optional.empty();
         try {
             String old = ConfigurationFile.text(file);
-            String text = TextSanitizer.printableJson(
-                    new ConfigEdit(old).clusterPartOf(report.configuration()).text());
+            ConfigEdit edit = new ConfigEdit(old).clusterPartOf(report.configuration());
+            Optional<List<String>> secrets = newSecrets(edit.text(), report);
+            secrets.ifPresent(edit::secrets);
+            String text = TextSanitizer.printableJson(edit.text());
             requireAllInEffect(ApiJson.write(report.configuration()));
+            requireNotNewer(old, report);
             requireSameDataDir(old, text, report);
             requireSameId(old, text, report);
             confirmPrograms(old, ApiJson.write(report.configuration()));
@@ -114,6 +121,12 @@ final class ConfigCommand implements Callable<Integer> {
             before = real.resolveSibling(real.getFileName() + ".old");
             // A later chmod of the file would miss the copy, so that is private from the start.
             write(before, old, real, PosixFilePermissions.fromString("rw-------"));
+            if (secrets.isPresent() && edit.keyFile().isPresent()) {
+                Path key =
+                        FileAccess.folderOf(file).resolve(edit.keyFile().get()).toRealPath();
+                write(key, secrets.get().get(0) + "\n", key, Files.getPosixFilePermissions(key));
+                keyFile = Optional.of(key);
+            }
             write(real, text, real, Files.getPosixFilePermissions(real));
         } catch (ConfigurationFile.UnreadableFileException e) {
             throw new CliException(ExitCode.FAILED, cannot + e.getMessage() + ". " + e.remedy());
@@ -122,10 +135,21 @@ final class ConfigCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, cannot + e);
         }
-        question.ask(PATH, ConfigReport.class); // The agent looks at its file after each question.
-        String message = file + " has the configuration in force";
+        String message = file + " has the configuration in force"
+                + keyFile.map(it -> ", and " + it + " has the key").orElse("");
         String undo = ShellQuoting.line("mv", before.toString(), file.toString());
         return question.print(Map.of("message", message, "undo", undo), List.of(message + ". To undo: " + undo));
+    }
+
+    /** The keys that {@code flip key} has put in force, if the file has others. No answer of the agent has a secret. */
+    private static Optional<List<String>> newSecrets(String text, ConfigReport report) throws IOException {
+        Optional<Settings> settings = settings(text, report, new LocalIdSource.Named(report.server()));
+        if (settings.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> own = settings.get().keys().values();
+        return ClusterKeys.stored(settings.get().dataDir())
+                .filter(it -> !it.containsAll(own) || !own.get(0).equals(it.get(0)));
     }
 
     /** Has the exit codes of diff(1). */
@@ -145,6 +169,25 @@ final class ConfigCommand implements Callable<Integer> {
                         : Stream.concat(Stream.of("--- in force", "+++ " + file), differences.stream())
                                 .toList());
         return differences.isEmpty() ? 0 : ExitCode.DIFFERENT;
+    }
+
+    /** A server that is cut off may not know the configuration in force. Its newer file may be its way back. */
+    private void requireNotNewer(String old, ConfigReport report) throws CliException {
+        long known = new AgreedSpecReader(NOBODY)
+                .read(ApiJson.write(report.configuration()))
+                .configuration()
+                .version();
+        if (settings(old, report, new LocalIdSource.Named(report.server()))
+                .filter(it -> it.clusterSpec().configuration().version() > known)
+                .isEmpty()) {
+            return;
+        }
+        StatusReport.Quorum quorum = question.client().status().quorum();
+        if (quorum.have() < quorum.need()) {
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "cannot save: this server has no quorum, and its file is newer than the configuration that it knows. Save on another server");
+        }
     }
 
     /**

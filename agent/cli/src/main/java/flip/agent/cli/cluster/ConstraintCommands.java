@@ -14,16 +14,13 @@ import picocli.CommandLine.Parameters;
 public final class ConstraintCommands {
     private ConstraintCommands() {}
 
-    /** All commands of this package, in the order of the help. */
+    /** All commands of this package. */
     public static List<Object> all(InputStream in) {
         return List.of(
-                new ExplainCommand(),
                 new DrainCommand(),
                 new Undrain(),
                 new Move(),
                 new Failback(),
-                new Ban(),
-                new Unban(),
                 new Pause(),
                 new Resume(),
                 new DrillCommand(in),
@@ -38,18 +35,35 @@ public final class ConstraintCommands {
 
     @Command(
             name = "undrain",
-            description = {"Gives a drained server its addresses back."},
-            footer = {"  flip undrain web1"})
+            description = {
+                "Gives a drained server its addresses back.",
+                "Name what the drain has named. A system also ends the drains of its single addresses."
+            },
+            footer = {"  flip undrain web1", "  flip undrain web1 10.0.0.50"})
     static final class Undrain implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "ID", description = "The server.")
         private String server = "";
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "SYSTEM",
+                description = "Only this system. An address that only one system has needs none.")
+        private String system = "";
+
+        @Parameters(
+                index = "2",
+                arity = "0..1",
+                paramLabel = "ADDRESS",
+                description = "Only this address or job, with its whole group.")
+        private String datum = "";
 
         @Mixin
         private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
-            return client.run(new AdminCommand.Undrain(server));
+            return client.run(new AdminCommand.Undrain(server, system, datum));
         }
     }
 
@@ -62,10 +76,10 @@ public final class ConstraintCommands {
             footer = {"  flip move 10.0.0.50 web2", "  flip move ip 10.0.0.50 web2 --for 1h"})
     static final class Move implements Callable<Integer> {
         @Parameters(
-                paramLabel = "[SYSTEM] DATUM ID",
+                paramLabel = "[SYSTEM] ADDRESS ID",
                 hideParamSyntax = true,
                 description =
-                        "The address or job, and the server that gets it with its whole group. Name the system if several have that datum.")
+                        "The address or job, and the server that gets it with its whole group. Name the system if several have it.")
         private List<String> words = List.of();
 
         @Mixin
@@ -93,7 +107,7 @@ public final class ConstraintCommands {
             name = "failback",
             description = {
                 "Sends addresses back to their home servers.",
-                "It ends each `flip move`. Without a datum, it also ends the waits for a failback, forgives failed scripts, and evens out the servers."
+                "It ends each `flip move`. Without an address, it also ends the waits for a failback, forgives failed scripts, and evens out the servers."
             },
             footer = {"  flip failback --dry-run", "  flip failback 10.0.0.50"})
     static final class Failback implements Callable<Integer> {
@@ -101,13 +115,13 @@ public final class ConstraintCommands {
                 index = "0",
                 arity = "0..1",
                 paramLabel = "SYSTEM",
-                description = "The system, such as ip. A datum that only one system has needs none.")
+                description = "The system, such as ip. An address that only one system has needs none.")
         private String system = "";
 
         @Parameters(
                 index = "1",
                 arity = "0..1",
-                paramLabel = "DATUM",
+                paramLabel = "ADDRESS",
                 description = "The address or job. Its whole group goes with it.")
         private String datum = "";
 
@@ -121,76 +135,10 @@ public final class ConstraintCommands {
     }
 
     @Command(
-            name = "ban",
-            description = {
-                "Keeps a system, or one address, away from a server.",
-                "That holds even when no other server is left."
-            },
-            footer = {"  flip ban web1 10.0.0.50 --for 10m"})
-    static final class Ban implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "ID", description = "The server.")
-        private String server = "";
-
-        @Parameters(
-                index = "1",
-                paramLabel = "SYSTEM",
-                description = "The system, such as ip. A datum that only one system has needs none.")
-        private String system = "";
-
-        @Parameters(
-                index = "2",
-                arity = "0..1",
-                paramLabel = "DATUM",
-                description = "The address or job. Its whole group goes with it.")
-        private String datum = "";
-
-        @Mixin
-        private ConstraintOptions note = new ConstraintOptions();
-
-        @Mixin
-        private CommandClient client = new CommandClient();
-
-        @Override
-        public Integer call() throws CliException {
-            return client.run(new AdminCommand.Ban(server, system, datum, note.length, note.reason));
-        }
-    }
-
-    @Command(
-            name = "unban",
-            description = {"Ends a ban.", "Without a datum, it ends all bans of the server from that system."},
-            footer = {"  flip unban web1 ip"})
-    static final class Unban implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "ID", description = "The server.")
-        private String server = "";
-
-        @Parameters(
-                index = "1",
-                paramLabel = "SYSTEM",
-                description = "The system, such as ip. A datum that only one system has needs none.")
-        private String system = "";
-
-        @Parameters(
-                index = "2",
-                arity = "0..1",
-                paramLabel = "DATUM",
-                description = "The address or job. Its whole group goes with it.")
-        private String datum = "";
-
-        @Mixin
-        private CommandClient client = new CommandClient();
-
-        @Override
-        public Integer call() throws CliException {
-            return client.run(new AdminCommand.Unban(server, system, datum));
-        }
-    }
-
-    @Command(
             name = "pause",
             description = {
                 "Runs no script, and fails nothing over, on all servers.",
-                "It is for work on what flip manages. A server that stops or loses its lease still releases its data. Nobody takes them before `flip resume`."
+                "It is for work on what flip manages. A server that stops or loses its lease still releases its addresses. Nobody takes them before `flip resume`."
             },
             footer = {"  flip pause --for 15m --reason 'new nginx'"})
     static final class Pause implements Callable<Integer> {

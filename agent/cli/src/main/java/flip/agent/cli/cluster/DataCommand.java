@@ -2,6 +2,7 @@ package flip.agent.cli.cluster;
 
 import flip.agent.api.AdminCommand;
 import flip.agent.cli.common.CliException;
+import flip.agent.os.IpAddress;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -11,10 +12,10 @@ import picocli.CommandLine.Parameters;
 /** Adds and removes data. */
 @Command(
         name = "data",
-        description = {"Adds or removes addresses."},
+        description = {"Adds or removes addresses or jobs."},
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {DataCommand.Add.class, DataCommand.Remove.class},
-        footer = {"  flip data add ip 10.0.0.51", "  flip data remove ip 10.0.0.51"})
+        footer = {"  flip data add 10.0.0.51", "  flip data remove 10.0.0.51"})
 final class DataCommand {
 
     @Command(
@@ -23,40 +24,53 @@ final class DataCommand {
                 "Adds addresses to a system.",
                 "Each goes to the server that has the least. Nothing else moves."
             },
-            footer = {"  flip data add ip 10.0.0.51 10.0.0.52"})
+            footer = {"  flip data add 10.0.0.51 10.0.0.52", "  flip data add workers mail"})
     static final class Add implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
-        private String system = "";
-
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "DATUM", description = "The addresses or jobs.")
-        private List<String> data = List.of();
+        @Mixin
+        private Names names = new Names();
 
         @Mixin
         private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
-            return client.run(new AdminCommand.AddData(system, data));
+            return client.run(new AdminCommand.AddData(names.system(), names.data()));
         }
     }
 
     @Command(
             name = "remove",
             description = {"Removes addresses from a system, and from their servers."},
-            footer = {"  flip data remove ip 10.0.0.51"})
+            footer = {"  flip data remove 10.0.0.51"})
     static final class Remove implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "SYSTEM", description = "The system, such as ip.")
-        private String system = "";
-
-        @Parameters(index = "1..*", arity = "1..*", paramLabel = "DATUM", description = "The addresses or jobs.")
-        private List<String> data = List.of();
+        @Mixin
+        private Names names = new Names();
 
         @Mixin
         private CommandClient client = new CommandClient();
 
         @Override
         public Integer call() throws CliException {
-            return client.run(new AdminCommand.RemoveData(system, data));
+            return client.run(new AdminCommand.RemoveData(names.system(), names.data()));
+        }
+    }
+
+    /** The arguments of both commands. The first one is a system, unless it is an address or the only one. */
+    static final class Names {
+        @Parameters(
+                paramLabel = "[SYSTEM] ADDRESS...",
+                arity = "1..*",
+                hideParamSyntax = true,
+                description =
+                        "The addresses or jobs. Name the system if more than one would fit, and before several jobs.")
+        private List<String> words = List.of();
+
+        String system() {
+            return words.size() > 1 && IpAddress.ofDatum(words.get(0)).isEmpty() ? words.get(0) : "";
+        }
+
+        List<String> data() {
+            return system().isEmpty() ? words : words.subList(1, words.size());
         }
     }
 }

@@ -14,12 +14,27 @@ import picocli.CommandLine.Parameters;
         description = {
             "Empties a server for maintenance. It still votes.",
             "Its addresses move one after the other, and only to servers that are ready. It stays empty after a restart, and even when no other server is left.",
+            "With a system or an address, only that is kept away from the server.",
             "The agent goes on after Ctrl-C. `flip undrain` stops it."
         },
-        footer = {"  flip drain web1 --reason 'new kernel'", "  flip drain web1 --for 2h"})
+        footer = {"  flip drain web1 --reason 'new kernel'", "  flip drain web1 10.0.0.50 --for 2h"})
 final class DrainCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "ID", description = "The server.")
     private String server = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "SYSTEM",
+            description = "Only this system. An address that only one system has needs none.")
+    private String system = "";
+
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "ADDRESS",
+            description = "Only this address or job, with its whole group.")
+    private String datum = "";
 
     @Mixin
     private ConstraintOptions note = new ConstraintOptions();
@@ -32,6 +47,6 @@ final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
-        return client.run(new AdminCommand.Drain(server, atOnce, note.length, note.reason));
+        return client.run(new AdminCommand.Drain(server, system, datum, atOnce, note.length, note.reason));
     }
 }

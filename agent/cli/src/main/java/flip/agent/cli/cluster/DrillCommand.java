@@ -79,7 +79,7 @@ final class DrillCommand implements Callable<Integer> {
     @Parameters(
             index = "1",
             arity = "0..1",
-            paramLabel = "DATUM",
+            paramLabel = "ADDRESS",
             description = "Only this address or job, with its group.")
     private String datum = "";
 

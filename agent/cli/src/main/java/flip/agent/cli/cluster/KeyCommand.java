@@ -19,15 +19,17 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Replaces the key of a running cluster. */
 @Command(
         name = "key",
         description = {
-            "Replaces the key, without a restart.",
-            "That takes three commands: add, use, remove. Each acts on all servers, and is refused if it would cut one off."
+            "Makes a key, or replaces the key without a restart.",
+            "To replace it takes three commands: add, use, remove. Each acts on all servers, and is refused if it would cut one off."
         },
         synopsisSubcommandLabel = "COMMAND",
         footer = {"  flip key add", "  flip key use 5be0c1a7", "  flip key remove 90d1e2f3"})
@@ -39,7 +41,8 @@ final class KeyCommand {
                 .addSubcommand(new Add(in))
                 .addSubcommand(new Use())
                 .addSubcommand(new Remove())
-                .addSubcommand(new ListKeys());
+                .addSubcommand(new ListKeys())
+                .addSubcommand(new Generate());
     }
 
     @Command(
@@ -157,6 +160,22 @@ final class KeyCommand {
             List<String> lines = new ArrayList<>(table.lines(TextColors.ofOutput(), Terminal.columns()));
             report.silent().forEach(it -> lines.add(it + " does not answer"));
             return lines;
+        }
+    }
+
+    @Command(
+            name = "generate",
+            description = "Prints a new random key for a file. It needs no agent.",
+            exitCodeList = "0:The key is printed.",
+            footer = "  flip key generate")
+    static final class Generate implements Callable<Integer> {
+        @Spec
+        private CommandSpec spec = CommandSpec.create();
+
+        @Override
+        public Integer call() {
+            spec.commandLine().getOut().println(SharedSecrets.random());
+            return 0;
         }
     }
 }

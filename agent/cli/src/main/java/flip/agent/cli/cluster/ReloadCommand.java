@@ -1,7 +1,9 @@
 package flip.agent.cli.cluster;
 
 import flip.agent.api.AdminCommand;
+import flip.agent.api.CommandResponse;
 import flip.agent.cli.common.CliException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -11,7 +13,7 @@ import picocli.CommandLine.Mixin;
         name = "reload",
         description = {
             "Has the agent read its file again, and tells the outcome.",
-            "A changed file comes into force on all servers if its `version` is higher. `flip apply` needs no version. `systemctl reload flip` runs this command."
+            "The offered programs count at once, and so does the key unless `flip key` has replaced it. The rest comes into force on all servers if its `version` is higher, removals too. If it only differs, the exit code is 2: use `flip apply`. `systemctl reload flip` runs this command."
         },
         footer = {"  flip reload"})
 final class ReloadCommand implements Callable<Integer> {
@@ -20,6 +22,12 @@ final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CliException {
-        return client.run(new AdminCommand.Reload());
+        CommandResponse answer = client.send(new AdminCommand.Reload(), Optional.empty(), client.isDryRun());
+        // Nobody was asked, so the operator sees afterwards what has changed.
+        if (answer.outcome().equals(CommandResponse.DONE)
+                && !answer.differences().isEmpty()) {
+            client.printPreview(answer);
+        }
+        return client.print(answer);
     }
 }

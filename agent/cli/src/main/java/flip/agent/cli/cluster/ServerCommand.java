@@ -31,7 +31,7 @@ final class ServerCommand {
             name = "add",
             description = {
                 "Adds a server, which votes and carries all systems.",
-                "It counts for the quorum, and gets its share of the data, when its agent runs. To start that, run `flip config --save` here, and copy the file to the new server."
+                "It counts for the quorum, and gets its share of the addresses, when its agent runs. To start that, run `flip config --save` here, and copy the file to the new server."
             },
             footer = {"  flip server add web3 10.0.0.4", "  flip server add arbiter2 10.0.0.5:2201 --arbiter"})
     static final class Add implements Callable<Integer> {
@@ -66,7 +66,7 @@ final class ServerCommand {
             name = "remove",
             description = {
                 "Removes a server, running or not.",
-                "Its data go to the others, and the quorum shrinks with the voters. It asks first if the cluster would tolerate fewer failures."
+                "Its addresses and jobs go to the others, and the quorum shrinks with the voters. It asks first if the cluster would tolerate fewer failures."
             },
             footer = {"  flip server remove web1"})
     static final class Remove implements Callable<Integer> {

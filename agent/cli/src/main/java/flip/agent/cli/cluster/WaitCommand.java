@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         },
         exitCodeList = {
             "0:The conditions hold.",
-            "1:There is no such datum or server.",
+            "1:There is no such address, job or server.",
             "2:The time is over.",
             "3:No agent answers in time, or access is denied."
         },
@@ -54,16 +54,16 @@ final class WaitCommand implements Callable<Integer> {
     @Option(
             names = "--ready",
             description =
-                    "Until this server is up, holds its data, and can take more. Wait for that before you restart the next one.")
+                    "Until this server is up, holds its share, and can take more. Wait for that before you restart the next one.")
     private boolean ready;
 
     @Option(
             names = "--owner",
             arity = "2",
-            paramLabel = "DATUM SERVER",
+            paramLabel = "ADDRESS SERVER",
             hideParamSyntax = true,
             description =
-                    "Until the server holds that address or job. Write SYSTEM/DATUM if several systems have it. Repeat it for more.")
+                    "Until the server holds that address or job. Write SYSTEM/ADDRESS if several systems have it. Repeat it for more.")
     private List<String> owners = List.of();
 
     @Option(
@@ -78,7 +78,8 @@ final class WaitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CliException {
         if (!healthy && !ready && owners.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "say what to wait for: --healthy, --ready, or --owner DATUM SERVER");
+            throw new CliException(
+                    ExitCode.USAGE, "say what to wait for: --healthy, --ready, or --owner ADDRESS SERVER");
         }
         Optional<Duration> limit = Durations.of(new Json.TextNode(SourcePosition.WHOLE, timeout));
         if (limit.isEmpty()) {
@@ -170,7 +171,7 @@ final class WaitCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.FAILED,
                     found.isEmpty()
-                            ? "there is no datum " + name + "; `flip status` lists them"
+                            ? "there is no address or job " + name + "; `flip status` lists them"
                             : "several systems have " + name + ": write one of " + found.keySet());
         }
         return found.values().iterator().next();

@@ -1,7 +1,9 @@
 package flip.agent.cli.common;
 
+import flip.agent.os.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A table of text, whose columns are as wide as their content. Colors take no room. */
 public final class Table {
@@ -67,5 +69,14 @@ public final class Table {
 
     private static String padded(String text, int width) {
         return text + " ".repeat(width - Terminal.width(text));
+    }
+
+    /** Heading of a column of data. What is no address counts as a job. */
+    public static String dataHeading(Stream<String> data) {
+        List<String> kinds = data.map(it -> IpAddress.ofDatum(it).isPresent() ? "ADDRESS" : "JOB")
+                .distinct()
+                .sorted()
+                .toList();
+        return String.join("/", kinds);
     }
 }

@@ -11,12 +11,12 @@ import flip.agent.cli.common.ServerOptions;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import flip.agent.cli.doctor.Finding.Level;
-import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Problem;
+import flip.agent.control.file.StartSettings;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
@@ -73,12 +73,16 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws SocketException {
-        ReadResult readResult = ConfigurationFile.read(server.config(), LocalIdSource.of(server.id()), false);
+        ReadResult readResult = StartSettings.read(server.config(), LocalIdSource.of(server.id()));
         List<Finding> findings = new ArrayList<>();
-        if (readResult instanceof ReadResult.Accepted accepted) {
+        if (readResult instanceof ReadResult.Accepted accepted
+                && accepted.settings().fileErrors().isEmpty()) {
             findings.addAll(of(accepted.settings()));
         } else {
-            for (String line : readResult.errors().lines().toList()) {
+            String errors = readResult instanceof ReadResult.Accepted member
+                    ? Problem.errors(member.settings().fileErrors())
+                    : readResult.errors();
+            for (String line : errors.lines().toList()) {
                 findings.add(Finding.fail("configuration", line, "correct the file: `flip validate` shows the place"));
             }
         }
@@ -130,7 +134,7 @@ public final class DoctorCommand implements Callable<Integer> {
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
             findings.addAll(NeighboursCheck.findings(systems));
         }
-        findings.addAll(new MembersCheck(settings, agent).findings());
+        findings.addAll(new MembersCheck(settings, StartSettings.inForce(settings), agent).findings());
         if (!settings.isTrial()) {
             findings.addAll(MtuCheck.findings());
         }

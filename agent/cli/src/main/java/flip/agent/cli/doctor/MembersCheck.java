@@ -29,21 +29,22 @@ final class MembersCheck {
     /** Start of an address in fe80::/10. A parser would refuse an interface that is missing. */
     private static final Pattern LINK_LOCAL = Pattern.compile("(?i)fe[89ab]\\p{XDigit}:");
 
+    private final Settings file;
+
+    /** With the configuration in force, which says where the agents listen. */
     private final Settings settings;
+
     private final Optional<StatusReport> agent;
 
-    MembersCheck(Settings settings, Optional<StatusReport> agent) {
+    MembersCheck(Settings file, Settings settings, Optional<StatusReport> agent) {
+        this.file = file;
         this.settings = settings;
         this.agent = agent;
     }
 
     List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
-        Server self = settings.clusterSpec()
-                .configuration()
-                .roster()
-                .find(settings.self())
-                .orElseThrow();
+        Server self = settings.server();
         int port = self.port();
         if (agent.isEmpty()) {
             settings.bindHosts().stream()
@@ -61,7 +62,8 @@ final class MembersCheck {
             if (!server.id().equals(settings.self())) {
                 Optional<ServerReport> seen = agent.flatMap(
                         it -> Optional.ofNullable(it.servers().get(server.id().value())));
-                findings.addAll(seen.map(it -> List.of(seen(server, it))).orElseGet(() -> routes(server)));
+                findings.addAll(seen.map(it -> List.of(knownCause(server).orElseGet(() -> seen(server, it))))
+                        .orElseGet(() -> routes(server)));
                 if (!self.isMultihomed()) {
                     server.hosts().forEach(host -> source(self, server, host).ifPresent(findings::add));
                 }
@@ -81,7 +83,7 @@ final class MembersCheck {
 
     /** An empty data_dir leaves only the voters of the file. */
     private Optional<Finding> missingVoters(StatusReport report) {
-        List<String> listed = settings.clusterSpec().configuration().roster().voters().stream()
+        List<String> listed = file.clusterSpec().configuration().roster().voters().stream()
                 .map(ServerId::value)
                 .toList();
         List<String> missing = report.servers().entrySet().stream()
@@ -132,6 +134,22 @@ final class MembersCheck {
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return Optional.empty(); // The checks of the port and of the server report that.
         }
+    }
+
+    /** Why a server is not reached, if the agent knows that. */
+    private Optional<Finding> knownCause(Server server) {
+        String id = server.id().value();
+        return agent
+                .filter(it -> Optional.ofNullable(it.servers().get(id))
+                        .filter(ServerReport::reached)
+                        .isEmpty())
+                .stream()
+                .flatMap(it -> it.problems().stream())
+                .filter(it -> it.code() == ProblemCode.LISTEN_ADDRESS_LOST
+                        || ("key".equals(it.fields().get("cause"))
+                                && it.fields().getOrDefault("server", id).equals(id)))
+                .findFirst()
+                .map(it -> Finding.fail("server " + id, "is not reached: " + it.message(), it.remedy()));
     }
 
     private static Finding seen(Server server, ServerReport report) {

@@ -48,7 +48,7 @@ final class SystemsCheck {
                 settings.dataDir(),
                 new AgreedSpecReader(settings.self()));
         this.folders = programs.folders();
-        this.unlisted = programs.leftOver(settings.clusterSpec());
+        this.unlisted = programs.leftOver();
         this.agent = agent;
         this.dirs = settings.scriptsDirs();
     }

@@ -14,8 +14,8 @@ final class SecretMask {
             + "(?:[\"']?\\s{0,100}[:=;][:=;>,\\s]{0,100}|[\"'][ \\t.]{0,100}(?=[\"'\\[]))");
 
     /**
-     * A key as {@code flip keygen} prints it. A typing error may put one anywhere, drop a few characters, or join it to
-     * another word.
+     * A key as {@code flip key generate} prints it. A typing error may put one anywhere, drop a few characters, or join
+     * it to another word.
      */
     private static final Pattern GENERATED = Pattern.compile("(?<![\\w-])(?=[a-z\\d_-]*+[A-Z])[\\w-]{40,}");
 

@@ -44,6 +44,14 @@ public final class ClusterValidator {
     /** Most requests that are remembered as answered. */
     private static final int MAX_ANSWERED = 1024;
 
+    /**
+     * Outcome of a check.
+     *
+     * @param refusal reason, to follow the name of the configuration; empty if nobody refuses it
+     * @param silent servers that were asked, and have not answered in time
+     */
+    public record Result(Optional<String> refusal, List<ServerId> silent) {}
+
     private record Answer(ServerId server, String refusal) {}
 
     private final HostValidator host;
@@ -64,18 +72,9 @@ public final class ClusterValidator {
     /**
      * Checks a configuration here and on the other servers. Blocks for a few seconds at most.
      *
-     * @return reason for a refusal, to follow the name of the configuration; empty if nobody refuses it
-     */
-    public Optional<String> validate(Agreed agreed, ClusterSpec next) {
-        return validate(agreed, next, false);
-    }
-
-    /**
-     * The same.
-     *
      * @param atStart whether servers that are not up are asked, too. They may all be starting
      */
-    public Optional<String> validate(Agreed agreed, ClusterSpec next, boolean atStart) {
+    public Result validate(Agreed agreed, ClusterSpec next, boolean atStart) {
         Roster before = agreed.clusterSpec().configuration().roster();
         List<Server> servers = next.configuration().roster().servers();
         Set<ServerId> asked = new TreeSet<>();
@@ -87,15 +86,13 @@ public final class ClusterValidator {
         asked.removeIf(it -> it.equals(host.self())
                 || before.find(it).isEmpty()
                 || !(atStart || agreed.view().isUp(it)));
-        return host.whyNotOffered(agreed.clusterSpec(), next)
-                .or(() -> askOthers(asked, next))
-                .or(() -> whyQuorumIsLost(agreed, servers))
+        Optional<String> refusal = whyQuorumIsLost(agreed, servers)
+                .or(() -> host.whyNotOffered(agreed.clusterSpec(), next))
                 .or(() -> whyNoPathIsLeft(servers));
+        return refusal.isPresent() ? new Result(refusal, List.of()) : askOthers(asked, next);
     }
 
-    /**
-     * An agent listens on a new address or port only after its restart. Without a quorum, nobody could undo the change.
-     */
+    /** A firewall may block a new address or port. Without a quorum, nobody could undo the change. */
     private static Optional<String> whyQuorumIsLost(Agreed agreed, List<Server> next) {
         Roster before = agreed.clusterSpec().configuration().roster();
         List<String> moved = next.stream()
@@ -105,13 +102,23 @@ public final class ClusterValidator {
                         .isPresent())
                 .map(it -> it.id().value())
                 .toList();
+        List<String> absent = agreed.view().voters().stream()
+                .filter(it -> !agreed.view().isUp(it)
+                        && !moved.contains(it.value())
+                        && next.stream().anyMatch(server -> server.id().equals(it)))
+                .map(ServerId::value)
+                .toList();
         int spare = agreed.view().countVoters() - agreed.view().quorum();
-        return moved.size() <= Math.max(1, spare)
-                ? Optional.empty()
-                : Optional.of(
-                        "changes the `ip` or `port` of "
-                                + String.join(", ", moved)
-                                + ", and is refused: no quorum would be left. Change one server at a time, and restart its agent");
+        // A cluster without a spare voter must be able to change, too.
+        if (moved.isEmpty() || moved.size() + absent.size() <= Math.max(1, spare)) {
+            return Optional.empty();
+        }
+        return Optional.of("changes the `ip` or `port` of %s, and is refused: a mistake would leave no quorum. %s"
+                .formatted(
+                        String.join(", ", moved),
+                        absent.isEmpty()
+                                ? "Change one server at a time"
+                                : "First start or remove " + String.join(", ", absent)));
     }
 
     private Optional<String> whyNoPathIsLeft(List<Server> next) {
@@ -130,7 +137,7 @@ public final class ClusterValidator {
                 .isPresent();
     }
 
-    private Optional<String> askOthers(Set<ServerId> servers, ClusterSpec next) {
+    private Result askOthers(Set<ServerId> servers, ClusterSpec next) {
         Set<ServerId> silent = new TreeSet<>(servers);
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -141,7 +148,7 @@ public final class ClusterValidator {
                 if (answer == null) {
                     send(silent, next, answers);
                 } else if (silent.remove(answer.server()) && !answer.refusal().isEmpty()) {
-                    return Optional.of(TextSanitizer.printable(answer.refusal()));
+                    return new Result(Optional.of(TextSanitizer.printable(answer.refusal())), List.of());
                 }
             }
         } catch (InterruptedException e) {
@@ -153,7 +160,7 @@ public final class ClusterValidator {
         silent.forEach(server -> Events.of(EventCode.CONFIG_UNCHECKED)
                 .with("server", server)
                 .publish("{} has not said whether the new configuration works there", server));
-        return Optional.empty();
+        return new Result(Optional.empty(), List.copyOf(silent));
     }
 
     private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import flip.agent.config.HostAddress;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
+import flip.agent.net.ListenAddress;
 import flip.agent.os.Account;
 import flip.agent.os.Interfaces;
 import flip.agent.os.IpAddress;
@@ -18,6 +19,11 @@ import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.RunAs;
 import flip.systems.catalog.SystemSpec;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +35,10 @@ import java.util.stream.Stream;
  * Checks a new configuration against this host. A mistyped name would make all servers give up their data.
  *
  * @param settings as at the start of the agent
+ * @param allowlist programs that this host offers now
  * @param programs looks for the program of a check, job or hook
  */
-public record HostValidator(Settings settings, Function<Program, Found> programs) {
+public record HostValidator(Settings settings, ProgramAllowlist allowlist, Function<Program, Found> programs) {
 
     public ServerId self() {
         return settings.self();
@@ -49,6 +56,10 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
                     "gives %s the `ip` %s, which that host does not have, and is refused: correct it, or first add it there"
                             .formatted(self(), String.join(", ", foreign)));
         }
+        Optional<String> taken = whyPortIsTaken(before, next);
+        if (taken.isPresent()) {
+            return taken;
+        }
         Set<String> interfaces = Sets.difference(unknownInterfaces(next), unknownInterfaces(before));
         if (!interfaces.isEmpty()) {
             return Optional.of(
@@ -56,21 +67,39 @@ public record HostValidator(Settings settings, Function<Program, Found> programs
                             .formatted(String.join(", ", interfaces), self(), self()));
         }
         Set<String> paths = ProgramAllowlist.pathsIn(next);
-        paths.removeAll(ProgramAllowlist.pathsIn(settings.clusterSpec()));
         paths.removeAll(ProgramAllowlist.pathsIn(before));
-        paths.removeIf(settings.scriptsDirs()::offers);
+        paths.removeIf(allowlist::offers);
         if (!paths.isEmpty()) {
             return Optional.of("names "
                     + String.join(", ", paths)
                     + ", and is refused by "
                     + self()
-                    + ": first list it in \"programs\" on every server, and restart the agents");
+                    + ": first list it in \"programs\" on every server, and run `flip reload` there");
         }
         Set<String> missing = new LinkedHashSet<>(Sets.difference(missingPrograms(next), missingPrograms(before)));
         Sets.difference(users(next), users(before))
                 .forEach(user -> Account.launchError(user.toString()).ifPresent(missing::add));
         return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", missing))
                 .filter(it -> !missing.isEmpty());
+    }
+
+    private Optional<String> whyPortIsTaken(ClusterSpec before, ClusterSpec next) {
+        Optional<Integer> known = before.configuration().roster().find(self()).map(Server::port);
+        Optional<Server> moved =
+                next.configuration().roster().find(self()).filter(it -> known.isPresent() && it.port() != known.get());
+        if (moved.isEmpty()) {
+            return Optional.empty();
+        }
+        InetSocketAddress at = ListenAddress.select(settings.bind(), moved.get(), InetAddress.getLoopbackAddress());
+        try (DatagramSocket udp = new DatagramSocket(null);
+                ServerSocket tcp = new ServerSocket()) {
+            udp.bind(at);
+            tcp.bind(at);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("gives %s the `port` %d, which it cannot open, and is refused: %s"
+                    .formatted(self(), at.getPort(), e.getMessage()));
+        }
     }
 
     private List<String> ownAddresses(ClusterSpec of) {

@@ -7,7 +7,6 @@ import flip.agent.api.AdminCommand.AddData;
 import flip.agent.api.AdminCommand.AddKey;
 import flip.agent.api.AdminCommand.AddServer;
 import flip.agent.api.AdminCommand.Apply;
-import flip.agent.api.AdminCommand.Ban;
 import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Failback;
 import flip.agent.api.AdminCommand.Pause;
@@ -15,24 +14,26 @@ import flip.agent.api.AdminCommand.RemoveData;
 import flip.agent.api.AdminCommand.RemoveKey;
 import flip.agent.api.AdminCommand.RemoveServer;
 import flip.agent.api.AdminCommand.Resume;
-import flip.agent.api.AdminCommand.Unban;
 import flip.agent.api.AdminCommand.Undrain;
 import flip.agent.api.AdminCommand.UseKey;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandRequest;
+import flip.agent.api.Resource;
 import flip.agent.api.Selection;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
 import flip.agent.config.Durations;
+import flip.agent.config.WatchedAddresses;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
-import flip.agent.control.change.ClusterValidator;
+import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.control.file.LocalConfigFile;
 import flip.agent.control.keys.ClusterKeys;
+import flip.agent.os.IpAddress;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
@@ -42,12 +43,13 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.command.ConfigFilePolicy.ApplyDecision;
+import flip.systems.command.ConfigPolicy.Trigger;
+import flip.systems.command.Risk;
 import flip.systems.command.RollingDrain;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -67,7 +69,7 @@ final class ChangeFactory {
     private final String author;
     private final HostValidator host;
     private final UndoFiles undoFiles;
-    private final ClusterValidator validator;
+    private final ConfigPlanner planner;
     private final ClusterKeys keys;
     private final LocalConfigFile ownFile;
     private final DocumentDraft draft;
@@ -77,7 +79,7 @@ final class ChangeFactory {
             Agreed agreed,
             String author,
             HostValidator host,
-            ClusterValidator validator,
+            ConfigPlanner planner,
             ClusterKeys keys,
             LocalConfigFile ownFile) {
         this.request = request;
@@ -85,7 +87,7 @@ final class ChangeFactory {
         this.author = author;
         this.host = host;
         undoFiles = new UndoFiles(host.settings().dataDir());
-        this.validator = validator;
+        this.planner = planner;
         this.keys = keys;
         this.ownFile = ownFile;
         draft = new DocumentDraft(agreed.clusterSpec(), agreed.view());
@@ -94,17 +96,13 @@ final class ChangeFactory {
     PlannedChange make() {
         AdminCommand command = request.command();
         if (command instanceof Drain it) {
-            return drain(it);
+            return it.isWhole() ? drain(it) : ban(it);
         } else if (command instanceof Undrain it) {
-            return undrain(server(it.server()));
+            return it.system().isEmpty() && it.datum().isEmpty() ? undrain(server(it.server())) : unban(it);
         } else if (command instanceof AdminCommand.Move it) {
             return move(it);
         } else if (command instanceof Failback it) {
             return failback(it);
-        } else if (command instanceof Ban it) {
-            return ban(it);
-        } else if (command instanceof Unban it) {
-            return unban(it);
         } else if (command instanceof Pause it) {
             return pause(it);
         } else if (command instanceof Resume) {
@@ -116,9 +114,9 @@ final class ChangeFactory {
         } else if (command instanceof RemoveServer it) {
             return removeServer(server(it.server()));
         } else if (command instanceof AddData it) {
-            return data(it.system(), it.data(), true);
+            return addData(it);
         } else if (command instanceof RemoveData it) {
-            return data(it.system(), it.data(), false);
+            return removeData(it);
         } else if (command instanceof AddKey it) {
             return keys.add(it, request.dryRun(), agreed, draft);
         } else if (command instanceof UseKey it) {
@@ -134,53 +132,29 @@ final class ChangeFactory {
     private PlannedChange apply(Apply command) {
         ClusterSpec file = checked("the configuration", command.configuration());
         String text = file.configuration().text();
-        ApplyDecision decision = ownFile.decideApply(file, agreed);
-        List<String> warnings = new ArrayList<>();
-        if (decision.isManualChange()) {
-            if (request.dryRun()) { // A pipeline may try its file before it installs it.
-                whyNoCommands().ifPresent(warnings::add);
-            } else {
-                requireCommandsAllowed();
-            }
+        // A pipeline may try its file before it installs it.
+        if (!request.dryRun()
+                && edit().isManagedByFile()
+                && !ownFile.has(file)
+                && !ConfigDifferences.paths(agreed.text(), text).isEmpty()) {
+            throw managedByFile();
         }
-        if (!decision.undone().isEmpty()) {
-            String warning = "the file undoes changes that were made by command: "
-                    + ConfigDifferences.sentence(decision.undone());
-            if (!command.force()) {
-                throw new RefusedChangeException(warning
-                        + ". Add them to the file; `flip config --diff FILE` shows them. To undo them, add --force");
-            }
-            warnings.add(warning);
+        PlannedChange change =
+                planner.plan(agreed, file, "the file", command.force() ? Trigger.FORCE : Trigger.APPLY, Set.of());
+        if (change.differences().isEmpty()) {
+            return change.described(
+                    change.isEmpty() ? "this configuration is in force" : "only the version is raised", "", "");
         }
-        ClusterSpec next = validated(new ConfigEdit(text), file.configuration().version());
-        return new PlannedChange(
-                decision.applyTo(draft, next),
-                decision.changed().isEmpty()
-                        ? "the file has the changes that were made by command"
-                        : "the configuration is replaced",
-                decision.changed().isEmpty() || new ConfigEdit(text).isManagedByFile()
-                        ? ""
-                        : undoFiles.command(agreed.revision()),
-                "",
-                ConfigDifferences.lines(agreed.text(), text),
-                warnings);
+        return change.described(
+                "the configuration is replaced",
+                new ConfigEdit(text).isManagedByFile() ? "" : undoFiles.command(agreed.revision()),
+                "");
     }
 
-    private Optional<String> whyNoCommands() {
-        return edit().isManagedByFile()
-                ? Optional.of(
-                        "this cluster has \"managed_by_file\": true. Change the file at its source, install it as %s, and run `%s`"
-                                .formatted(
-                                        ownFile.path(),
-                                        flip("apply", ownFile.path().toString())))
-                : Optional.empty();
-    }
-
-    private void requireCommandsAllowed() {
-        Optional<String> why = whyNoCommands();
-        if (why.isPresent()) {
-            throw new RefusedChangeException(why.get());
-        }
+    private RefusedChangeException managedByFile() {
+        return new RefusedChangeException(
+                "this cluster has \"managed_by_file\": true. Change the file at its source, install it as %s, and run `flip apply`"
+                        .formatted(ownFile.path()));
     }
 
     private PlannedChange addServer(AddServer command) {
@@ -190,7 +164,10 @@ final class ChangeFactory {
                 .roster()
                 .find(inField(SERVER, () -> new ServerId(id)))
                 .isPresent()) {
-            throw new BadRequestException(SERVER, "there is a server " + id + " already");
+            throw new BadRequestException(
+                    SERVER,
+                    "there is a server " + id
+                            + " already. To change it, edit the file and run `flip apply`; or remove it first");
         }
         List<String> named = inField(
                 "systems",
@@ -204,45 +181,89 @@ final class ChangeFactory {
         List<String> systems = named.isEmpty() && !command.arbiter()
                 ? agreed.clusterSpec().systems().keySet().asList()
                 : named;
-        String hint = "It joins when its agent runs: `flip config --save`, then copy this server's file"
-                + (agreed.clusterSpec().revision().keyIds().isEmpty() ? "" : " and " + keys.file())
-                + " to it, without an `id` or a `bind`";
-        return configure(
-                inField("address", () -> edit().addServer(id, command.address(), systems, votes)),
-                id + " is added",
-                flip(SERVER, "remove", id),
-                hint);
+        return configure(inField("address", () -> edit().addServer(id, command.address(), systems, votes)), Set.of())
+                .described(
+                        id + " is added",
+                        flip(SERVER, "remove", id),
+                        "It joins when its agent runs: `flip config --save`, then copy this server's file and any key_file to it, without an `id` or a `bind`");
     }
 
     private PlannedChange removeServer(String id) {
-        PlannedChange change = configure(
-                edit().removeServer(id),
-                id + " is removed",
-                undoFiles.command(agreed.revision()),
-                "Stop its agent, if that runs");
-        draft.requireSuccessors(draft.build(author, change.summary()));
+        PlannedChange change = configure(edit().removeServer(id), Set.of(Risk.Kind.SERVER_REMOVED))
+                .described(id + " is removed", undoFiles.command(agreed.revision()), "Stop its agent, if that runs");
+        change.draft().requireSuccessors(change.draft().build(author, change.summary()));
         return change;
     }
 
-    private PlannedChange data(String named, List<String> data, boolean adds) {
-        SystemSpec spec = Selection.system(agreed.clusterSpec(), named);
-        String system = spec.name();
-        if (data.isEmpty()) {
-            throw new BadRequestException(DATA, "data must name at least one datum");
-        }
-        if (adds) {
-            refuseSecondGroup(spec, data);
-        }
-        String what = ConfigDifferences.sentence(data) + (data.size() == 1 ? " is " : " are ");
-        String undo = flip(Stream.concat(Stream.of("data", "remove", system), data.stream())
+    private PlannedChange addData(AddData command) {
+        List<String> data = requireData(command.data());
+        SystemSpec spec =
+                command.system().isEmpty() ? systemFor(data) : Selection.system(agreed.clusterSpec(), command.system());
+        refuseSecondGroup(spec, data);
+        String undo = flip(Stream.concat(Stream.of("data", "remove", spec.name()), data.stream())
                 .toArray(String[]::new));
-        return adds
-                ? configure(edit().addData(system, data), what + "added to " + system, undo, "")
-                : configure(
-                        inField(DATA, () -> edit().removeData(system, data)),
-                        what + "removed from " + system,
-                        undoFiles.command(agreed.revision()),
-                        "");
+        // Only scripts get that far with another name.
+        boolean isOdd = WatchedAddresses.isBuiltIn(spec) && !data.stream().allMatch(ChangeFactory::isAddress);
+        return configure(edit().addData(spec.name(), data), Set.of())
+                .described(
+                        subject(data) + "added to " + spec.name(),
+                        undo,
+                        isOdd ? "Mind that flip's own ip_up takes only addresses" : "");
+    }
+
+    /** The only system, or else the only one whose data are of the same kind as these. */
+    private SystemSpec systemFor(List<String> data) {
+        Map<String, SystemSpec> all = agreed.clusterSpec().systems();
+        if (all.containsKey(data.get(0))) {
+            throw new BadRequestException(DATA, data.get(0) + " is a system: name what to add after it");
+        }
+        boolean areAddresses = data.stream().allMatch(ChangeFactory::isAddress);
+        List<SystemSpec> fitting = all.values().stream()
+                .filter(it -> all.size() == 1 || (Resource.of(it) == Resource.ADDRESS) == areAddresses)
+                .toList();
+        if (fitting.size() != 1) {
+            throw new BadRequestException(
+                    "system",
+                    all.isEmpty()
+                            ? "there is no system yet: write one into the file, and run `flip apply`"
+                            : "name the system first; the systems are " + all.keySet());
+        }
+        return fitting.get(0);
+    }
+
+    private PlannedChange removeData(RemoveData command) {
+        List<String> names = requireData(command.data());
+        SystemSpec spec = command.system().isEmpty()
+                ? select("", names.get(0)).spec()
+                : Selection.system(agreed.clusterSpec(), command.system());
+        List<String> data = names.stream().map(it -> idOf(spec, it)).toList();
+        return configure(inField(DATA, () -> edit().removeData(spec.name(), data)), Set.of(Risk.Kind.DATUM_REMOVED))
+                .described(subject(data) + "removed from " + spec.name(), undoFiles.command(agreed.revision()), "");
+    }
+
+    /** An operator may leave out the prefix length. */
+    private static String idOf(SystemSpec spec, String name) {
+        return spec.groups().stream()
+                .flatMap(group -> group.data().stream())
+                .map(it -> it.id())
+                .filter(id -> Selection.matches(name, id))
+                .findFirst()
+                .orElse(name);
+    }
+
+    private static List<String> requireData(List<String> data) {
+        if (data.isEmpty()) {
+            throw new BadRequestException(DATA, "data must name at least one address or job");
+        }
+        return data;
+    }
+
+    private static boolean isAddress(String datum) {
+        return IpAddress.ofDatum(datum).isPresent();
+    }
+
+    private static String subject(List<String> data) {
+        return ConfigDifferences.sentence(data) + (data.size() == 1 ? " is " : " are ");
     }
 
     /** Steps that were written for one owner, such as a promotion, must not get two by surprise. */
@@ -262,27 +283,18 @@ final class ChangeFactory {
         return new ConfigEdit(agreed.text());
     }
 
-    private PlannedChange configure(ConfigEdit edit, String summary, String undo, String hint) {
-        requireCommandsAllowed();
-        ClusterSpec next = validated(edit, 0);
-        String text = next.configuration().text();
-        return new PlannedChange(
-                draft.configureManually(next, ConfigDifferences.paths(agreed.text(), text)),
-                summary,
-                undo,
-                hint,
-                ConfigDifferences.lines(agreed.text(), text));
-    }
-
-    /** Gives a configuration its version, and has all servers check it. */
-    private ClusterSpec validated(ConfigEdit edit, long leastVersion) {
-        long version = Math.max(agreed.fileVersion() + 1, leastVersion);
-        ClusterSpec next =
-                checked("the new configuration", edit.version(version).text());
-        validator.validate(agreed, next).ifPresent(why -> {
-            throw new RefusedChangeException("the new configuration " + why);
-        });
-        return next;
+    /**
+     * Plans a short cut. It has no {@code --force}, so a risk that it does not ask for is a warning.
+     *
+     * @param requested what it is told to remove
+     */
+    private PlannedChange configure(ConfigEdit edit, Set<Risk.Kind> requested) {
+        if (edit.isManagedByFile()) {
+            throw managedByFile();
+        }
+        String name = "the new configuration";
+        ClusterSpec next = checked(name, edit.version(agreed.fileVersion() + 1).text());
+        return planner.plan(agreed, next, name, Trigger.FORCE, requested);
     }
 
     /** Checks a text that the operator has not seen, so an error names no line. */
@@ -335,7 +347,18 @@ final class ChangeFactory {
         String state = agreed.view().isUp(new ServerId(id))
                 ? " is back in service"
                 : " is no longer drained, but it is not up";
-        return new PlannedChange(draft, id + (wasDrained ? state : " is not drained"), flip("drain", id));
+        // Such a drain may be a colleague's, and have another reason.
+        String rest = agreed.clusterSpec().revision().constraints().stream()
+                .filter(it -> it.kind() == Kind.BAN && it.server().equals(id))
+                .findFirst()
+                .map(it -> select(it.system(), it.group()))
+                .map(it -> "; its drain of " + it.label() + " stays until `"
+                        + flip("undrain", id, it.systemName(), it.datum()) + "`")
+                .orElse("");
+        return new PlannedChange(
+                draft,
+                id + (wasDrained ? state : rest.isEmpty() ? " is not drained" : " is not drained as a whole") + rest,
+                flip("drain", id));
     }
 
     private PlannedChange move(AdminCommand.Move command) {
@@ -378,7 +401,7 @@ final class ChangeFactory {
                                 || view.isExcluded(it, system, what.group()))
                         .isPresent()) {
             throw new RefusedChangeException("its home %s cannot take %s back now: `%s` says why"
-                    .formatted(home.get(), what.label(), flip("explain", system, what.datum())));
+                    .formatted(home.get(), what.label(), flip("why", system, what.datum())));
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
         return new PlannedChange(
@@ -389,17 +412,17 @@ final class ChangeFactory {
                 moveInForce(what).orElse(""));
     }
 
-    private PlannedChange ban(Ban command) {
+    private PlannedChange ban(Drain command) {
         String id = server(command.server());
         Selection what = select(command.system(), command.datum());
         return give(
                 new Constraint(
                         Kind.BAN, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
                 command.duration(),
-                flip("unban", id, what.systemName(), what.datum()));
+                flip("undrain", id, what.systemName(), what.datum()));
     }
 
-    private PlannedChange unban(Unban command) {
+    private PlannedChange unban(Undrain command) {
         String id = server(command.server());
         Selection what = select(command.system(), command.datum());
         String system = what.systemName();
@@ -411,15 +434,15 @@ final class ChangeFactory {
                 .toList();
         if (!group.isEmpty() && bans.stream().anyMatch(it -> it.group().isEmpty())) {
             throw new RefusedChangeException(
-                    "%s is banned from all of %s: `%s` ends that".formatted(id, system, flip("unban", id, system)));
+                    "%s is drained of all of %s: `%s` ends that".formatted(id, system, flip("undrain", id, system)));
         }
         draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
         return new PlannedChange(
                 draft,
                 draft.hasOtherConstraintsOrKeys()
                         ? id + " may hold " + what.label() + " again"
-                        : id + " is not banned from " + what.label(),
-                flip("ban", id, system, what.datum()));
+                        : id + " is not drained of " + what.label(),
+                flip("drain", id, system, what.datum()));
     }
 
     private PlannedChange pause(Pause command) {

@@ -1,9 +1,9 @@
 package flip.agent.control.command;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Joiner;
 import flip.agent.api.AdminCommand;
 import flip.agent.api.AdminCommand.Apply;
-import flip.agent.api.AdminCommand.Ban;
 import flip.agent.api.AdminCommand.Drain;
 import flip.agent.api.AdminCommand.Drill;
 import flip.agent.api.AdminCommand.Failback;
@@ -20,8 +20,10 @@ import flip.agent.api.CommandResponse;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.Explanation;
 import flip.agent.api.KeyReport;
+import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
 import flip.agent.control.change.ClusterValidator;
+import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.control.change.ProposalSubmitter;
@@ -66,6 +68,7 @@ public final class CommandExecutor {
     private final HostValidator host;
     private final UndoFiles undoFiles;
     private final ClusterValidator validator;
+    private final ConfigPlanner planner;
     private final ClusterKeys keys;
     private final ConfigReconciler configReconciler;
     private final ConfigReloader configReloader;
@@ -82,15 +85,16 @@ public final class CommandExecutor {
     }
 
     CommandExecutor(Path file, HostValidator host, ClusterAccess cluster, ClusterKeys keys, Duration arrivalTimeout) {
-        ownFile = new LocalConfigFile(file, host.settings());
+        ownFile = new LocalConfigFile(file, host.self(), keys);
         this.host = host;
         undoFiles = new UndoFiles(host.settings().dataDir());
         this.keys = keys;
         monitor = new HandoverMonitor(cluster, arrivalTimeout);
         proposals = new ProposalSubmitter(cluster);
         validator = new ClusterValidator(host, cluster);
-        configReconciler = new ConfigReconciler(ownFile, host, validator, cluster, proposals, keys);
-        configReloader = new ConfigReloader(file, host.settings(), configReconciler);
+        planner = new ConfigPlanner(host.self(), validator);
+        configReconciler = new ConfigReconciler(file, host, planner, cluster, proposals, keys);
+        configReloader = new ConfigReloader(ownFile, host, keys, cluster, configReconciler);
     }
 
     /** Reader of this server's file. */
@@ -109,7 +113,6 @@ public final class CommandExecutor {
 
     public ConfigReport config() {
         Agreed agreed = proposals.lastAgreed();
-        configReconciler.scheduleReconcile();
         ClusterSpec clusterSpec = agreed.clusterSpec();
         return new ConfigReport(
                 agreed.revision(),
@@ -220,7 +223,7 @@ public final class CommandExecutor {
             if (command instanceof Drill drill) {
                 return steps.drill(drill, request.dryRun());
             }
-            if (command instanceof Drain drain && !drain.atOnce() && !request.dryRun()) {
+            if (command instanceof Drain drain && drain.isWhole() && !drain.atOnce() && !request.dryRun()) {
                 return steps.drain(drain, now -> check(now, plan(now)), this::carryOut);
             }
             return carryOut(agreed, List.of());
@@ -233,11 +236,31 @@ public final class CommandExecutor {
             }
             ConfigReloader.Result result = configReloader.reloadAndWait(request.dryRun());
             ConfigReconciler.FileChange it = result.change();
-            return respond(it.before(), it.change(), it.handover(), List.of(), result.restartNeeded());
+            CommandResponse answer =
+                    respond(it.before(), it.change(), it.handover(), List.of(), result.restartNeeded());
+            answer = it.whyIgnored().map(answer::incomplete).orElse(answer);
+            if (keys.warning().isPresent()) {
+                answer = answer.with(
+                        answer.outcome(),
+                        answer.message()
+                                + ". The key in the file does not count, because `flip key` has replaced it: run `flip config --save`");
+            }
+            if (result.takenIn().isEmpty()) {
+                return answer;
+            }
+            String own = (request.dryRun() ? "this server would use the new `" : "this server now uses the new `")
+                    + String.join("` and `", result.takenIn())
+                    + (result.takenIn().contains("key")
+                            ? "`. Servers without that key are cut off from it until their reload"
+                            : "`");
+            boolean isOnlyOwn = it.change().isEmpty() && it.whyIgnored().isEmpty();
+            return answer.with(
+                    request.dryRun() ? CommandResponse.PREVIEW : CommandResponse.DONE,
+                    isOnlyOwn ? own : answer.message() + ". Also, " + own);
         }
 
         private PlannedChange plan(Agreed agreed) {
-            return new ChangeFactory(request, agreed, author, host, validator, keys, ownFile).make();
+            return new ChangeFactory(request, agreed, author, host, planner, keys, ownFile).make();
         }
 
         /** Makes the next document, or refuses it. */
@@ -245,13 +268,19 @@ public final class CommandExecutor {
             if (change.isEmpty()) {
                 return new Handover(agreed.clusterSpec(), agreed.view(), List.of());
             }
-            ClusterSpec next = change.draft().build(author, TextSanitizer.printable(change.summary()));
+            String summary = change.summary();
+            if (command instanceof Apply && !change.differences().isEmpty()) { // For the events.
+                summary += " ("
+                        + ConfigDifferences.sentence(ConfigDifferences.paths(
+                                agreed.text(), change.draft().configuration().text()))
+                        + ")";
+            }
+            ClusterSpec next = change.draft().build(author, TextSanitizer.printable(summary));
             proposals.requireAgreeable(next);
             List<Move> moves = change.draft().moves(next);
-            boolean evicts = command instanceof Drain
-                    || command instanceof AdminCommand.Move
-                    || command instanceof Ban
-                    || command instanceof RemoveServer;
+            boolean evicts =
+                    command instanceof Drain || command instanceof AdminCommand.Move || command instanceof RemoveServer;
+
             // In a pause, new settings have not been tried yet.
             if (evicts && !next.revision().isPaused()) {
                 monitor.requireCurrentSettings(moves);
@@ -303,10 +332,13 @@ public final class CommandExecutor {
             List<Move> moves =
                     Stream.concat(earlier.stream(), handover.moves().stream()).toList();
             boolean proposes = !change.isEmpty() && !request.dryRun();
-            String summary =
-                    change.isEmpty() && command instanceof Apply ? "this configuration is in force" : change.summary();
+            String summary = change.summary();
             String advice = proposes ? advice(change, next) + unchecked(agreed, change, next) : "";
             List<String> warnings = new ArrayList<>(change.warnings());
+            Optional<String> silent = Optional.of(change.silent())
+                    .filter(it -> !it.isEmpty())
+                    .map(it -> Joiner.on(", ").join(it) + " did not say in time whether the configuration works there");
+            silent.ifPresent(warnings::add);
             warnings.addAll(Redundancy.losses(agreed.clusterSpec(), next));
             warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
             warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
@@ -333,6 +365,10 @@ public final class CommandExecutor {
             } catch (AgentUnavailableException | CommandException e) {
                 missing = Optional.of("what follows is not known: " + e.getMessage());
             }
+            if (silent.isPresent()) {
+                missing = Optional.of(
+                        silent.get() + missing.map(it -> ", and " + it).orElse(": see `flip status`"));
+            }
             return missing.map(it -> answer.incomplete(summary + ", but " + it + advice))
                     .orElse(answer);
         }
@@ -340,11 +376,11 @@ public final class CommandExecutor {
         private String message(String summary, List<Move> moves, ClusterSpec next) {
             Optional<String> clause;
             if (next.revision().isPaused()) {
-                clause = MoveText.of(moves, next, "will move", "will go").map(it -> it + " after `flip resume`");
+                clause = MoveText.of(moves, "will move", "will go").map(it -> it + " after `flip resume`");
             } else if (request.dryRun()) {
-                clause = MoveText.of(moves, next, "would move", "would go");
+                clause = MoveText.of(moves, "would move", "would go");
             } else {
-                clause = MoveText.of(moves, next, "moved", "went");
+                clause = MoveText.of(moves, "moved", "went");
                 if (command instanceof AdminCommand.Move && moves.size() == 1 && clause.isPresent()) {
                     return clause.get() + ", and is kept there";
                 }
@@ -375,7 +411,7 @@ public final class CommandExecutor {
 
         private static String advice(PlannedChange change, ClusterSpec next) {
             return (next.revision().isPaused() && !change.differences().isEmpty()
-                            ? ". Held data keep their former settings until `flip resume`"
+                            ? ". What is held keeps its former settings until `flip resume`"
                             : "")
                     + (change.hint().isEmpty() ? "" : ". " + change.hint());
         }
@@ -393,7 +429,7 @@ public final class CommandExecutor {
                 // settle.
             }
             // An earlier change may have begun the moves that these two commands promise.
-            boolean promisesAll = command instanceof Drain || command instanceof Resume;
+            boolean promisesAll = (command instanceof Drain drain && drain.isWhole()) || command instanceof Resume;
             Duration extra = promisesAll ? Handover.longestRun(next) : Duration.ZERO;
             Optional<String> missing =
                     isPaused ? Optional.empty() : monitor.awaitData(handover, !(command instanceof Failback), waits);

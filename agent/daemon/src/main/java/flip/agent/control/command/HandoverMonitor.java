@@ -67,8 +67,7 @@ final class HandoverMonitor {
      */
     Optional<String> awaitData(Handover handover, boolean isPlanned, Consumer<String> progress) {
         Duration timeout = timeout(handover);
-        String what = MoveText.of(handover.moves(), handover.document(), "to move", "to go")
-                .orElse("the servers");
+        String what = MoveText.of(handover.moves(), "to move", "to go").orElse("the servers");
         progress.accept("waiting up to %d s for %s".formatted(timeout.toSeconds(), what));
         return cluster.await(new Arrival(handover, isPlanned, false), baseTimeout)
                 .or(() -> cluster.await(new Arrival(handover, true, true), handover.timeout()))

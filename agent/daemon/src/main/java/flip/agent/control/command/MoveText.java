@@ -2,8 +2,8 @@ package flip.agent.control.command;
 
 import com.google.common.collect.Lists;
 import flip.agent.api.CommandResponse;
-import flip.agent.api.Resource;
 import flip.agent.config.ConfigDifferences;
+import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Describes moves for the answer of a command. */
@@ -32,7 +33,7 @@ final class MoveText {
      * @param move the verb if the data leave a server
      * @param go the verb if they do not
      */
-    static Optional<String> of(List<Move> moves, ClusterSpec document, String move, String go) {
+    static Optional<String> of(List<Move> moves, String move, String go) {
         List<Move> gains =
                 moves.stream().filter(it -> !it.from().containsAll(it.to())).toList();
         if (gains.isEmpty()) {
@@ -40,7 +41,7 @@ final class MoveText {
         }
         String what = gains.size() <= MAX_NAMED
                 ? String.join(", ", Lists.transform(gains, it -> it.datum().datum()))
-                : gains.size() + " " + plural(gains, document);
+                : gains.size() + " " + plural(gains);
         String verb = gains.stream().allMatch(Move::isHandover)
                 ? move + " from " + names(gains.stream().flatMap(it -> it.from().stream()))
                 : go;
@@ -125,17 +126,13 @@ final class MoveText {
                 : String.join(", ", names);
     }
 
-    private static String plural(List<Move> moves, ClusterSpec document) {
-        List<Resource> kinds = document.systems().values().stream()
-                .filter(spec ->
-                        moves.stream().anyMatch(it -> it.datum().system().equals(spec.name())))
-                .map(Resource::of)
+    /** What is no address counts as a job. */
+    private static String plural(List<Move> moves) {
+        return moves.stream()
+                .map(it -> IpAddress.ofDatum(it.datum().datum()).isPresent() ? "addresses" : "jobs")
                 .distinct()
-                .toList();
-        if (kinds.contains(Resource.DATUM)) {
-            return "data";
-        }
-        return String.join(" and ", Lists.transform(kinds, it -> it == Resource.JOB ? "jobs" : "addresses"));
+                .sorted()
+                .collect(Collectors.joining(" and "));
     }
 
     private static String names(Stream<ServerId> servers) {

@@ -141,7 +141,7 @@ final class StepRunner {
         List<Selection> movable =
                 selections.stream().filter(it -> !it.spec().isFollower()).toList();
         if (movable.isEmpty() && !selections.isEmpty()) {
-            throw refusal("a drill cannot move data that follow a leader: stop that leader, or drain its server");
+            throw refusal("a drill cannot move what follows a leader: stop that leader, or drain its server");
         }
         List<Move> moves = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
@@ -155,14 +155,13 @@ final class StepRunner {
             }
         }
         if (moves.isEmpty()) {
-            throw refusal("no stand-in is ready to take anything; `flip explain` says why");
+            throw refusal("no stand-in is ready to take anything; `flip why ADDRESS` says why");
         }
         monitor.requireCurrentSettings(moves);
         if (!dryRun) {
             return roundTrip(selections.get(0), moves);
         }
-        String message =
-                "dry run: " + MoveText.of(moves, document, "would move", "").orElseThrow() + ", and back";
+        String message = "dry run: " + MoveText.of(moves, "would move", "").orElseThrow() + ", and back";
         return new CommandResponse(
                 CommandResponse.PREVIEW,
                 agreed.revision(),
@@ -206,7 +205,7 @@ final class StepRunner {
             }
             return abort(title, e, draft -> draft.removeIf(isOurs), "");
         }
-        return answer(MoveText.of(moves, document, "moved", "").orElseThrow() + ", and back", "", true);
+        return answer(MoveText.of(moves, "moved", "").orElseThrow() + ", and back", "", true);
     }
 
     /** Ends the orders of a command that has failed, and waits until the data are back. */

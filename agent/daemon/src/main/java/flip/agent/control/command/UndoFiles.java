@@ -14,10 +14,7 @@ record UndoFiles(Path dataDir) {
     /** The command that brings back the configuration of that revision. */
     String command(long revision) {
         return ShellQuoting.line(
-                "flip",
-                "apply",
-                "--force",
-                file(revision).path().toAbsolutePath().toString());
+                "flip", "apply", file(revision).path().toAbsolutePath().toString());
     }
 
     /** Keeps a configuration for that command, and deletes the oldest. */

@@ -1,72 +1,71 @@
 package flip.agent.control.file;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandException;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
-import flip.agent.config.ConfigurationFile;
-import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
+import flip.agent.control.change.HostValidator;
+import flip.agent.control.keys.ClusterKeys;
+import flip.agent.disk.DataDirException;
+import flip.agent.runtime.ClusterAccess;
+import flip.agent.script.ProgramAllowlist;
 import flip.agent.telemetry.Events;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /**
- * Reads the configuration file again on request. The cluster's part is proposed to the quorum. For other changed keys a
- * log line says that they need a restart. A file with errors changes nothing.
+ * Reads the configuration file again on request. The key and the offered programs count at once. The cluster's part is
+ * proposed if its version is higher. Other keys of this server need a restart. A file with errors changes nothing.
  */
 public final class ConfigReloader implements Runnable {
-    /** Most errors in the status. {@code flip validate} shows all. */
-    private static final int MAX_SHOWN_ERRORS = 3;
-
     /** Longest wait for the outcome. The management socket closes a connection after 30 s. */
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     /**
      * Outcome of a reload that was not refused.
      *
+     * @param takenIn changed keys of this server that count at once
      * @param restartNeeded changed keys of this server that count only after a restart
      */
-    public record Result(ConfigReconciler.FileChange change, List<String> restartNeeded) {}
+    public record Result(ConfigReconciler.FileChange change, List<String> takenIn, List<String> restartNeeded) {}
 
-    private final Path config;
+    private final LocalConfigFile file;
     private final Settings settings;
+    private final ProgramAllowlist programs;
+    private final ClusterKeys keys;
+    private final ClusterAccess cluster;
     private final ConfigReconciler configReconciler;
 
-    /** Says so if the file had errors at the last reading. */
-    private volatile List<Problem> refusal;
+    /** Unsafe settings that the agent runs with, and changed ones that wait for a restart. */
+    private volatile List<Problem> ofSettings;
 
-    /** Unsafe settings at the last reading. Those of the start stay in force, too. */
-    private volatile List<Problem> unsafe = List.of();
-
-    public ConfigReloader(Path config, Settings settings, ConfigReconciler configReconciler) {
-        this.config = config;
-        this.settings = settings;
+    public ConfigReloader(
+            LocalConfigFile file,
+            HostValidator host,
+            ClusterKeys keys,
+            ClusterAccess cluster,
+            ConfigReconciler configReconciler) {
+        this.file = file;
+        this.settings = host.settings();
+        this.programs = host.allowlist();
+        this.keys = keys;
+        this.cluster = cluster;
         this.configReconciler = configReconciler;
-        refusal = refusal(config, settings.fileErrors());
-    }
-
-    /** The problem of a file with errors; none without. */
-    private static List<Problem> refusal(Path config, List<flip.agent.config.json.Problem> found) {
-        List<String> errors = found.stream()
-                .filter(it -> it.isError())
-                .limit(MAX_SHOWN_ERRORS)
-                .map(it -> it.line())
-                .toList();
-        String message =
-                config + " has errors, and is refused: the configuration in force stays. " + String.join("; ", errors);
-        return errors.isEmpty() ? List.of() : List.of(Problem.of(ProblemCode.CONFIG_REFUSED, message));
+        ofSettings = unsafe(settings);
     }
 
     private static List<Problem> unsafe(Settings read) {
@@ -75,12 +74,22 @@ public final class ConfigReloader implements Runnable {
                 .toList();
     }
 
-    /** Problems for the status: unsafe settings, and a file that was refused. */
+    /** Problems of the file, the keys and the programs, for the status. A changed file is read first. */
     public List<Problem> problems() {
-        return Stream.of(unsafe(settings), unsafe, refusal, configReconciler.problems())
-                .flatMap(List::stream)
-                .distinct()
-                .toList();
+        List<Problem> problems = new ArrayList<>(file.problems(lastAgreed()));
+        problems.addAll(ofSettings);
+        keys.problem().ifPresent(problems::add);
+        keys.warning().ifPresent(problems::add);
+        programs.leftOver().forEach(it -> problems.add(Problem.of(ProblemCode.PROGRAM_UNLISTED, it)));
+        return problems;
+    }
+
+    private Optional<ClusterAccess.Agreed> lastAgreed() {
+        try {
+            return cluster.lastAgreed();
+        } catch (AgentUnavailableException starting) {
+            return Optional.empty();
+        }
     }
 
     /** Reads the file, and does not wait for the outcome. The log and the status tell it. */
@@ -97,10 +106,13 @@ public final class ConfigReloader implements Runnable {
      */
     public Result reloadAndWait(boolean dryRun) {
         if (dryRun) {
-            ReadResult readResult = read();
+            ReadResult readResult = file.read();
             if (readResult instanceof ReadResult.Accepted accepted) {
                 Settings read = accepted.settings();
-                return new Result(configReconciler.preview(read.clusterSpec()), restartKeys(read));
+                return new Result(
+                        configReconciler.preview(read.clusterSpec()),
+                        takenIn(read),
+                        RestartKeys.changed(settings, read));
             }
             throw hasErrors(readResult);
         }
@@ -118,25 +130,12 @@ public final class ConfigReloader implements Runnable {
         }
     }
 
-    private ReadResult read() {
-        return ConfigurationFile.read(
-                config, new LocalIdSource.Named(settings.self().value()), false);
-    }
-
     private CommandException hasErrors(ReadResult readResult) {
-        return new CommandException(
-                CommandException.REFUSED,
-                refusal(config, readResult.problems()).get(0).message());
-    }
-
-    private List<String> restartKeys(Settings read) {
-        return RestartKeys.changed(settings, read).stream()
-                .filter(key -> !key.equals("key") || configReconciler.usesKeysOfFile())
-                .toList();
+        return new CommandException(CommandException.REFUSED, file.errors(readResult));
     }
 
     private synchronized CompletableFuture<Result> reload() {
-        ReadResult readResult = read();
+        ReadResult readResult = file.read();
         for (var problem : readResult.problems()) {
             if (problem.isError()) {
                 Events.of(EventCode.CONFIG_REFUSED).publish("{}", problem.line());
@@ -147,25 +146,46 @@ public final class ConfigReloader implements Runnable {
         if (readResult instanceof ReadResult.Accepted accepted) {
             return take(accepted.settings());
         }
-        refusal = refusal(config, readResult.problems());
-        Events.of(EventCode.CONFIG_REFUSED).publish("{} has errors, and is refused: nothing changes", config);
+
+        Events.of(EventCode.CONFIG_REFUSED).publish("{} has errors, and is refused: nothing changes", file.path());
         return CompletableFuture.failedFuture(hasErrors(readResult));
     }
 
-    private CompletableFuture<Result> take(Settings read) {
-        refusal = List.of();
-        LastValidFile.update(config, settings);
-        configReconciler.reloadKeys(read.keys());
-        List<String> restart = restartKeys(read);
-        if (!restart.isEmpty()) {
-            Events.of(EventCode.CONFIG_WARNING).publish("{}: needs a restart: {}", config, String.join(", ", restart));
+    private List<String> takenIn(Settings read) {
+        List<String> changed = new ArrayList<>();
+        if (keys.wouldReplace(read.keys())) {
+            changed.add("key");
         }
-        // An operator must not believe that a reload has revoked a key or a program.
-        Stream<Problem> notRevoked = restart.stream()
-                .filter(Set.of("key", "programs", "scripts_dir")::contains)
-                .map(key -> "the old `" + key + "` is in force until this agent is restarted")
-                .map(it -> Problem.of(ProblemCode.RESTART_NEEDED, it));
-        unsafe = Stream.concat(unsafe(read).stream(), notRevoked).toList();
-        return configReconciler.reload(read.clusterSpec()).thenApply(it -> new Result(it, restart));
+        if (!programs.listed().equals(read.scriptsDirs().programs())) {
+            changed.add("programs");
+        }
+        return changed;
+    }
+
+    private CompletableFuture<Result> take(Settings read) {
+        List<String> takenIn = takenIn(read);
+        try {
+            programs.reload(read);
+        } catch (DataDirException e) {
+            String message = file.path() + " is not taken, because its programs cannot be noted: " + e.getMessage();
+            Events.of(EventCode.CONFIG_REFUSED).publish("{}", message);
+            return CompletableFuture.failedFuture(new CommandException(CommandException.REFUSED, message));
+        }
+        keys.reload(read.keys());
+        LastValidFile.update(file.path(), settings);
+        List<String> restart = RestartKeys.changed(settings, read);
+        Set<Problem> problems = new LinkedHashSet<>(unsafe(read));
+        if (!restart.isEmpty()) {
+            Events.of(EventCode.CONFIG_WARNING)
+                    .publish("{}: needs a restart: {}", file.path(), String.join(", ", restart));
+            problems.addAll(unsafe(settings));
+        }
+        // An operator must not believe that a reload has revoked a folder of scripts.
+        if (restart.contains("scripts_dir")) {
+            problems.add(Problem.of(
+                    ProblemCode.RESTART_NEEDED, "the old `scripts_dir` is in force until this agent is restarted"));
+        }
+        ofSettings = List.copyOf(problems);
+        return configReconciler.reload(read.clusterSpec()).thenApply(it -> new Result(it, takenIn, restart));
     }
 }

@@ -1,120 +1,159 @@
 package flip.agent.control.file;
 
-import flip.agent.api.EventCode;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
-import flip.agent.disk.DataDirException;
-import flip.agent.disk.SideFile;
+import flip.agent.control.keys.ClusterKeys;
 import flip.agent.runtime.ClusterAccess.Agreed;
-import flip.agent.telemetry.Events;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Document;
-import flip.systems.command.ConfigFilePolicy;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** This server's configuration file, and the last configuration in force that it agreed with. Thread-safe. */
+/**
+ * This server's configuration file, as it is on the disk now. A status reads it again whenever it has changed, so no
+ * verdict depends on the last reload. Thread-safe.
+ */
 public final class LocalConfigFile {
+    /** Most errors in the status. {@code flip validate} shows all. */
+    private static final int MAX_SHOWN_ERRORS = 3;
+
+    /** Pause between two readings of a file with errors. The cause may be elsewhere, as in its key_file. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+    /** What tells one content of a file from the next without reading it. */
+    private record Stamp(
+            FileTime modified, long size, @Nullable Object inode) {}
 
     private final Path path;
-    private final Settings started;
-    private final SideFile note;
-    private final ConfigFilePolicy policy;
+    private final ServerId self;
+    private final ClusterKeys keys;
 
-    /** The file as it was read last, and its time of change then. */
-    private Optional<ClusterSpec> latest;
+    /** Empty if there was no regular file. */
+    private Optional<Stamp> stamp = Optional.empty();
 
-    private long changedMillis;
+    private long readNanos = System.nanoTime() - RETRY_DELAY.toNanos();
+    private List<Problem> findings = List.of();
 
-    /** Version in force that the file was last compared with; empty if the file is newer. */
+    /** The cluster's part; empty if the file has errors. */
+    private Optional<ClusterConfig> content = Optional.empty();
+
+    /** Configuration in force with which the content was compared last, and the paths that differed. */
     private Optional<ConfigVersion> comparedWith = Optional.empty();
 
-    private boolean agrees;
-    private Optional<String> base = Optional.empty();
+    private List<String> differences = List.of();
 
-    public LocalConfigFile(Path path, Settings started) {
+    public LocalConfigFile(Path path, ServerId self, ClusterKeys keys) {
         this.path = path;
-        this.started = started;
-        note = new SideFile(started.dataDir().resolve("agreed.json"));
-        latest = started.specOfFile();
-        policy = new ConfigFilePolicy(ConfigDifferences::settings, latest);
-        changedMillis = path.toFile().lastModified();
+        this.self = self;
+        this.keys = keys;
     }
 
     public Path path() {
         return path;
     }
 
-    /** Decides about a file that an operator applies. Reads this server's file to compare them. */
-    public ConfigFilePolicy.ApplyDecision decideApply(ClusterSpec file, Agreed agreed) {
-        boolean isOwnFile = readFromDisk().filter(it -> policy.isSame(it, file)).isPresent();
-        return policy.decideApply(file, agreed.clusterSpec(), isOwnFile);
-    }
-
-    /** Reads only the cluster's part, because a file may remove this very server. */
-    private Optional<ClusterSpec> readFromDisk() {
+    /**
+     * Returns whether the file has these settings. Reads only the cluster's part, which may remove this very server.
+     */
+    public boolean has(ClusterSpec spec) {
         try {
-            return Optional.of(new AgreedSpecReader(started.self()).read(ConfigurationFile.text(path)));
+            ClusterSpec own = new AgreedSpecReader(self).read(ConfigurationFile.text(path));
+            return ConfigDifferences.paths(
+                            own.configuration().text(), spec.configuration().text())
+                    .isEmpty();
         } catch (ConfigurationFile.UnreadableFileException | IllegalArgumentException broken) {
-            return Optional.empty();
+            return false;
         }
     }
 
-    synchronized void read(ClusterSpec file) {
-        latest = Optional.of(file);
+    /** Reads the file. */
+    synchronized ReadResult read() {
+        stamp = stamp(); // First, so that a change during the reading is noticed later.
+        readNanos = System.nanoTime();
         comparedWith = Optional.empty();
+        ReadResult result = ConfigurationFile.read(path, new LocalIdSource.Named(self.value()), false);
+        if (result instanceof ReadResult.Accepted accepted) {
+            Settings read = accepted.settings();
+            content = Optional.of(read.clusterSpec().configuration());
+            findings = read.warnings().stream()
+                    .filter(it -> !it.isUnsafe())
+                    .map(it -> Problem.of(ProblemCode.CONFIG_WARNING, it.line()))
+                    .toList();
+            keys.fileHas(read.keys());
+        } else {
+            content = Optional.empty();
+            findings = List.of(Problem.of(ProblemCode.CONFIG_REFUSED, errors(result)));
+        }
+        return result;
     }
 
-    /** Compares the file with the configuration in force, and remembers a match. */
-    synchronized boolean agreesWith(Agreed agreed) {
-        long changed = path.toFile().lastModified();
-        // An operator may copy the file here, and not reload.
-        if (changed != changedMillis
-                && ConfigurationFile.read(
-                                path, new LocalIdSource.Named(started.self().value()), false)
-                        instanceof ReadResult.Accepted accepted) {
-            read(accepted.settings().clusterSpec());
+    /** The first errors of a file, as one line. */
+    String errors(ReadResult result) {
+        List<String> errors = result.problems().stream()
+                .filter(it -> it.isError())
+                .limit(MAX_SHOWN_ERRORS)
+                .map(it -> it.line())
+                .toList();
+        return path + " has errors, and is refused: the configuration in force stays. " + String.join("; ", errors);
+    }
+
+    /**
+     * Errors and warnings of the file, and a notice if it differs from the configuration in force.
+     *
+     * @param agreed empty while this server is in no cluster
+     */
+    synchronized List<Problem> problems(Optional<Agreed> agreed) {
+        Optional<Stamp> now = stamp();
+        if (now.isEmpty() && Files.exists(path) && !Files.isDirectory(path)) {
+            return List.of(); // A pipe can be read only once.
         }
-        changedMillis = changed;
-        ConfigVersion inForce = agreed.clusterSpec().configuration().file();
-        if (!comparedWith.equals(Optional.of(inForce))) {
-            comparedWith = Optional.of(inForce);
-            agrees =
-                    latest.filter(it -> policy.isSame(it, agreed.clusterSpec())).isPresent();
-            if (agrees) {
-                remember(Document.filePart(agreed.text()));
+        if (!now.equals(stamp) || (content.isEmpty() && System.nanoTime() - readNanos >= RETRY_DELAY.toNanos())) {
+            ReadResult unused = read();
+        }
+        List<Problem> problems = new ArrayList<>(findings);
+        if (content.isPresent() && agreed.isPresent()) {
+            compare(content.get(), agreed.get().clusterSpec().configuration());
+            if (!differences.isEmpty()) {
+                problems.add(Problem.of(
+                        ProblemCode.CONFIG_DRIFT,
+                        path + " differs from the configuration in force: " + ConfigDifferences.sentence(differences)));
             }
         }
-        return agrees;
+        return problems;
     }
 
-    synchronized void remember(String text) {
-        if (!base().equals(Optional.of(text))) {
-            base = Optional.of(text);
-            try {
-                note.write(text);
-            } catch (DataDirException e) {
-                Events.of(EventCode.FILE_FAILED)
-                        .publish("{}; after a restart, a changed file may be refused as stale", e.getMessage());
-            }
+    private void compare(ClusterConfig file, ClusterConfig inForce) {
+        if (!comparedWith.equals(Optional.of(inForce.file()))) {
+            comparedWith = Optional.of(inForce.file());
+            differences = file.file().equals(inForce.file())
+                    ? List.of()
+                    : ConfigDifferences.paths(inForce.text(), file.text());
         }
     }
 
-    public synchronized Optional<String> base() {
+    private Optional<Stamp> stamp() {
         try {
-            return base.isPresent() ? base : note.read();
-        } catch (DataDirException e) {
-            Events.of(EventCode.FILE_FAILED).publish("{}", e.getMessage());
-            return Optional.empty();
+            BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+            return Optional.of(new Stamp(file.lastModifiedTime(), file.size(), file.fileKey()))
+                    .filter(it -> file.isRegularFile());
+        } catch (IOException missing) {
+            return Optional.empty(); // The reading says why.
         }
-    }
-
-    synchronized ConfigFilePolicy.Decision decide(ClusterSpec file, Agreed agreed) {
-        return policy.decide(file, agreed.clusterSpec(), base());
     }
 }

@@ -54,6 +54,7 @@ import java.util.stream.Stream;
  * count.
  */
 public final class ClusterKeys implements KeyService {
+    private static final String FILE_NAME = "keys";
     private static final String KEY = "key";
     private static final String WITHOUT = "without";
 
@@ -80,7 +81,7 @@ public final class ClusterKeys implements KeyService {
 
     public ClusterKeys(Settings settings, ClusterAccess cluster, Duration exchangeTimeout) {
         this.cluster = cluster;
-        file = new SideFile(settings.dataDir().resolve("keys"));
+        file = new SideFile(settings.dataDir().resolve(FILE_NAME));
         isTrial = settings.isTrial();
         configured = settings.keys().values();
         secrets = configured;
@@ -99,8 +100,23 @@ public final class ClusterKeys implements KeyService {
                     .publish("{} now has mode 600. If other users could read it before, replace the keys", file());
         }
         isStored = true;
+        secrets = parse(file(), text.get());
+    }
+
+    /**
+     * Reads the keys that {@code flip key} has put in force, the sealing one first.
+     *
+     * @return empty if the keys of the configuration file count
+     */
+    public static Optional<List<String>> stored(Path dataDir) throws IOException {
+        Path path = dataDir.resolve(FILE_NAME);
+        Optional<String> text = new SideFile(path).read();
+        return text.isEmpty() ? Optional.empty() : Optional.of(parse(path, text.get()));
+    }
+
+    private static List<String> parse(Path path, String text) throws IOException {
         // The parser's report of an error could quote a key, so it is not passed on.
-        List<Json> items = JsonParser.parse(new Problems(file().toString(), text.get(), false))
+        List<Json> items = JsonParser.parse(new Problems(path.toString(), text, false))
                 .flatMap(it -> it.as(Json.ArrayNode.class))
                 .map(Json.ArrayNode::items)
                 .orElse(ImmutableList.of());
@@ -110,9 +126,9 @@ public final class ClusterKeys implements KeyService {
                 .toList();
         if (read.isEmpty() || read.size() != items.size() || read.size() > SharedSecrets.MAX_KEYS) {
             throw new IOException(
-                    file() + " is no list of 1 to " + SharedSecrets.MAX_KEYS + " keys: copy it from another server");
+                    path + " is no list of 1 to " + SharedSecrets.MAX_KEYS + " keys: copy it from another server");
         }
-        secrets = read;
+        return read;
     }
 
     @Override
@@ -156,28 +172,31 @@ public final class ClusterKeys implements KeyService {
                 .withRemedy("Use another key, and run `" + flip(KEY, "remove", id) + "`.");
     }
 
-    /** Takes the keys of a file that was read again. */
+    /** Notes the keys that the file has now. They count only after a {@link #reload}. */
     public void fileHas(SharedSecrets keys) {
         configured = keys.values();
     }
 
-    /** Returns whether a restart would use the keys in {@code data_dir}, and not those of the file. */
-    public boolean isStored() {
-        return isStored;
+    /** Uses the keys of a file that was read again, unless {@code flip key} has replaced those of the files. */
+    public synchronized void reload(SharedSecrets keys) {
+        if (wouldReplace(keys)) {
+            use(keys.values());
+        }
+    }
+
+    /** Returns whether a {@link #reload} with these keys would change those in use. */
+    public boolean wouldReplace(SharedSecrets keys) {
+        return !isStored && !secrets.equals(keys.values());
     }
 
     /** Says so if a server with this file alone would use other keys than the cluster. */
     public Optional<Problem> warning() {
         boolean fits = secrets.containsAll(configured) && configured.contains(secrets.get(0));
-        return Optional.of(Problem.of(
+        return Optional.of(
+                        Problem.of(
                                 ProblemCode.KEY_DRIFT,
-                                "the configuration file has another key than the cluster. With an empty data_dir, this server could not join")
-                        .withRemedy("On this server, " + remedy() + ". Then run `flip reload`."))
+                                "the configuration file has another key than the cluster. With an empty data_dir, this server could not join"))
                 .filter(it -> isStored && !fits);
-    }
-
-    private String remedy() {
-        return "write the first key of " + file() + " into the configuration file, or its key_file";
     }
 
     @Override
@@ -248,9 +267,13 @@ public final class ClusterKeys implements KeyService {
             trouble = "the keys of the cluster are not stored: " + e.getMessage();
             return; // Only what survives a restart may count as there.
         }
-        secrets = found;
         isStored = true;
         fresh.removeAll(found);
+        use(found);
+    }
+
+    private void use(List<String> found) {
+        secrets = found;
         cluster.useKeys(ring());
         Events.of(EventCode.KEYS_CHANGED)
                 .publish("this server encrypts with key {}, and accepts {}", KeyRing.id(found.get(0)), ids(found));
@@ -269,7 +292,8 @@ public final class ClusterKeys implements KeyService {
                 ? Optional.of("is too long")
                 : SharedSecrets.weakness(secret).map(why -> why + ", and can be guessed");
         if (fault.isPresent()) {
-            throw new BadRequestException("secret", "this key " + fault.get() + ": `flip keygen` makes a good one");
+            throw new BadRequestException(
+                    "secret", "this key " + fault.get() + ": `flip key generate` makes a good one");
         }
         String id = KeyRing.id(secret);
         if (inForce(agreed).contains(id)) {
@@ -319,7 +343,8 @@ public final class ClusterKeys implements KeyService {
         List<String> others = new ArrayList<>(inForce(agreed));
         String id = take(request.key(), others);
         if (id.equals(inForce(agreed).get(0))) {
-            throw new RefusedChangeException("key " + id + " is in use: first `flip key add`, and `flip key use`");
+            throw new RefusedChangeException(
+                    "key " + id + " is in use: first switch to another one with `flip key use`");
         }
         // No server can use a key that this one lacks. Such a key was lost with the one that made
         // it.
@@ -332,8 +357,7 @@ public final class ClusterKeys implements KeyService {
                         : "The key still opens the cluster through a server that has it: copy "
                                 + file()
                                 + " there before its next start. ")
-                + "Next, on each server: "
-                + remedy();
+                + "Next, on each server: `flip config --save`";
         return new PlannedChange(
                 draft.keys(ImmutableList.copyOf(others)),
                 "key " + id + " is removed" + (without.isEmpty() ? "" : ", except on " + without),

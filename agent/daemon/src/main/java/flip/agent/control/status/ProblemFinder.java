@@ -49,6 +49,9 @@ final class ProblemFinder {
     /** Most data that are named for one code. Thousands may fail for one reason. */
     private static final int MAX_DATA_PER_CODE = 10;
 
+    private static final String OTHER_KEY_REMEDY =
+            "On a server with the right key, run `flip config --save`. Copy its file and any key_file to the other one, and restart that agent. If it was left out of a `flip key use`, also copy `keys` in data_dir.";
+
     private final NodeStatus status;
     private final ServerId self;
     private final AgentPart agent;
@@ -112,7 +115,7 @@ final class ProblemFinder {
                 .orElse(order.group());
         Stream<String> words = switch (order.kind()) {
             case DRAIN, DRAIN_STEP -> Stream.of("undrain", order.server());
-            case BAN -> Stream.of("unban", order.server(), order.system(), datum);
+            case BAN -> Stream.of("undrain", order.server(), order.system(), datum);
             default -> Stream.of("failback", order.system(), datum);
         };
         return "flip " + ShellQuoting.line(words.filter(it -> !it.isEmpty()).toArray(String[]::new));
@@ -123,12 +126,28 @@ final class ProblemFinder {
     }
 
     private void addQuorum() {
+        List<ServerId> withOtherKey =
+                status.servers().keySet().stream().filter(this::hasOtherKey).toList();
+        if (!status.view().isFormed() && !withOtherKey.isEmpty()) {
+            add(Problem.of(ProblemCode.NO_CLUSTER, "waiting: " + otherKey(withOtherKey))
+                    .withRemedy(OTHER_KEY_REMEDY)
+                    .with("cause", "key"));
+            return;
+        }
         if (!status.view().isFormed()) {
             add(Problem.of(
                     ProblemCode.NO_CLUSTER, "waiting: " + status.waitingFor().orElse("the cluster is not formed yet")));
             return;
         }
-        status.waitingFor().ifPresent(why -> addHere(Problem.of(ProblemCode.NOT_JOINED, "waiting: " + why)));
+        boolean isRemoved = !agent.servers().isEmpty()
+                && agent.servers().stream().noneMatch(it -> it.id().equals(self));
+        status.waitingFor()
+                .map(why -> Problem.of(ProblemCode.NOT_JOINED, "waiting: " + why))
+                .ifPresent(it -> addHere(
+                        isRemoved
+                                ? it.withRemedy(
+                                        "Stop this agent and delete its file, or run `flip server add` on another server.")
+                                : it));
         if (!hasQuorum()) {
             add(Problem.of(
                     ProblemCode.NO_QUORUM,
@@ -137,6 +156,17 @@ final class ProblemFinder {
         } else if (!status.leased() && status.view().isUp(self)) {
             add(ProblemCode.NO_LEASE, self, "has no lease");
         }
+    }
+
+    /** Anybody can forge such a packet, so it explains only a server that is not reached. */
+    private boolean hasOtherKey(ServerId id) {
+        ServerStatus server = status.servers().get(id);
+        return agent.probes().withOtherKey().contains(id) && server != null && !server.reached();
+    }
+
+    private String otherKey(List<ServerId> servers) {
+        return "the keys differ: %s cannot read the packets of %s"
+                .formatted(self, Joiner.on(", ").join(servers));
     }
 
     private void addServers() {
@@ -151,9 +181,14 @@ final class ProblemFinder {
 
     private void addServer(ServerId id, ServerStatus server, boolean isBehind) {
         if (server.inOtherCluster()) {
-            add(ProblemCode.OTHER_CLUSTER, id, "runs in another cluster, so data may have two owners");
+            add(ProblemCode.OTHER_CLUSTER, id, "runs in another cluster, so an address or job may have two owners");
+        } else if (hasOtherKey(id)) {
+            add(Problem.of(ProblemCode.KEY_MISSING, otherKey(List.of(id)))
+                    .withRemedy(OTHER_KEY_REMEDY)
+                    .with("server", id)
+                    .with("cause", "key"));
         } else if (!server.state().equals("up")) {
-            add(ProblemCode.SERVER_DOWN, id, "is " + server.state());
+            add(ProblemCode.SERVER_DOWN, id, absence(server));
         } else if (server.suspected()) {
             add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
         } else {
@@ -166,6 +201,16 @@ final class ProblemFinder {
             }
             server.problems().forEach(told -> addTold(id, told));
         }
+    }
+
+    private static String absence(ServerStatus server) {
+        if (server.state().equals("down")) {
+            return "is down";
+        }
+        if (server.reached()) {
+            return "is joining, and takes no part yet";
+        }
+        return server.incarnation() == 0 ? "is down: it has never joined" : "is down: its agent was stopped";
     }
 
     /** Only an answer from after the timeout tells that a server is late. */
@@ -188,15 +233,7 @@ final class ProblemFinder {
                     add(
                             ProblemCode.OUTDATED_SETTINGS,
                             id,
-                            "holds data with former settings: `flip status` there says why");
-                }
-            }
-            case OTHER_FILE -> {
-                if (!own) {
-                    add(
-                            ProblemCode.CONFIG_DRIFT,
-                            id,
-                            "has a configuration file that is not in force: `flip status` there says why");
+                            "holds something with former settings: `flip status` there says why");
                 }
             }
             case SLOW_DISK ->
@@ -204,7 +241,7 @@ final class ProblemFinder {
                         ProblemCode.DISK_SLOW,
                         id,
                         "has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers");
-            case LEAVING -> add(ProblemCode.SERVER_LEAVING, id, "is leaving, and still releases data");
+            case LEAVING -> add(ProblemCode.SERVER_LEAVING, id, "is leaving, and still releases what it holds");
             case DETOUR -> add(ProblemCode.DETOUR, id, "reaches another server only through a third: a link is cut");
         }
     }
@@ -269,7 +306,7 @@ final class ProblemFinder {
         if (spec.hasRoleCheck()) {
             return Optional.of(new Vacancy(
                     Primaries.whyUnowned(spec, status.view(), group),
-                    "Bring the primary back, or promote a standby. `flip explain` has the result of each check."));
+                    "Bring the primary back, or promote a standby. `flip why ADDRESS` has the result of each check."));
         }
         String remedy = "Run a candidate on a fit server of the system. Stop a leader on any other server.";
         return Leadership.whyUnowned(spec, status.view(), group).map(why -> new Vacancy(why, remedy));

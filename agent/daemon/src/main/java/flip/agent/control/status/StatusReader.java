@@ -5,17 +5,12 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
-import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
-import flip.agent.config.ConfigDifferences;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.FlipVersion;
 import flip.agent.runtime.NodeSnapshot;
 import flip.agent.runtime.RunningNode;
-import flip.membership.protocol.ClusterConfig;
-import flip.membership.protocol.Header;
-import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
@@ -74,13 +69,6 @@ public final class StatusReader {
         List<Problem> problems = new ArrayList<>(node.hostProblems());
         problems.addAll(agentProblems);
         problems.addAll(ElectionStalls.find(elections, spec.configuration().timing()));
-        NodeStatus.ServerStatus self = status.servers().get(status.self());
-        if (self != null
-                && self.problems().contains(Header.Problem.OTHER_FILE)
-                && !snapshot.ownFile().file().equals(spec.configuration().file())
-                && problems.stream().noneMatch(it -> it.code() == ProblemCode.CONFIG_DRIFT)) {
-            problems.add(drift(status.self(), snapshot.ownFile(), spec.configuration()));
-        }
         return StatusReportBuilder.report(
                 status,
                 new StatusReportBuilder.AgentPart(
@@ -100,16 +88,6 @@ public final class StatusReader {
                         spec.revision().constraints(),
                         spec.systems().values(),
                         elections.abridged()));
-    }
-
-    /** Says why this server's own file is not in force. */
-    private static Problem drift(ServerId self, ClusterConfig file, ClusterConfig inForce) {
-        long version = file.file().version();
-        String why = version > inForce.file().version()
-                ? "no quorum has agreed to its version " + version
-                : "it changes %s, but its `version` is still %d"
-                        .formatted(ConfigDifferences.between(inForce.text(), file.text()), version);
-        return Problem.of(ProblemCode.CONFIG_DRIFT, self + " has a configuration file that is not in force: " + why);
     }
 
     private static Map<String, Long> counts(RunningNode present) {

@@ -86,7 +86,7 @@ class CommandExecutorTest {
 
             assertThat(undos).doesNotHaveDuplicates();
             assertThat(undos)
-                    .filteredOn(it -> Files.exists(Path.of(it.replace("flip apply --force ", ""))))
+                    .filteredOn(it -> Files.exists(Path.of(it.replace("flip apply ", ""))))
                     .hasSize(10)
                     .contains(undos.get(11));
         });

@@ -77,8 +77,8 @@ class FollowerCommandsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     'move', 'datum': 'x', 'server': 'a'  | follows the leader of /db
-                    'drill', 'datum': 'x'                | data that follow a leader
-                    'ban', 'system': 'db', 'server': 'b' | no other server is ready
+                    'drill', 'datum': 'x'                | what follows a leader
+                    'drain', 'system': 'db', 'server': 'b' | no other server is ready
                     """)
     void noOrderPartsTheDataFromTheirLeader(String command, String words) {
         assertThatThrownBy(() -> cluster.order("'command': " + command)).hasMessageContaining(words);

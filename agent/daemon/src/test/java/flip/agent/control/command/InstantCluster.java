@@ -5,6 +5,7 @@ import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.PlanPreview;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
@@ -15,6 +16,7 @@ import flip.agent.control.keys.KeyExchange;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkPaths;
 import flip.agent.runtime.ClusterAccess;
+import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.membership.Notice.ProposalEnded;
 import flip.membership.protocol.Message;
@@ -56,9 +58,15 @@ final class InstantCluster implements ClusterAccess {
 
     final Settings settings;
     final ClusterKeys keys;
+    final HostValidator host;
     final CommandExecutor commandExecutor;
     volatile ClusterSpec document;
     volatile List<NetworkPaths.LostPath> lostPaths = List.of();
+
+    volatile boolean hasPrograms;
+
+    /** Servers that do not answer the check of a configuration. */
+    volatile Set<ServerId> silent = Set.of();
 
     volatile Set<ServerId> outdated = Set.of();
     volatile Map<ServerId, ServerConditions> conditions = Map.of();
@@ -82,7 +90,16 @@ final class InstantCluster implements ClusterAccess {
         settings = ((ReadResult.Accepted) read).settings();
         document = DocumentDraft.first(settings.clusterSpec());
         keys = new ClusterKeys(settings, this, TIMEOUT);
-        HostValidator host = new HostValidator(settings, it -> new ScriptResolver.Found.Missing("none here"));
+        host = new HostValidator(
+                settings,
+                ProgramAllowlist.of(
+                        settings.scriptsDirs(),
+                        settings.specOfFile(),
+                        settings.dataDir(),
+                        new AgreedSpecReader(settings.self())),
+                it -> hasPrograms
+                        ? new ScriptResolver.Found.Script(folder)
+                        : new ScriptResolver.Found.Missing("none here"));
         commandExecutor = new CommandExecutor(file, host, this, keys, TIMEOUT);
     }
 
@@ -160,7 +177,7 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public synchronized void send(ServerId to, Message.Body body) {
-        if (body instanceof Message.ValidationRequest request) {
+        if (body instanceof Message.ValidationRequest request && !silent.contains(to)) {
             commandExecutor.validator().received(to, new Message.ValidationResult(request.nonce(), ""));
         }
         others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))

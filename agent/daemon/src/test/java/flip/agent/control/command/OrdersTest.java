@@ -63,11 +63,11 @@ class OrdersTest {
                     author | one line | 'resume', 'author': 'a\\tb'
                     author | one line | 'resume', 'author': '\\ud800'
                     revision | whole number | 'pause', 'revision': 9999999999999999999
-                    system | there is no system ip | 'ban', 'server': 'a', 'system': 'ip'
-                    datum | no datum 9 | 'move', 'server': 'a', 'datum': '9'
+                    system | there is no system ip | 'drain', 'server': 'a', 'system': 'ip'
+                    datum | no address or job 9 | 'move', 'server': 'a', 'datum': '9'
                     datum | is missing | 'drill'
                     data | twice | 'data add', 'system': 'job', 'data': ['1']
-                    data | no datum 9 | 'data remove', 'system': 'job', 'data': ['9']
+                    data | no address or job 9 | 'data remove', 'system': 'job', 'data': ['9']
                     address | port | 'server add', 'server': 'd', 'address': 'x:0'
                     server | already | 'server add', 'server': 'b', 'address': 'x'
                     key | there is no key | 'key use', 'key': '12345678'
@@ -122,12 +122,13 @@ class OrdersTest {
     }
 
     @Test
-    void aBanOutlastsADrainWhateverItsReason() {
-        cluster.order("'command': 'ban', 'server': 'a', 'datum': '2', 'reason': 'a step of its drain'");
+    void aDrainOfOneJobOutlastsThatOfItsServer() {
+        cluster.order("'command': 'drain', 'server': 'a', 'datum': '2', 'reason': 'a step of its drain'");
         cluster.order(DRAIN);
 
         assertThat(cluster.order("'command': 'undrain', 'server': 'a'").message())
-                .matches("a is back in service: 1 moved from . to a");
+                .matches(
+                        "a is back in service; its drain of job/2 stays until `flip undrain a job 2`: 1 moved from . to a");
         assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.BAN);
     }
 
@@ -158,7 +159,7 @@ class OrdersTest {
                 DRAIN,
                 DRILL,
                 "'command': 'move', 'datum': '1', 'server': 'b'",
-                "'command': 'ban', 'server': 'a', 'system': 'job'"
+                "'command': 'drain', 'server': 'a', 'system': 'job'"
             })
     void nothingIsTakenFromAServerThatRunsOnFormerSettings(String order) {
         cluster.outdated = Set.of(new ServerId("a"));

@@ -1,7 +1,5 @@
 package flip.agent.control.command;
 
-import flip.agent.config.ConfigDifferences;
-import flip.agent.control.file.LocalConfigFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -12,8 +10,6 @@ public final class SideFiles {
     /** Fails unless each file is used, or refused with a remedy. */
     public static void read(Path dataDir) {
         InstantCluster cluster = new InstantCluster(dataDir);
-        LocalConfigFile file = new LocalConfigFile(dataDir.resolve("flip.json"), cluster.settings);
-        file.base().ifPresent(ConfigDifferences::settings);
         try {
             cluster.keys.load();
             cluster.keys.ring();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.Guarantees;
 import flip.agent.control.change.HostValidator;
-import flip.agent.script.ScriptResolver;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.DocumentDraft;
@@ -74,7 +73,7 @@ public class StepsCommandsTest {
 
     @Test
     void anUnknownUserIsRefusedWhenItIsNew() {
-        HostValidator host = new HostValidator(cluster.settings, it -> new ScriptResolver.Found.Missing("none"));
+        HostValidator host = cluster.host;
         ClusterSpec next = changed("\"retries\": 2", "\"user\": \"flip-unknown\"");
 
         assertThat(host.whyNotOffered(WITH_STEPS, next).orElseThrow()).contains("no such user");

@@ -85,7 +85,7 @@ class UnusualCommandsTest {
 
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> !cluster.document.revision().isPaused());
-            assertThat(configReconciler.problems()).singleElement().asString().contains("lacks the key");
+            assertThat(cluster.keys.problem()).get().asString().contains("lacks the key");
         }
     }
 
@@ -143,16 +143,15 @@ class UnusualCommandsTest {
     @Test
     void noSuggestedCommandHasANameThatAShellWouldRun() {
         cluster.order("'command': 'data add', 'system': 'job', 'data': ['$(reboot)']");
-        String ban = "'command': 'ban', 'system': 'job', 'datum': '$(reboot)', 'server': ";
+        String ban = "'command': 'drain', 'system': 'job', 'datum': '$(reboot)', 'server': ";
         cluster.order(ban + "'a'");
 
-        assertThat(cluster.order(ban + "'b'").undo()).isEqualTo("flip unban b job '$(reboot)'");
-        assertThatThrownBy(() -> cluster.order(ban + "'c'")).hasMessageEndingWith("; `flip explain` says why");
+        assertThat(cluster.order(ban + "'b'").undo()).isEqualTo("flip undrain b job '$(reboot)'");
+        assertThatThrownBy(() -> cluster.order(ban + "'c'")).hasMessageEndingWith("; `flip why ADDRESS` says why");
     }
 
     @Test
     void aCopiedFileOfKeysIsMadePrivateAndOverridesTheConfiguredKey() throws IOException {
-        assertThat(cluster.keys.isStored()).isFalse();
         Files.writeString(cluster.keys.file(), "[\"a newer key, just as long\"]");
         Files.setPosixFilePermissions(cluster.keys.file(), PosixFilePermissions.fromString("rw-r--r--"));
 
@@ -160,8 +159,8 @@ class UnusualCommandsTest {
 
         assertThat(Files.getPosixFilePermissions(cluster.keys.file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(cluster.keys.isStored()).isTrue();
-        assertThat(cluster.keys.warning()).get().asString().contains("write the first key of");
+        assertThat(cluster.keys.secrets()).containsExactly("a newer key, just as long");
+        assertThat(cluster.keys.warning()).get().asString().contains("flip config --save");
         cluster.keys.fileHas(new SharedSecrets(ImmutableList.of("a newer key, just as long")));
         assertThat(cluster.keys.warning()).isEmpty();
     }
@@ -225,14 +224,14 @@ class UnusualCommandsTest {
         InstantCluster three = new InstantCluster(other);
         String file = InstantCluster.FILE.formatted(other);
 
-        assertThat(refusalOf(three, file.replace("127.0.0.1", "192.0.2.77")))
+        assertThat(refusalOf(three, file.replaceFirst("127.0.0.1", "192.0.2.77")))
                 .get()
                 .asString()
                 .contains("gives a the `ip` 192.0.2.77");
         assertThat(refusalOf(three, file.replace("\"port\": ", "\"port\": 220")))
                 .get()
                 .asString()
-                .contains("no quorum would be left");
+                .contains("would leave no quorum");
         assertThat(refusalOf(three, file.replace("\"port\": 3", "\"port\": 4"))).isEmpty();
     }
 
@@ -248,6 +247,9 @@ class UnusualCommandsTest {
     }
 
     private static Optional<String> refusalOf(InstantCluster of, String file) {
-        return of.commandExecutor.validator().validate(of.now(), new AgreedSpecReader(of.settings.self()).read(file));
+        return of.commandExecutor
+                .validator()
+                .validate(of.now(), new AgreedSpecReader(of.settings.self()).read(file), false)
+                .refusal();
     }
 }

@@ -1,15 +1,16 @@
 package flip.agent.control.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import flip.agent.config.Settings;
+import flip.agent.control.command.CommandExecutor;
 import flip.agent.disk.StateFile;
 import flip.agent.runtime.RunningNode;
 import flip.agent.runtime.SingleNodeFixture;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +28,9 @@ class ConfigReloaderTest {
     }
 
     private ConfigReloader reload(Settings started) {
-        configReconciler = Optional.of(one.commandExecutor(started).configReconciler());
-        return new ConfigReloader(one.file(), started, configReconciler.orElseThrow());
+        CommandExecutor executor = one.commandExecutor(started);
+        configReconciler = Optional.of(executor.configReconciler());
+        return executor.configReloader();
     }
 
     @AfterEach
@@ -81,17 +83,14 @@ class ConfigReloaderTest {
                  "cluster": {"system": {"ip": {"driver": "ip_driver",
                    "config": {"interface": "nosuch0"}, "data": ["10.0.0.7"]}}}}
                 """;
-        FileTime before = Files.getLastModifiedTime(one.file());
-        Files.setLastModifiedTime(Files.writeString(one.file(), text), before);
+        Files.writeString(
+                one.file(),
+                text.replace("\"port\": 1", "\"port\": " + started.server().port()));
 
         one.live(started, running -> {
             awaitVersion(running, 1);
-            configReloader.run();
-            await().atMost(Duration.ofSeconds(SingleNodeFixture.BOUND_SECONDS))
-                    .until(() -> configReloader
-                            .problems()
-                            .toString()
-                            .contains("names the interface nosuch0, which a does not have"));
+            assertThatThrownBy(() -> configReloader.reloadAndWait(false))
+                    .hasMessageContaining("names the interface nosuch0, which a does not have");
         });
     }
 

@@ -114,7 +114,7 @@ class StatusReportBuilderTest {
                         layers,
                         diskTrouble,
                         List.of(),
-                        new NodeSnapshot.Probes(ImmutableListMultimap.of(), Map.of(), List.of(), List.of()),
+                        new NodeSnapshot.Probes(ImmutableListMultimap.of(), Map.of(), List.of(), List.of(), List.of()),
                         List.of(),
                         Instant.EPOCH,
                         status.configurationVersion(),
@@ -295,11 +295,10 @@ class StatusReportBuilderTest {
                 .extracting(Problem::message)
                 .containsExactlyInAnyOrder(
                         "flip1 reaches another server only through a third: a link is cut",
-                        "flip1 has a configuration file that is not in force: `flip status` there says why",
                         "flip1 cannot write to its disk: its vote is missing",
                         "flip1 has a slow disk: a write to data_dir takes over 0.5 s, which delays failovers",
-                        "flip1 is leaving, and still releases data",
-                        "flip1 holds data with former settings: `flip status` there says why");
+                        "flip1 is leaving, and still releases what it holds",
+                        "flip1 holds something with former settings: `flip status` there says why");
     }
 
     @Test

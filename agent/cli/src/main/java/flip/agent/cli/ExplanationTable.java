@@ -1,0 +1,32 @@
+package flip.agent.cli;
+
+import flip.agent.api.Explanation;
+import flip.agent.cli.common.Table;
+import flip.agent.cli.common.Terminal;
+import flip.agent.cli.common.TextColors;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Tells why an address or job is where it is, and what would move it. */
+final class ExplanationTable {
+    private ExplanationTable() {}
+
+    static List<String> lines(Explanation it) {
+        int columns = Terminal.columns();
+        String owners = it.owners().isEmpty() ? "nobody" : String.join(", ", it.owners());
+        List<String> lines = new ArrayList<>();
+        lines.add(Terminal.wrapped(
+                it.system() + "/" + it.datum() + " belongs to " + owners + ": " + it.reason(), columns));
+        lines.add("");
+        Table table = new Table("SERVER", "ROLE", "COULD HAVE IT");
+        it.servers()
+                .forEach(each -> table.add(
+                        each.server(), each.role(), each.obstacle().isEmpty() ? "yes" : "no: " + each.obstacle()));
+        lines.addAll(table.lines(TextColors.ofOutput(), columns));
+        if (!it.wouldMove().isEmpty()) {
+            lines.addAll(List.of("", "It moves"));
+            it.wouldMove().forEach(line -> lines.add(Terminal.wrapped("  " + line, columns)));
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,138 @@
+package flip.agent.control.change;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.ConfigDifferences;
+import flip.agent.config.ConfigEdit;
+import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.RefusedChangeException;
+import flip.systems.command.ConfigPolicy;
+import flip.systems.command.ConfigPolicy.Trigger;
+import flip.systems.command.ConfigPolicy.Verdict;
+import flip.systems.command.Risk;
+import flip.systems.placement.DocumentDraft;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Plans each change of the configuration: that of {@code flip apply}, of a short cut such as {@code flip data add}, of
+ * a reload, and of a start. {@link ConfigPolicy} decides, and {@link ClusterValidator} asks the hosts. Thread-safe.
+ */
+public final class ConfigPlanner {
+    private static final ServerId ANY_SERVER = new ServerId("nobody");
+
+    private final ServerId self;
+    private final ClusterValidator validator;
+
+    public ConfigPlanner(ServerId self, ClusterValidator validator) {
+        this.self = self;
+        this.validator = validator;
+    }
+
+    /**
+     * Plans a change. Blocks for a few seconds at most, while the servers check it.
+     *
+     * @param name of the configuration, with which a refusal begins
+     * @param requested kinds of risks that the command itself asks for, and that need no warning
+     * @return a change without a summary. It is empty if the configuration is in force, or is not newer
+     * @throws RefusedChangeException when it needs {@code --force}, or a server refuses it
+     */
+    public PlannedChange plan(
+            Agreed agreed, ClusterSpec wanted, String name, Trigger trigger, Set<Risk.Kind> requested) {
+        ClusterSpec inForce = agreed.clusterSpec();
+        DocumentDraft draft = new DocumentDraft(inForce, agreed.view());
+        List<Risk> risks = risks(inForce, wanted).stream()
+                .filter(it -> !requested.contains(it.kind()))
+                .toList();
+        Verdict verdict = ConfigPolicy.decide(trigger, inForce, wanted, risks);
+        if (verdict == Verdict.NOT_NEWER) {
+            return new PlannedChange(draft, "", "");
+        }
+        if (verdict == Verdict.NEEDS_FORCE) {
+            throw new RefusedChangeException(name + " " + String.join("; it ", clauses(risks))
+                    + (trigger == Trigger.START
+                            ? ". A start does not do that: if you want it, run `flip apply`"
+                            : ". If you want that, add --force"));
+        }
+        List<String> differences =
+                ConfigDifferences.lines(agreed.text(), wanted.configuration().text());
+        // A higher version alone is a change. Otherwise that file would undo the next one at a restart.
+        if (differences.isEmpty() && !ConfigPolicy.isNewer(wanted, inForce)) {
+            return new PlannedChange(draft, "", "");
+        }
+        ClusterSpec next = withVersion(wanted, ConfigPolicy.nextVersion(inForce, wanted));
+        ClusterValidator.Result checked = validator.validate(agreed, next, trigger == Trigger.START);
+        if (checked.refusal().isPresent()) {
+            throw new RefusedChangeException(name + " " + checked.refusal().get());
+        }
+        List<String> warnings =
+                clauses(risks).stream().map(it -> "this change " + it).toList();
+        return new PlannedChange(draft.configure(next), "", "", "", differences, warnings, checked.silent());
+    }
+
+    private ClusterSpec withVersion(ClusterSpec spec, long version) {
+        if (spec.configuration().file().version() == version) {
+            return spec;
+        }
+        try {
+            return new AgreedSpecReader(self)
+                    .read(new ConfigEdit(spec.configuration().text())
+                            .version(version)
+                            .text());
+        } catch (IllegalArgumentException beyondLimit) {
+            throw new RefusedChangeException(String.valueOf(beyondLimit.getMessage()), beyondLimit);
+        }
+    }
+
+    /** A server's own {@code config} can turn a kernel lease off. Only that server's reading shows it. */
+    private static Set<Risk> risks(ClusterSpec inForce, ClusterSpec next) {
+        Set<Risk> risks = new LinkedHashSet<>(Risk.between(inForce, next));
+        Set<ServerId> readers = new TreeSet<>();
+        for (ClusterSpec spec : List.of(inForce, next)) {
+            String text = spec.configuration().text();
+            if (text.contains("kernel_lease")) {
+                new ConfigEdit(text).serversWithConfig("kernel_lease").forEach(it -> readers.add(new ServerId(it)));
+            }
+        }
+        if (!readers.isEmpty()) {
+            readers.add(ANY_SERVER);
+        }
+        for (ServerId server : readers) {
+            AgreedSpecReader reader = new AgreedSpecReader(server);
+            risks.addAll(Risk.between(
+                    reader.read(inForce.configuration().text()),
+                    reader.read(next.configuration().text())));
+        }
+        return risks;
+    }
+
+    /** One clause for each kind of risk, such as "removes 10.0.0.50". */
+    private static List<String> clauses(List<Risk> risks) {
+        ListMultimap<Risk.Kind, String> subjects =
+                MultimapBuilder.enumKeys(Risk.Kind.class).arrayListValues().build();
+        risks.forEach(it -> subjects.put(it.kind(), it.subject()));
+        return subjects.keySet().stream()
+                .map(kind -> clause(kind, ConfigDifferences.sentence(subjects.get(kind))))
+                .toList();
+    }
+
+    private static String clause(Risk.Kind kind, String subjects) {
+        String weakens = "weakens the protection of system " + subjects + " from two owners: ";
+        return switch (kind) {
+            case DATUM_REMOVED -> "removes " + subjects;
+            case SERVER_REMOVED -> "removes the server " + subjects;
+            case REPLICATED -> weakens + "`replicate` puts it on every server";
+            case FREEZE -> weakens + "`freeze` replaces `stop`";
+            case DRIVER_REMOVED -> weakens + "scripts release nothing when the agent is killed";
+            case KERNEL_LEASE_REMOVED -> weakens + "it loses a `kernel_lease`";
+            case FENCE_WEAKENED -> weakens + "the `fence` is gone, or has less time";
+            case NOT_YIELDING -> weakens + "`conflict` is no longer `yield`";
+            case GUARD_SHORTENED -> weakens + "a shorter `guard` leaves less time to release";
+        };
+    }
+}

@@ -1,0 +1,85 @@
+package flip.agent.control.file;
+
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.DefaultPaths;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
+import flip.agent.config.Settings;
+import flip.agent.disk.AgentPaths;
+import flip.agent.disk.DataDirException;
+import flip.agent.disk.StateFile;
+import flip.agent.disk.StateFileContent;
+import flip.agent.os.TextSanitizer;
+import flip.membership.protocol.PersistentState;
+import flip.membership.wire.Wire;
+import flip.membership.wire.WireException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the settings with which an agent starts: from its file, and from what an earlier run has left in data_dir. */
+public final class StartSettings {
+    private StartSettings() {}
+
+    /** Reads the settings. The log has not started yet, so trouble with data_dir goes to the standard error. */
+    public static ReadResult read(Path config, LocalIdSource self) {
+        LocalIdSource source = self instanceof LocalIdSource.OfHost host
+                ? new LocalIdSource.OfHost(host.hostName(), formerId(config))
+                : self;
+        return ConfigurationFile.readAtStart(config, source, StartSettings::documentInForce, () -> formerTexts(config));
+    }
+
+    /** The same settings with the configuration in force, as far as data_dir tells it. */
+    public static Settings inForce(Settings settings) {
+        try {
+            return documentInForce(settings.dataDir())
+                    .map(new AgreedSpecReader(settings.self())::read)
+                    .map(settings::inForce)
+                    .orElse(settings);
+        } catch (IllegalArgumentException e) {
+            warn("cannot read the configuration in force: " + e.getMessage());
+            return settings;
+        }
+    }
+
+    /** Id of the only member of a cluster that has run with this file. */
+    private static Optional<String> formerId(Path config) {
+        try {
+            List<AgentPaths> members = AgentPaths.find(DefaultPaths.notesDir(config), config).stream()
+                    .filter(it -> documentInForce(it.dataDir()).isPresent())
+                    .toList();
+            return members.size() == 1 ? Optional.of(members.get(0).server()) : Optional.empty();
+        } catch (IOException e) {
+            warn("cannot look for a former id: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static List<String> formerTexts(Path config) {
+        try {
+            return LastValidFile.find(DefaultPaths.notesDir(config), config);
+        } catch (IOException e) {
+            warn("cannot look for a former file: " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private static Optional<String> documentInForce(Path dataDir) {
+        try {
+            if (StateFile.isPrivate(dataDir) && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
+                PersistentState state = Wire.decodeState(payload.bytes());
+                return Optional.of(state.configurationText())
+                        .filter(text -> state.knownView().isFormed() && !text.isEmpty());
+            }
+        } catch (DataDirException | WireException e) {
+            warn("cannot read the state in " + dataDir + ": " + e.getMessage());
+        }
+        return Optional.empty();
+    }
+
+    private static void warn(String message) {
+        System.err.println(TextSanitizer.printable(message));
+    }
+}

@@ -1,0 +1,137 @@
+package flip.agent.control.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonPrimitive;
+import flip.agent.api.CommandResponse;
+import flip.agent.config.AgreedSpecReader;
+import flip.membership.protocol.ServerId;
+import flip.systems.placement.DocumentDraft;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code flip apply} and its short cuts: the effect of a change decides. Texts have apostrophes for quotes. */
+class ApplyTest {
+    private static final String FILE = """
+            {'guard': 400,
+             'servers': {'a': {'ip': '127.0.0.1', 'port': 1, 'systems': ['ip', 'job']},
+                         'b': {'ip': '127.0.0.1', 'port': 2, 'systems': ['ip', 'job']},
+                         'c': {'ip': '127.0.0.1', 'port': 3}, 'd': {'ip': '127.0.0.1', 'port': 4, 'voter': false}},
+             'cluster': {'system': {
+               'ip': {'driver': 'ip_driver', 'data': ['10.0.0.50', '10.0.0.51/24'], 'config': {'interface': 'eth0'}},
+               'job': {'alive': 'up', 'down': 'down', 'no_quorum_policy': 'stop', 'data': ['mail'],
+                       'fence': 'off', 'fence_timeout': 5000}}}}
+            """;
+
+    private final InstantCluster cluster;
+
+    ApplyTest(@TempDir Path folder) {
+        cluster = new InstantCluster(folder);
+        cluster.hasPrograms = true;
+        cluster.document = DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(FILE.replace('\'', '"')));
+    }
+
+    private CommandResponse apply(String text, boolean force) {
+        return cluster.order("'command': 'apply', 'force': " + force + ", 'configuration': "
+                + new JsonPrimitive(text.replace('\'', '"')));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            '10.0.0.50',          | ""                                                   | removes 10.0.0.50
+            'ip', 'job'           | 'ip'                                                 | removes mail
+            'd':                  | 'e':                                                 | removes the server d
+            'stop'                | 'freeze'                                             | `freeze` replaces `stop`
+            'ip_driver'           | 'ip_driver', 'kernel_lease': false                   | `kernel_lease`
+            'ip_driver'           | 'my_driver'                                          | `kernel_lease`
+            'port': 2             | 'port': 2, 'config': {'ip': {'kernel_lease': false}} | `kernel_lease`
+            'driver': 'ip_driver' | 'alive': 'ip_up', 'down': 'ip_down'                  | scripts release nothing
+            'ip_driver'           | 'ip_driver', 'type': 'replicate'                     | on every server
+            'ip_driver'           | 'ip_driver', 'conflict': 'report'                    | `yield`
+            'fence': 'off',       | ""                                                   | `fence`
+            5000                  | 4000                                                 | `fence`
+            'guard': 400          | 'guard': 300                                         | `guard`
+            """)
+    void aRemovalOrAWeakerProtectionNeedsForce(String old, String replacement, String risk) {
+        String text = FILE.replace(old, replacement);
+
+        assertThatThrownBy(() -> apply(text, false)).hasMessageContainingAll(risk, "--force");
+        assertThat(cluster.now().revision()).isZero();
+
+        assertThat(apply(text, true).warnings()).anyMatch(it -> it.contains(risk));
+        assertThat(cluster.now().fileVersion()).isEqualTo(1);
+    }
+
+    @Test
+    void aCheckIsChangedAgainAndAgain() {
+        for (int port = 80; port < 83; port++) {
+            String text = FILE.replace("'driver'", "'health': [{'tcp': '127.0.0.1:" + port + "'}], 'driver'");
+
+            assertThat(apply(text, false).outcome()).isEqualTo(CommandResponse.DONE);
+            assertThat(apply(text, false).outcome()).isEqualTo(CommandResponse.UNCHANGED);
+        }
+        assertThat(cluster.now().fileVersion()).isEqualTo(3);
+    }
+
+    /** That file would otherwise undo the next change, at a restart. */
+    @Test
+    void aHigherVersionAloneComesIntoForce() {
+        apply(FILE.replace("'guard'", "'version': 7, 'guard'"), false);
+
+        assertThat(cluster.now().fileVersion()).isEqualTo(7);
+    }
+
+    @Test
+    void aServerThatDoesNotAnswerTheCheckLeavesTheChangeIncomplete() {
+        cluster.silent = Set.of(new ServerId("b"));
+
+        CommandResponse answer = cluster.order("'command': 'data add', 'data': ['10.0.0.52']");
+
+        assertThat(answer.outcome()).isEqualTo(CommandResponse.DONE);
+        assertThat(answer.complete()).isFalse();
+        assertThat(answer.message()).contains("but b did not say in time");
+    }
+
+    @Test
+    void aShortCutFindsItsSystemAndNeedsNoForce() {
+        assertThat(cluster.order("'command': 'data add', 'data': ['10.0.0.52']").message())
+                .contains("added to ip");
+        assertThat(cluster.order("'command': 'data add', 'data': ['print']").message())
+                .contains("added to job");
+        assertThatThrownBy(() -> cluster.order("'command': 'data add', 'data': ['ip']"))
+                .hasMessageContaining("ip is a system");
+
+        CommandResponse removed = cluster.order("'command': 'data remove', 'data': ['10.0.0.51']");
+
+        assertThat(removed.message()).startsWith("10.0.0.51/24 is removed from ip");
+        assertThat(removed.warnings()).isEmpty();
+        assertThat(cluster.order("'command': 'server remove', 'server': 'd'").warnings())
+                .isEmpty();
+    }
+
+    @Test
+    void aPortThatIsInUseIsRefused() throws IOException {
+        try (ServerSocket other = new ServerSocket(0)) {
+            assertThatThrownBy(() -> apply(FILE.replace("'port': 1", "'port': " + other.getLocalPort()), true))
+                    .hasMessageContaining("which it cannot open");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ip_driver, false", "my_driver, true"})
+    void aShorterGuardIsARiskUnlessTheKernelStopsTheAddress(String driver, boolean isRisk) {
+        String before = FILE.replace("ip_driver", driver).replace("'stop'", "'freeze'");
+        apply(before, true);
+
+        CommandResponse answer = apply(before.replace("'guard': 400", "'guard': 300"), true);
+
+        assertThat(answer.warnings()).hasSize(isRisk ? 1 : 0);
+    }
+}
