@@ -3,7 +3,6 @@ package flip.agent.cli;
 import com.google.common.base.Ascii;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
-import flip.agent.api.Resource;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.DriverReport;
@@ -19,7 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The status of an agent as text for people. */
@@ -187,7 +186,7 @@ final class StatusTable {
         report.servers()
                 .forEach((id, server) -> table.add(
                         textColors.strong(id),
-                        state(server) + roles(server),
+                        state(id, server, report),
                         report.epoch() == 0 ? "-" : since(server),
                         note(id, server, report)));
         return table;
@@ -201,10 +200,11 @@ final class StatusTable {
     }
 
     private Table connections(StatusReport report) {
-        Table table = new Table("SERVER", "INCARNATION", "VOTER", "LEASE", "ROUND TRIP");
+        Table table = new Table("SERVER", "AGREED", "INCARNATION", "VOTER", "LEASE", "ROUND TRIP");
         report.servers()
                 .forEach((id, server) -> table.add(
                         textColors.strong(id),
+                        agreed(id, server, report),
                         Long.toString(server.incarnation()),
                         server.voter() ? "yes" : "no",
                         server.leased() ? "yes" : "no",
@@ -212,19 +212,32 @@ final class StatusTable {
         return table;
     }
 
-    private String state(ServerReport server) {
+    /** One of five words. The page has the same. */
+    private String state(String id, ServerReport server, StatusReport report) {
         if (!server.state().equals("up")) {
-            return textColors.bad(server.state());
+            boolean runs = id.equals(report.server())
+                    || (server.reached() && !server.state().equals("down"));
+            return runs
+                    ? textColors.warning("joining")
+                    : textColors.bad(server.state().equals("unknown") ? "unreachable" : "down");
         }
-        return server.suspected() ? textColors.warning("suspect") : textColors.good("up");
+        if (server.suspected()) {
+            return textColors.warning("unreachable");
+        }
+        boolean isDrained = report.orders().stream()
+                .anyMatch(it -> it.kind().equals("drain") && it.server().equals(id));
+        return isDrained ? textColors.faint("drained") : textColors.good("up");
+    }
+
+    private static String agreed(String id, ServerReport server, StatusReport report) {
+        return server.state() + (isReleasing(server, report, id.equals(report.server())) ? ", may still release" : "");
     }
 
     /** Names the systems in which a server is a primary or a standby. */
-    private static String roles(ServerReport server) {
+    private static Stream<String> roles(ServerReport server) {
         return server.checks().entrySet().stream()
                 .filter(it -> !it.getValue().role().isEmpty())
-                .map(it -> ", " + it.getValue().role() + " of " + it.getKey())
-                .collect(Collectors.joining());
+                .map(it -> it.getValue().role() + " of " + it.getKey());
     }
 
     private static String roundTrip(ServerReport server) {
@@ -234,22 +247,14 @@ final class StatusTable {
     }
 
     private String note(String id, ServerReport server, StatusReport report) {
-        boolean here = id.equals(report.server());
-        boolean releasing = isReleasing(server, report, here);
-        if (here && !releasing) {
-            return textColors.faint("this server");
-        }
         List<String> notes = new ArrayList<>();
-        if (here) {
-            notes.add("this server");
+        if (id.equals(report.server())) {
+            notes.add(textColors.faint("this server"));
+        } else if (!server.reached()) {
+            notes.add(textColors.warning("not reached for " + DurationText.text(server.silentMs())));
         }
-        if (releasing) {
-            notes.add("may hold data of others");
-        }
-        if (!server.reached() && !here) {
-            notes.add("not reached for " + DurationText.text(server.silentMs()));
-        }
-        return textColors.warning(String.join(", ", notes));
+        roles(server).forEach(notes::add);
+        return String.join(", ", notes);
     }
 
     /** Whether a server may still hold data of others: it has not yet settled the present view. */
@@ -259,12 +264,12 @@ final class StatusTable {
     }
 
     private Table data(StatusReport report) {
-        List<Resource> kinds = report.systems().values().stream()
-                .map(StatusReport.SystemReport::resource)
-                .distinct()
-                .toList();
-        Resource kind = kinds.size() == 1 ? kinds.get(0) : Resource.DATUM;
-        Table table = new Table("SYSTEM", String.valueOf(kind), "BELONGS TO", "HERE", "");
+        Table table = new Table(
+                "SYSTEM",
+                Table.dataHeading(report.systems().values().stream().flatMap(it -> it.data().keySet().stream())),
+                "BELONGS TO",
+                "HERE",
+                "");
         report.systems()
                 .forEach((name, system) -> system.data().forEach((id, datum) -> addDatum(table, name, id, datum)));
         return table;

@@ -8,10 +8,12 @@ import flip.agent.api.StatusReport.Health;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The status of an agent as text for people. */
 class StatusTableTest {
-    private static final String RELEASING = "may hold data of others";
+    private static final String RELEASING = "may still release";
 
     private static String shown(String... replacements) {
         return shown(80, replacements);
@@ -130,7 +132,7 @@ class StatusTableTest {
 
         assertThat(text.lines().filter(line -> line.contains(RELEASING)))
                 .hasSize(2)
-                .anyMatch(line -> line.contains("flip1") && line.contains("this server, " + RELEASING))
+                .anyMatch(line -> line.contains("flip1"))
                 .anyMatch(line -> line.contains("flip2"));
     }
 
@@ -155,5 +157,23 @@ class StatusTableTest {
     @Test
     void noTextOfAnotherServerControlsTheTerminal() {
         assertThat(shown("flip2 is down", "\\u001b[2J\\nFAKE")).doesNotContain("\033", "\nFAKE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "down, false, down",
+        "out, false, down",
+        "out, true, joining",
+        "unknown, false, unreachable",
+        "unknown, true, joining"
+    })
+    void aServerThatIsNotUpHasOneOfThreeStates(String agreed, boolean reached, String shown) {
+        String text = shown(
+                "\"state\": \"down\"",
+                "\"state\": \"" + agreed + "\"",
+                "\"reached\": false",
+                "\"reached\": " + reached);
+
+        assertThat(text).containsPattern("(?s)SERVER +STATE.*\nflip2 +" + shown + " .*AGREED.*\nflip2 +" + agreed);
     }
 }

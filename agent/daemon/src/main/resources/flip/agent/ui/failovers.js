@@ -1,6 +1,7 @@
 // The list of failovers, and the story of one.
 
 import { html } from "./lib.js";
+import { nounOf } from "./model.js";
 import { clock, count, duration, names } from "./format.js";
 import { Dialog, Note, Prose, Section, State, Table, usePage, usePaging } from "./widgets.js";
 
@@ -23,7 +24,7 @@ export const route = ({ from, to }) =>
 
 function subject(failover, status) {
   if (failover.count === 1) return failover.data[0];
-  return count(failover.count, status.systems[failover.system]?.resource ?? "datum");
+  return count(failover.count, nounOf(status.systems[failover.system]?.resource));
 }
 
 function gap({ ended_at, gap_ms, cause, steps }) {

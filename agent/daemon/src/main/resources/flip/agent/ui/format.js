@@ -3,7 +3,7 @@
 /** Compares names so that web2 comes before web10. */
 export const byName = new Intl.Collator("en", { numeric: true }).compare;
 
-const PLURALS = { address: "addresses", datum: "data" };
+const PLURALS = { address: "addresses" };
 
 export const plural = (noun) => PLURALS[noun] ?? `${noun}s`;
 export const number = (value) => value.toLocaleString("en");

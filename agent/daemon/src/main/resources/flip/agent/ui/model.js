@@ -43,20 +43,25 @@ export function clusterOf(status) {
   };
 }
 
+/** What is no address counts as a job. */
+export const nounOf = (resource) => (resource === "address" ? resource : "job");
+
 /** Splits data by what they are: `[["address", [...]], ["job", [...]]]`. */
 export function byResource(data) {
-  return ["address", "job", "datum"]
-    .map((resource) => [resource, data.filter((datum) => datum.resource === resource)])
+  return ["address", "job"]
+    .map((noun) => [noun, data.filter((datum) => nounOf(datum.resource) === noun)])
     .filter(([, some]) => some.length > 0);
 }
 
-/** Sums a server up in a tone and a word. */
+/** Sums a server up in a tone and one of the five words of `flip status`. */
 export function conditionOf(server) {
-  if (server.state === "down") return ["bad", "down"];
-  if (server.state !== "up") return ["idle", server.state];
-  if (server.suspected) return ["warn", "no answer"];
+  if (server.state !== "up") {
+    if (server.reached && server.state !== "down") return ["warn", "joining"];
+    return ["bad", server.state === "unknown" ? "unreachable" : "down"];
+  }
+  if (server.suspected) return ["warn", "unreachable"];
   if (server.isDrained) return ["idle", "drained"];
-  return server.hasProblem ? ["warn", "degraded"] : ["good", "up"];
+  return [server.hasProblem ? "warn" : "good", "up"];
 }
 
 /** Keeps the data that match each word. The whole name of a server finds only what that holds. */
