@@ -1,5 +1,5 @@
 ---
-# The role also needs flip_key, the cluster's key from `flip keygen`. Keep that in a vault.
+# The role also needs flip_key, the cluster's key from `flip key generate`. Keep that in a vault.
 
 # A .deb or .rpm on the control node. Without it, flip comes from the repositories of each server.
 flip_package_file: ""
@@ -18,7 +18,7 @@ flip_ready_timeout: 2m
 
 # Set the next three for one run only, with -e.
 
-# Lets the file undo changes that were made by command, such as `flip data add`.
+# Lets the file remove an address or a server, or weaken the protection from two owners.
 flip_force: false
 
 # Restarts each server, as after an update of Java.

@@ -2,11 +2,10 @@
 # The other servers learn of a failure only at the end of a block. So there are three.
 - name: Write the files
   block:
-    - name: Ask whether the former file is in force
-      ansible.builtin.command: flip config --diff
-      register: flip_drift
+    - name: Note the configuration in force, for a rollback
+      ansible.builtin.command: flip config
+      register: flip_former
       changed_when: false
-      failed_when: false
       when: flip_is_deployer and flip_has_lease
 
     - name: Write the key
@@ -70,7 +69,7 @@
       when: flip_is_deployer and not ansible_check_mode and flip_expects_quorum and not flip_has_lease
 
     - name: Apply the file
-      ansible.builtin.command: "{{ flip_apply }} /etc/flip/flip.json"
+      ansible.builtin.command: "{{ flip_apply }}"
       register: flip_applied
       changed_when: flip_applied.rc == 0 and (flip_applied.stdout | from_json).outcome != 'unchanged'
       when: flip_is_deployer and not ansible_check_mode and flip_expects_quorum
@@ -87,10 +86,11 @@
       when: not flip_is_member
 
     # The agent compares with the settings that it runs on. So a restart that a failed run left out is still found.
-    - name: Ask which settings need a restart
+    - name: Take in the key and the programs, and ask what needs a restart
       ansible.builtin.command: flip reload --json
       register: flip_reload
       changed_when: false
+      failed_when: flip_reload.rc not in [0, 2] # With 2, a colleague has changed something since.
       when: flip_is_member
   rescue:
     - name: Note the failure

@@ -28,7 +28,7 @@
     file: restore.yml
     apply:
       ignore_errors: true
-  when: flip_backups and not flip_may_continue
+  when: (flip_backups or flip_may_have_applied) and not flip_may_continue
 
 - name: Remove the copies of the former files
   ansible.builtin.file:

@@ -6,7 +6,7 @@
   vars:
     flip_mistake: >-
       {% if flip_key is undefined -%}
-      Set flip_key to the cluster's key. `flip keygen` makes one.
+      Set flip_key to the cluster's key. `flip key generate` makes one.
       {%- elif flip_text | string is not search('"key_file"\\s*:\\s*"(/etc/flip/)?key"') -%}
       {{ flip_config }} must have "key_file": "/etc/flip/key" in place of "key".
       {%- elif flip_lost -%}

@@ -8,7 +8,7 @@
       ansible.builtin.command: flip wait --ready --timeout 10s
       check_mode: false
       changed_when: false
-      when: flip_must_be_spare
+      when: not flip_allow_outage | bool
 
     # The retries give this server time to hear that the previous one is back.
     - name: Ask whether the cluster can spare {{ flip_server }}
@@ -27,7 +27,7 @@
           The cluster cannot spare {{ flip_server }}:
           {{ (flip_report.problems + flip_report.warnings) | map(attribute='message') | join('; ') or 'it tolerates no failure' }}.
           Repair that, or accept an outage with -e flip_allow_outage=true.
-      when: flip_report.failures_tolerated == 0 and flip_must_be_spare
+      when: flip_report.failures_tolerated == 0 and not flip_allow_outage | bool
 
     - name: Upgrade {{ flip_server }}
       ansible.builtin.import_tasks: package.yml

@@ -11,11 +11,27 @@
   changed_when: true
   when: flip_error and flip_restarted is defined
 
-- name: Put the former file in force again
-  ansible.builtin.command: flip apply --yes /etc/flip/flip.json
-  changed_when: true
-  when: flip_applied.rc | default(1) != 1 and flip_drift.rc | default(1) == 0
+# A colleague's later change must stay.
+- name: Ask whether the change of this run is still in force
+  ansible.builtin.command:
+    cmd: flip config --diff /dev/stdin
+    stdin: "{{ flip_text | string }}"
+  register: flip_drift
+  changed_when: false
+  failed_when: false
+  when: flip_may_have_applied
 
-- name: Have the agent read the former files
-  ansible.builtin.command: systemctl {{ 'reload' if flip_is_member else 'try-restart' }} flip
+# The file may have added an address, so its undo needs --force.
+- name: Put the former configuration in force again
+  ansible.builtin.command:
+    cmd: flip apply --force /dev/stdin
+    stdin: "{{ flip_former.stdout | string }}"
   changed_when: true
+  when: flip_drift.rc | default(1) == 0 and flip_former.rc | default(1) == 0
+
+# Exit code 2: the former file differs from the configuration in force, as it did before.
+- name: Have the agent read the former files
+  ansible.builtin.command: "{{ 'flip reload' if flip_is_member else 'systemctl try-restart flip' }}"
+  register: flip_reread
+  changed_when: true
+  failed_when: flip_reread.rc not in [0, 2]

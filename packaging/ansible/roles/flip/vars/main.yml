@@ -10,10 +10,9 @@ flip_apply: flip apply --json --yes {{ '--force' if flip_force | bool else '' }}
 
 # What flip has answered.
 flip_report: "{{ flip_status.stdout | from_json }}"
+flip_may_have_applied: >-
+  {{ flip_applied.rc | default(1) != 1 and flip_applied.stdout is not search('"outcome": *"unchanged"') }}
 flip_restart_keys: "{{ (flip_reload.stdout | default('{}') | from_json).restart_needed | default([]) }}"
-
-# A server with a new `ip` or `port` is cut off until its restart, so waiting would not help.
-flip_must_be_spare: "{{ not flip_allow_outage | bool and not flip_restart_keys | select('match', 'servers[.]') | list }}"
 
 # The servers that had a lease when the role began. The first one applies the file for all.
 flip_leased: >-

@@ -106,7 +106,7 @@ class AnsibleTest {
         assertThat(project.failingPlay("-e", "flip_key=" + SandboxTest.newKey()))
                 .contains("flip_key is not a key of this cluster");
         thePreviousFileRollsBack();
-        aChangeByCommandIsUndoneOnlyOnPurpose();
+        aLiveAddressIsRemovedOnlyByForce();
 
         assertThat(agents()).isEqualTo(agents);
         assertThat(lab.timeline().since(start)).noneMatch(it -> it.address().equals(ADDRESS));
@@ -123,7 +123,8 @@ class AnsibleTest {
         aFailedRestartStopsTheRoll();
 
         project.replace(FILE, "2\", \"port\": 2200", "2\", \"port\": 2201");
-        assertThat(project.play()).contains("Restart web2").doesNotContain("Restart web1");
+        assertThat(project.play()).doesNotContain("Restart web");
+        server("web2").run("flip wait --healthy; ss -Hltn | grep :2201");
 
         boot("web3");
         project.replace(
@@ -205,12 +206,12 @@ class AnsibleTest {
         assertThat(onAll("flip config --diff; flip config")).noneMatch(it -> it.contains("is_fine"));
     }
 
-    private void aChangeByCommandIsUndoneOnlyOnPurpose() throws IOException {
-        server("web2").run("flip data add ip " + ADDED_ADDRESS);
+    private void aLiveAddressIsRemovedOnlyByForce() throws IOException {
+        server("web2").run("flip data add " + ADDED_ADDRESS);
 
-        assertThat(project.failingPlay()).contains("made by command", ADDED_ADDRESS);
+        assertThat(project.failingPlay()).contains("removes " + ADDED_ADDRESS);
         onAll("flip config --save");
-        assertThat(project.failingPlay()).contains("made by command", ADDED_ADDRESS);
+        assertThat(project.failingPlay()).contains("removes " + ADDED_ADDRESS);
         assertThat(lab.timeline().holders(ADDED_ADDRESS)).hasSize(1);
 
         project.play("-e", "flip_force=true");
@@ -229,10 +230,16 @@ class AnsibleTest {
     private void aFailedRestartStopsTheRoll() throws IOException {
         List<String> others = agents().subList(1, 3);
 
+        String good = project.read(FILE);
+        long start = System.nanoTime();
+        project.replace(FILE, ADDRESS, ADDRESS + "\", \"" + ADDED_ADDRESS);
         assertRefused(
                 "\"servers\"",
                 "\"data_dir\": \"/usr/flip\", \"ping_timeout\": \"3 s\", \"servers\"",
                 "cannot create data_dir /usr/flip");
+        project.write(FILE, good);
+        assertThat(lab.timeline().since(start)).anyMatch(it -> it.address().equals(ADDED_ADDRESS));
+        assertThat(lab.timeline().holders(ADDED_ADDRESS)).isEmpty();
 
         assertThat(agents()).endsWith(others.get(0), others.get(1));
     }
