@@ -69,7 +69,7 @@ class GuidesTest {
 
     @Test
     void haproxyAnswersFromABalancerThatWorks() throws IOException {
-        Guide guide = prepare("haproxy", "lb");
+        Guide guide = prepare("haproxy", "web");
         connectBySwitch();
         router.run("ip address add 10.0.0.11/24 dev br0");
         serve(router, "app");
@@ -78,19 +78,28 @@ class GuidesTest {
             host.run("mkdir -p /var/lib/haproxy/dev /run/haproxy; touch /dev/log");
         }
 
+        first.run(
+                "flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 --address 10.0.0.50 --interface eth0 -o /run/readme.json");
+        for (SystemdHost host : servers) {
+            host.write("/etc/flip/flip.json", first.run("cat /run/readme.json"));
+            host.run("systemctl enable --now flip");
+        }
+        awaitHealthy();
+
         guide.follow("Set it up");
-        awaitBalancer("lb1");
+        awaitBalancer("web1");
         awaitHealthy();
         guide.follow("Try a failover");
-        awaitBalancer("lb2");
-        guide.follow("Return to lb1");
-        awaitBalancer("lb1");
+        awaitBalancer("web2");
+        guide.follow("Return to web1");
+        awaitBalancer("web1");
 
         first.run("ip route add prohibit 10.0.0.11");
-        awaitBalancer("lb2");
+        awaitBalancer("web2");
 
         guide.follow("Undo it");
-        awaitNoOwner(SHARED_ADDRESS);
+        awaitHealthy();
+        assertThat(first.run("flip config")).doesNotContain("health");
     }
 
     @Test
