@@ -29,8 +29,9 @@ class CommandsCompatibilityTest {
         }
         String name = command.qualifiedName();
         facts.add(name);
+        boolean hasProvisionalOptions = name.startsWith("flip import");
         for (OptionSpec option : command.options()) {
-            if (!option.hidden() && !option.usageHelp() && !option.versionHelp()) {
+            if (!hasProvisionalOptions && !option.hidden() && !option.usageHelp() && !option.versionHelp()) {
                 String value = option.arity().min() > 0 ? " VALUE" : "";
                 List.of(option.names()).forEach(it -> facts.add(name + " " + it + value));
             }

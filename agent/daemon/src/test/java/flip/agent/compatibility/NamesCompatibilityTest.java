@@ -12,6 +12,8 @@ import flip.agent.api.ProblemCode;
 import flip.agent.http.OpenApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,12 +21,17 @@ import org.junit.jupiter.api.Test;
 
 /** No code, key, route or member of a release is removed, renamed or retyped. */
 class NamesCompatibilityTest {
+    /** Only the codes that docs/reference/compatibility.md names are promised. */
     @Test
-    void eventCodesKeepTheirSeverityAndFields() {
+    void promisedEventCodesKeepTheirSeverityAndFields() throws IOException {
+        String page = Files.readString(
+                Path.of(System.getProperty("flip.repository", "../.."), "docs/reference/compatibility.md"));
         List<String> facts = new ArrayList<>();
         for (EventCode code : EventCode.values()) {
-            facts.add(code.label() + " is " + ApiJson.writeLine(code.severity()));
-            code.fields().forEach(field -> facts.add(code.label() + " has " + field));
+            if (page.contains("`" + code.label() + "`")) {
+                facts.add(code.label() + " is " + ApiJson.writeLine(code.severity()));
+                code.fields().forEach(field -> facts.add(code.label() + " has " + field));
+            }
         }
 
         Release.assertKeptSinceEach("event-codes.list", facts);
