@@ -60,7 +60,7 @@ public final class NoLoss implements Invariant {
 
     @Override
     public void onNotice(ServerId server, Notice notice) {
-        if (notice instanceof Notice.Told told && told.sentence().contains("goes on without its new datum")) {
+        if (notice instanceof Notice.Told told && told.sentence().contains("goes on without the new")) {
             skipped.put(
                     new DatumName(
                             Objects.requireNonNull(told.fields().get("system")),

@@ -102,7 +102,7 @@ class EverydayTest {
 
         String answer = flip("apply " + next + " --yes");
 
-        assertThat(answer).contains("keep their former settings until `flip resume`");
+        assertThat(answer).contains("keeps its former settings until `flip resume`");
         fixture.awaitProblem("flip1", FIRST + " is still held here with its former settings");
         fixture.awaitStatus("flip1", status -> status.kernelLease("ip").equals("unknown"));
         flip("resume");
