@@ -277,6 +277,6 @@ class JobTest {
         file.with("ip", "{'run': '/nosuch x'}").json().addProperty("version", 2);
         fixture.agents().reload("flip1", file);
 
-        fixture.awaitProblem("flip1", "nothing changes: there is no script /nosuch");
+        fixture.awaitLogLine(Pattern.compile("nothing changes: there is no script /nosuch"), "flip1");
     }
 }
