@@ -9,12 +9,16 @@ import flip.agent.os.Interfaces;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.HttpOptions;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Health check that needs no program. It may block until its thread is interrupted. */
@@ -22,8 +26,11 @@ final class BuiltInCheck {
     /** Linux keeps so many characters of the name of a process. */
     private static final int NAME_LENGTH = 15;
 
+    /** Words by which bin/flip marks the command line of each of flip's JVMs. */
+    private static final Pattern OWN_JVM = Pattern.compile("\0(-Dflip\\.home=|flip\\.agent\\.helper\\.)");
+
     /** Process that was found last. To look at all of them each time would cost too much. */
-    private volatile String pid = "self";
+    private volatile String pid = "none";
 
     private final HealthCheck check;
 
@@ -39,14 +46,7 @@ final class BuiltInCheck {
                 case HTTP -> statusFailure(HttpGet.status(URI.create(target), TlsTrust.DEFAULT), check.http());
                 case TCP -> tcp(URI.create("tcp://" + target));
                 case PROCESS -> unless(isRunning(), "no such process runs");
-                case PING ->
-                    unless(
-                            HostNameResolver.SYSTEM
-                                    .lookUp(target)
-                                    .get(0)
-                                    .isReachable(
-                                            Ints.saturatedCast(check.timeout().toMillis())),
-                            "no answer");
+                case PING -> unless(answersPing(), "no answer");
                 case FILE ->
                     check.exists()
                             ? unless(Files.exists(Path.of(target)), "it is missing")
@@ -76,6 +76,26 @@ final class BuiltInCheck {
         return Optional.empty();
     }
 
+    /** Each address of a name gets an equal share of the time. */
+    private boolean answersPing() throws IOException {
+        List<InetAddress> addresses = HostNameResolver.SYSTEM.lookUp(check.target());
+        int millis = Math.max(1, Ints.saturatedCast(check.timeout().toMillis() / addresses.size()));
+        List<IOException> failures = new ArrayList<>();
+        for (InetAddress address : addresses) {
+            try {
+                if (address.isReachable(millis)) {
+                    return true;
+                }
+            } catch (IOException e) {
+                failures.add(e);
+            }
+        }
+        if (failures.size() == addresses.size()) {
+            throw failures.get(0);
+        }
+        return false;
+    }
+
     private boolean isRunning() throws IOException {
         if (isRunning(pid)) {
             return true;
@@ -89,15 +109,21 @@ final class BuiltInCheck {
         }
     }
 
-    /** A process that has ended or was stopped does not run. */
+    /** A process that has ended or was stopped does not run. Those of flip do not count, because they always run. */
     private boolean isRunning(String process) {
         try {
             String stat = Files.readString(Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1);
             String start = "(" + Ascii.truncate(check.target(), NAME_LENGTH, "") + ") ";
             int at = stat.indexOf(start);
-            return at > 0 && "ZXT".indexOf(stat.charAt(at + start.length())) < 0;
+            return at > 0 && "ZXT".indexOf(stat.charAt(at + start.length())) < 0 && !isOfFlip(process);
         } catch (IOException e) {
             return false; // It has ended.
         }
+    }
+
+    private static boolean isOfFlip(String process) throws IOException {
+        return process.equals(Long.toString(ProcessHandle.current().pid()))
+                || OWN_JVM.matcher(Files.readString(Path.of("/proc", process, "cmdline"), StandardCharsets.ISO_8859_1))
+                        .find();
     }
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -69,9 +70,21 @@ class HealthCheckTest {
         assertThat(failure(Kind.TCP, target)).contains("Connection refused");
     }
 
+    @ParameterizedTest
+    @CsvSource({"-Dflip.home=/opt/flip, false", "flip.agent.helper.HelperMain, false", "-Dflip.user=me, true"})
+    void aProcessOfFlipDoesNotCount(String argument, boolean counts) throws IOException {
+        String name = "jvm" + ProcessHandle.current().pid();
+        Path program = Files.createSymbolicLink(folder.resolve(name), Path.of("/bin/sh"));
+        Process process = new ProcessBuilder(program.toString(), "-c", "read -r never", argument).start();
+        try {
+            assertThat(failure(Kind.PROCESS, name).isEmpty()).isEqualTo(counts);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
     @Test
     void processesFilesAndInterfacesAreLookedFor() {
-        assertThat(failure(Kind.PROCESS, "java")).isEmpty();
         assertThat(failure(Kind.PROCESS, "jav")).contains("no such process runs");
         assertThat(failure(Kind.FILE, folder + "/maintenance")).isEmpty();
         assertThat(failure(Kind.FILE, folder.toString())).contains("it exists");

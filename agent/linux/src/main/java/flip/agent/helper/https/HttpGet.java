@@ -4,12 +4,9 @@ import com.google.common.base.Throwables;
 import flip.agent.os.HostNameResolver;
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertPathBuilderException;
 import java.util.regex.Matcher;
@@ -62,10 +59,10 @@ public final class HttpGet {
         }
     }
 
-    /** An interrupt closes the socket of a channel, unlike a plain one. */
+    /** Connects to the first address of the host that accepts. An interrupt ends the wait, and closes the socket. */
     public static Socket connect(URI url, int port) throws IOException {
-        InetAddress address = HostNameResolver.SYSTEM.lookUp(url.getHost()).get(0);
-        return SocketChannel.open(new InetSocketAddress(address, port)).socket();
+        return HappyEyeballs.connect(HostNameResolver.SYSTEM.lookUp(url.getHost()), port)
+                .socket();
     }
 
     private static Socket secured(Socket plain, String host, TlsTrust trust) throws IOException {
