@@ -94,7 +94,8 @@ class DataDirCompatibilityTest {
         }
 
         assertThat(Wire.encodeState(Wire.decodeState(payload))).startsWith(payload);
-        assertThat(written.resolve("promise")).hasSameBinaryContentAs(frozen.resolve("promise"));
+        assertThat(Files.readAllBytes(written.resolve("promise")))
+                .startsWith(Files.readAllBytes(frozen.resolve("promise")));
         assertThat(written.resolve("programs")).hasSameBinaryContentAs(frozen.resolve("programs"));
     }
 

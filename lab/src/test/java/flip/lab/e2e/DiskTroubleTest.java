@@ -20,6 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A disk that forgets, or cannot be written, is told of and costs the others nothing. */
 @NeedsNamespaces
 class DiskTroubleTest {
+    /** Offset in the state file. Most of the file is reserved room. */
+    private static final int WITHIN_THE_STATE = 200;
+
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
@@ -31,7 +34,7 @@ class DiskTroubleTest {
         long gone = System.nanoTime();
 
         byte[] whole = Files.readAllBytes(promise());
-        Files.write(promise(), Arrays.copyOf(whole, whole.length / 2));
+        Files.write(promise(), Arrays.copyOf(whole, WITHIN_THE_STATE));
         fixture.bootAndStart("flip1");
 
         assertDamageIsToldOnce(gone);
@@ -45,7 +48,7 @@ class DiskTroubleTest {
         long gone = System.nanoTime();
 
         byte[] bytes = Files.readAllBytes(promise());
-        bytes[bytes.length / 2] ^= 0x10;
+        bytes[WITHIN_THE_STATE] ^= 0x10;
         Files.write(promise(), bytes);
         fixture.bootAndStart("flip1");
 
@@ -106,6 +109,28 @@ class DiskTroubleTest {
         assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
         fixture.awaitTable(FLIP_HAS_BOTH);
         fixture.assertNeverOnTwoSince(stopped);
+    }
+
+    @Test
+    void anArbiterWhoseDiskIsFullStillVotes() {
+        fixture.documented(Timings.TOLERANT).policy("stop");
+        Path dir = fixture.agents().dataDir("flip2");
+        Daemon agent = fixture.agents().startAfter("flip2", "mount -t tmpfs -o mode=700,size=1m lab " + dir);
+        fixture.agents().start("flip");
+        fixture.agents().start("flip1");
+        fixture.awaitAllUp();
+        Command.run(
+                "nsenter",
+                "--mount=/proc/" + agent.pid() + "/ns/mnt",
+                "--",
+                "sh",
+                "-c",
+                "cat /dev/zero > " + dir + "/filler 2> /dev/null || true");
+
+        fixture.crash("flip1");
+
+        fixture.awaitAnswer(FIRST, "flip");
+        fixture.ask("flip", "data", "add", "192.168.0.3");
     }
 
     private Path promise() {

@@ -139,14 +139,17 @@ public final class DataDir implements AutoCloseable {
     static void checkPlain(Path file) throws DataDirException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new DataDirException(
-                    "cannot read " + file + ": it is no plain file, so flip did not make it; empty data_dir");
+                    "cannot read " + file
+                            + ": it is no plain file, so flip did not make it; put the file itself there, or move this one away");
         }
     }
 
     private void checkWritable(FileOps ops) throws DataDirException {
+        // The state may have its room, even if the disk is full.
+        boolean hasRoom = file(SpareFile.NAME).toFile().length() >= TRIAL_BYTES;
         Path trial = file("trial");
         try {
-            ops.write(trial, new byte[TRIAL_BYTES]);
+            ops.write(trial, new byte[hasRoom ? 0 : TRIAL_BYTES]);
             Files.delete(trial);
             ops.syncFolder(folder);
         } catch (IOException e) {

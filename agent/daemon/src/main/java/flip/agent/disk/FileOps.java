@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
@@ -16,7 +17,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** The three steps of an atomic write. A test can stop after any of them, like a crash. */
+/** The steps of an atomic write. A test can stop after any of them, like a crash. */
 interface FileOps {
     /** Permissions of each new file. The state names every server, and nobody else may take the lock. */
     String PRIVATE = "rw-------";
@@ -29,6 +30,9 @@ interface FileOps {
 
     /** Creates the file anew, writes the content, and returns when it is durable. */
     void write(Path file, byte[] content) throws IOException;
+
+    /** Writes the content over the start of a file, and returns when it is durable. That needs no room on the disk. */
+    void overwrite(Path file, byte[] content) throws IOException;
 
     /** Renames {@code from} to {@code to} in one step, and replaces what was there. */
     void replace(Path from, Path to) throws IOException;
@@ -58,8 +62,19 @@ interface FileOps {
             if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
                 Files.deleteIfExists(file); // It may be a link to any file.
             }
-            try (FileChannel channel = FileChannel.open(
-                    file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY)) {
+            write(file, content, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+        }
+
+        @Override
+        public void overwrite(Path file, byte[] content) throws IOException {
+            write(
+                    file,
+                    content,
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS));
+        }
+
+        private void write(Path file, byte[] content, Set<? extends OpenOption> options) throws IOException {
+            try (FileChannel channel = FileChannel.open(file, options, OWNER_ONLY)) {
                 int at = 0;
                 while (at < content.length) {
                     at += channel.write(ByteBuffer.wrap(content, at, Math.min(PIECE_BYTES, content.length - at)));

@@ -41,6 +41,7 @@ public final class StateFile implements AutoCloseable {
     private final FileOps ops;
     private final Path file;
     private final Path temporary;
+    private final SpareFile spare;
 
     /** The last note of programs, to write it again if somebody deletes it. */
     private Optional<Set<String>> programs = Optional.empty();
@@ -50,6 +51,7 @@ public final class StateFile implements AutoCloseable {
         this.ops = ops;
         this.file = dataDir.file(NAME);
         this.temporary = dataDir.file(TEMPORARY_NAME);
+        this.spare = new SpareFile(dataDir.folder(), temporary, ops);
     }
 
     /** Creates the folder if it is missing, locks it, and removes what a crash left. */
@@ -84,7 +86,9 @@ public final class StateFile implements AutoCloseable {
         if (!FileAccess.owner(file).equals(FileAccess.owner(dataDir))) {
             checkOwner(file);
         }
-        return load(file);
+        // A running agent may make the file its spare, and write to it, while it is read here.
+        StateFileContent content = load(file);
+        return content instanceof StateFileContent.Damaged ? load(file) : content;
     }
 
     /**
@@ -138,7 +142,7 @@ public final class StateFile implements AutoCloseable {
                 return new StateFileContent.Damaged(
                         "it is too long: more than " + StateFileFormat.MAX_FILE_BYTES + " bytes");
             }
-            return StateFileFormat.decode(in.readNBytes(StateFileFormat.MAX_FILE_BYTES));
+            return StateFileFormat.read(in);
         } catch (NoSuchFileException e) {
             return new StateFileContent.Absent();
         } catch (IOException e) {
@@ -155,10 +159,14 @@ public final class StateFile implements AutoCloseable {
         if (programs.isPresent() && Files.notExists(dataDir.file(PROGRAMS_NAME))) {
             storePrograms(programs.get());
         }
-        store(file, payload);
+        try {
+            spare.replace(file, StateFileFormat.encode(payload));
+        } catch (IOException e) {
+            throw DataDirException.of("write", file, e);
+        }
     }
 
-    private void store(Path file, byte[] payload) throws DataDirException {
+    private void storeNote(Path file, byte[] payload) throws DataDirException {
         byte[] content = StateFileFormat.encode(payload);
         try {
             ops.write(temporary, content);
@@ -175,7 +183,7 @@ public final class StateFile implements AutoCloseable {
         Path note = dataDir.file(PROGRAMS_NAME);
         if (FileAccess.of(note).filter(FileAccess::isOpen).isPresent()
                 || !peekPrograms(dataDir.folder()).equals(Optional.of(paths))) {
-            store(note, String.join("\n", paths).getBytes(StandardCharsets.UTF_8));
+            storeNote(note, String.join("\n", paths).getBytes(StandardCharsets.UTF_8));
         }
     }
 

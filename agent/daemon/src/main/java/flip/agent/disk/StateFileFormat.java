@@ -1,12 +1,19 @@
 package flip.agent.disk;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import flip.membership.wire.Wire;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Bytes of a state file: magic, format version, length of the payload, the payload, and a checksum of all that. */
+/**
+ * Bytes of a state file: magic, format version, length of the payload, the payload, and a checksum of all that. Further
+ * bytes are reserved room, and mean nothing.
+ */
 final class StateFileFormat {
     static final int VERSION = 1;
 
@@ -32,6 +39,14 @@ final class StateFileFormat {
         return file.array();
     }
 
+    /** Reads a file without its reserved room. */
+    static StateFileContent read(InputStream file) throws IOException {
+        byte[] header = file.readNBytes(HEADER_BYTES);
+        int length = header.length < HEADER_BYTES ? 0 : ByteBuffer.wrap(header).getInt(HEADER_BYTES - Integer.BYTES);
+        return decode(Bytes.concat(
+                header, file.readNBytes(Ints.constrainToRange(length, 0, MAX_PAYLOAD_BYTES) + CHECKSUM_BYTES)));
+    }
+
     static StateFileContent decode(byte[] content) {
         if (content.length < HEADER_BYTES + CHECKSUM_BYTES) {
             return new StateFileContent.Damaged("it is cut off: it has only " + content.length + " bytes");
@@ -45,7 +60,7 @@ final class StateFileFormat {
         int version = file.getInt();
         int length = file.getInt();
         int checked = content.length - CHECKSUM_BYTES;
-        // The checksum comes before the version, because a newer format ends with the same
+        // The checksum comes before the version, because a newer format has the same length and
         // checksum.
         if (file.getInt(checked) != checksum(content, checked)) {
             return new StateFileContent.Damaged("its checksum is wrong: it was changed or cut off");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -42,11 +41,16 @@ class CrashTest {
 
         @Override
         public void write(Path file, byte[] content) throws IOException {
+            SYSTEM.write(file, content);
+        }
+
+        @Override
+        public void overwrite(Path file, byte[] content) throws IOException {
             if (armed && step == Step.WRITE) {
-                Files.write(file, Arrays.copyOf(content, bytesWritten));
+                SYSTEM.overwrite(file, Arrays.copyOf(content, bytesWritten));
                 throw new IOException("the power went");
             }
-            SYSTEM.write(file, content);
+            SYSTEM.overwrite(file, content);
         }
 
         @Override

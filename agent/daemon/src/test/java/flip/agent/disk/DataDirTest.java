@@ -165,13 +165,17 @@ class DataDirTest {
     }
 
     @Test
-    void aDiskThatFillsUpLaterLeavesTheOldState() throws Exception {
-        try (Mounted mounted = new Mounted(folder.resolve("mnt"), "size=64k")) {
+    void aFullDiskTakesWhatFitsIntoTheReservedRoomAndElseLeavesTheOldState() throws Exception {
+        try (Mounted mounted = new Mounted(folder.resolve("mnt"), "size=128k")) {
             try (StateFile stateFile = StateFile.open(mounted.at().resolve("flip"))) {
                 stateFile.store(new byte[] {1});
                 mounted.fill();
 
-                assertThatThrownBy(() -> stateFile.store(new byte[20_000]))
+                for (int i = 0; i < 3; i++) {
+                    stateFile.store(new byte[20_000]);
+                    stateFile.store(new byte[] {1});
+                }
+                assertThatThrownBy(() -> stateFile.store(new byte[60_000]))
                         .isInstanceOf(DataDirException.class)
                         .hasMessageStartingWith("cannot write " + stateFile.path())
                         .hasMessageContaining("the disk is full");
@@ -179,6 +183,22 @@ class DataDirTest {
                         .containsExactly(1);
 
                 mounted.makeRoom();
+                stateFile.store(new byte[] {2});
+                assertThat(((StateFileContent.Payload) stateFile.load()).bytes())
+                        .containsExactly(2);
+            }
+        }
+    }
+
+    @Test
+    void anAgentThatHasRunStartsOnAFullDisk() throws Exception {
+        try (Mounted mounted = new Mounted(folder.resolve("mnt"), "size=128k")) {
+            try (StateFile stateFile = StateFile.open(mounted.at().resolve("flip"))) {
+                stateFile.store(new byte[] {1});
+            }
+            mounted.fill();
+
+            try (StateFile stateFile = StateFile.open(mounted.at().resolve("flip"))) {
                 stateFile.store(new byte[] {2});
                 assertThat(((StateFileContent.Payload) stateFile.load()).bytes())
                         .containsExactly(2);

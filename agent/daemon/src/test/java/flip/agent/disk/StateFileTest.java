@@ -3,6 +3,7 @@ package flip.agent.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -83,8 +84,7 @@ class StateFileTest {
 
     @Test
     void everyTruncationIsDamage() throws IOException {
-        stateFile.store(PAYLOAD);
-        byte[] whole = Files.readAllBytes(stateFile.path());
+        byte[] whole = StateFileFormat.encode(PAYLOAD);
 
         for (int length = 0; length < whole.length; length++) {
             Files.write(stateFile.path(), Arrays.copyOf(whole, length));
@@ -94,8 +94,7 @@ class StateFileTest {
 
     @Test
     void everySingleFlippedBitIsDamage() throws IOException {
-        stateFile.store(PAYLOAD);
-        byte[] whole = Files.readAllBytes(stateFile.path());
+        byte[] whole = StateFileFormat.encode(PAYLOAD);
 
         for (int bit = 0; bit < whole.length * 8; bit++) {
             byte[] flipped = whole.clone();
@@ -108,8 +107,7 @@ class StateFileTest {
     @Test
     void everyZeroedTailIsDamage() throws IOException {
         // Some file systems leave this of a file that grew just before a power failure.
-        stateFile.store(PAYLOAD);
-        byte[] whole = Files.readAllBytes(stateFile.path());
+        byte[] whole = StateFileFormat.encode(PAYLOAD);
 
         for (int from = 0; from < whole.length; from++) {
             byte[] zeroed = whole.clone();
@@ -120,13 +118,7 @@ class StateFileTest {
     }
 
     @Test
-    void extraBytesAtTheEndAreDamage() throws IOException {
-        stateFile.store(PAYLOAD);
-        byte[] whole = Files.readAllBytes(stateFile.path());
-
-        Files.write(stateFile.path(), Arrays.copyOf(whole, whole.length + 1));
-        assertThat(stateFile.load()).isInstanceOf(StateFileContent.Damaged.class);
-
+    void aFileThatIsTooLongIsDamaged() throws IOException {
         Files.write(stateFile.path(), new byte[StateFileFormat.MAX_FILE_BYTES + 1]);
         assertThat(reason(stateFile.load())).contains("too long");
     }
@@ -171,7 +163,9 @@ class StateFileTest {
 
         assertThat(payload(stateFile.load())).isEqualTo(PAYLOAD);
         byte[] aside = Files.readAllBytes(folder.resolve(StateFile.ASIDE_PREFIX + 1));
-        assertThat(payload(StateFileFormat.decode(aside))).asString().isEqualTo("before");
+        assertThat(payload(StateFileFormat.read(new ByteArrayInputStream(aside))))
+                .asString()
+                .isEqualTo("before");
     }
 
     /** A recovery order, with which another cluster begins, is not lost between two steps. */
@@ -189,14 +183,16 @@ class StateFileTest {
         assertThat(folder.resolve(StateFile.ASIDE_PREFIX + 1)).doesNotExist();
     }
 
-    /** Full disk on which only the trial at the start can be written. */
+    /** Full disk that copies on write, so that the spare has no room. */
     private static final class FullDisk implements FileOps {
         @Override
         public void write(Path file, byte[] content) throws IOException {
-            if (file.endsWith(StateFile.TEMPORARY_NAME)) {
-                throw new IOException("No space left on device");
-            }
             SYSTEM.write(file, content);
+        }
+
+        @Override
+        public void overwrite(Path file, byte[] content) throws IOException {
+            throw new IOException("No space left on device");
         }
 
         @Override
@@ -230,9 +226,50 @@ class StateFileTest {
 
         try (var files = Files.list(folder)) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .containsExactlyInAnyOrder(StateFile.NAME, DataDir.LOCK_NAME);
+                    .containsExactlyInAnyOrder(StateFile.NAME, SpareFile.NAME, DataDir.LOCK_NAME);
         }
         assertThat(payload(stateFile.load())).isEqualTo(PAYLOAD);
+    }
+
+    @Test
+    void twoFilesWithRoomTakeTurnsSoThatNoWriteNeedsNewBlocks() throws IOException {
+        stateFile.store(PAYLOAD);
+        Object inForce = inode(stateFile.path());
+        Object spare = inode(folder.resolve(SpareFile.NAME));
+        long size = Files.size(folder.resolve(SpareFile.NAME));
+
+        stateFile.store(new byte[2 * PAYLOAD.length]);
+
+        assertThat(inode(stateFile.path())).isEqualTo(spare);
+        assertThat(inode(folder.resolve(SpareFile.NAME))).isEqualTo(inForce);
+        assertThat(Files.size(stateFile.path())).isEqualTo(size).isGreaterThan(16_000);
+    }
+
+    @Test
+    void theOlderCopyIsNeverRead() throws IOException {
+        stateFile.store(PAYLOAD);
+        stateFile.store(new byte[1]);
+
+        Files.writeString(stateFile.path(), "rubbish");
+        assertThat(stateFile.load()).isInstanceOf(StateFileContent.Damaged.class);
+        Files.delete(stateFile.path());
+        assertThat(stateFile.load()).isEqualTo(new StateFileContent.Absent());
+    }
+
+    @Test
+    void aSpareThatHasAnotherNameIsNotWrittenTo() throws IOException {
+        stateFile.store(PAYLOAD);
+        Path backup = Files.createLink(folder.resolve("backup"), stateFile.path());
+        byte[] before = Files.readAllBytes(backup);
+
+        stateFile.store(new byte[1]);
+        stateFile.store(new byte[2]);
+
+        assertThat(backup).hasBinaryContent(before);
+    }
+
+    private static Object inode(Path file) throws IOException {
+        return Files.getAttribute(file, "unix:ino");
     }
 
     private static byte[] payload(StateFileContent stateFileContent) {

@@ -2,6 +2,7 @@ package flip.agent.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +36,11 @@ class TornWriteTest {
         }
 
         @Override
+        public void overwrite(Path file, byte[] content) throws IOException {
+            Files.write(file, content);
+        }
+
+        @Override
         public void replace(Path from, Path to) throws IOException {
             SYSTEM.replace(from, to);
         }
@@ -54,7 +60,7 @@ class TornWriteTest {
     @Test
     void aTornNewFileLeavesTheOldOneInForce() throws IOException {
         for (byte[] torn : torn(NEW, leftover())) {
-            assertLoaded("epoch 7", Map.of(StateFile.NAME, OLD, StateFile.TEMPORARY_NAME, torn));
+            assertLoaded("epoch 7", Map.of(StateFile.NAME, OLD, SpareFile.NAME, torn));
         }
         assertLoaded("epoch 7", Map.of(StateFile.NAME, OLD));
     }
@@ -62,16 +68,17 @@ class TornWriteTest {
     /** A crash while the names are written. A rename may be half done, with both names there. */
     @Test
     void aHalfDoneRenameLeavesOneOfTheTwoFilesWhole() throws IOException {
-        assertLoaded("epoch 7", Map.of(StateFile.NAME, OLD, StateFile.TEMPORARY_NAME, NEW));
-        assertLoaded("epoch 8, ours", Map.of(StateFile.NAME, NEW));
-        assertLoaded("epoch 8, ours", Map.of(StateFile.NAME, NEW, StateFile.TEMPORARY_NAME, NEW));
+        assertLoaded("epoch 7", Map.of(StateFile.NAME, OLD, SpareFile.NAME, NEW));
+        assertLoaded("epoch 8, ours", Map.of(StateFile.NAME, NEW, StateFile.TEMPORARY_NAME, OLD));
+        assertLoaded("epoch 8, ours", Map.of(StateFile.NAME, NEW, SpareFile.NAME, OLD));
+        assertLoaded("epoch 8, ours", Map.of(StateFile.NAME, NEW, SpareFile.NAME, NEW));
     }
 
     /** The first file ever. Nobody relies on it before it is reported as durable. */
     @Test
     void aTornFirstFileCountsAsNone() throws IOException {
         for (byte[] torn : torn(NEW, leftover())) {
-            try (StateFile next = afterwards(Map.of(StateFile.TEMPORARY_NAME, torn))) {
+            try (StateFile next = afterwards(Map.of(SpareFile.NAME, torn))) {
                 assertThat(next.load()).isEqualTo(new StateFileContent.Absent());
             }
         }
@@ -87,7 +94,7 @@ class TornWriteTest {
         for (byte[] torn : all) {
             Files.write(file, torn);
             StateFileContent stateFileContent = StateFile.peek(folder);
-            if (!Arrays.equals(torn, OLD) && !Arrays.equals(torn, NEW)) {
+            if (!startsWith(torn, OLD) && !startsWith(torn, NEW)) {
                 assertThat(stateFileContent)
                         .as("%s", Arrays.toString(torn))
                         .isInstanceOf(StateFileContent.Damaged.class);
@@ -128,7 +135,7 @@ class TornWriteTest {
         for (int turn = 0; turn < 100; turn++) {
             byte[] torn = all.get(random.nextInt(all.size()));
             byte[] next = bytes("epoch " + (9 + turn));
-            try (StateFile file = afterwards(Map.of(StateFile.NAME, OLD, StateFile.TEMPORARY_NAME, torn))) {
+            try (StateFile file = afterwards(Map.of(StateFile.NAME, OLD, SpareFile.NAME, torn))) {
                 file.store(next);
             }
             assertLoaded(new String(next, StandardCharsets.UTF_8), Map.of());
@@ -191,5 +198,9 @@ class TornWriteTest {
         StateFile next = StateFile.open(folder, HASTY);
         assertThat(folder.resolve(StateFile.TEMPORARY_NAME)).doesNotExist();
         return next;
+    }
+
+    private static boolean startsWith(byte[] file, byte[] state) {
+        return Bytes.indexOf(file, state) == 0;
     }
 }
