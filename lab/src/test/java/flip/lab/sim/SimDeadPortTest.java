@@ -49,7 +49,7 @@ class SimDeadPortTest {
 
     private void endRound(ServerId server, List<ServerId> heard) {
         LinkProbe result =
-                new LinkProbe("eth0", 1, ImmutableSortedSet.of("lock"), true, ImmutableSortedSet.copyOf(heard));
+                new LinkProbe("eth0", 1, ImmutableSortedSet.of("lock"), true, ImmutableSortedSet.copyOf(heard), true);
         stage.cluster().host(server).deliver(new Event.LinksProbed(ImmutableList.of(result)));
     }
 

@@ -2,6 +2,7 @@ package flip.systems.health;
 
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +27,9 @@ final class Link {
 
     /** Rounds without any probe or report, after which no other server seems to probe. */
     private static final int ALONE_ROUNDS = 10;
+
+    /** Usual time from the failure of a port to the verdict. */
+    static final Duration DETECTION_TIME = LinkProbe.PERIOD.multipliedBy(FRESH_ROUNDS + DEAD_ROUNDS);
 
     /** Verdict on a port. The best comes first. */
     enum State {
@@ -54,6 +58,9 @@ final class Link {
     private long witnessedRounds;
     private long aloneRounds;
 
+    /** Rounds for which this server is no witness, because it has dropped probes. */
+    private int blindRounds;
+
     void received(ServerId from, Message.LinkReport report) {
         if (report.segment() == segment) {
             reports.put(from, new Received(report, round));
@@ -68,6 +75,10 @@ final class Link {
     void probed(LinkProbe probe, boolean member) {
         segment = probe.segment();
         round++;
+        blindRounds = probe.complete() ? Math.max(0, blindRounds - 1) : FRESH_ROUNDS;
+        if (!probe.complete()) {
+            heardInRound.replaceAll((server, at) -> at + 1); // What was dropped is no silence.
+        }
         probe.heard().forEach(server -> heardInRound.put(server, round));
         heardInRound.values().removeIf(at -> round - at >= FRESH_ROUNDS);
         reports.values().removeIf(it -> round - it.round() > FRESH_ROUNDS);
@@ -103,7 +114,7 @@ final class Link {
         if (hears && !news && (theirs == null || theirs.report().hearsYou())) {
             return Optional.empty();
         }
-        boolean hearsOthers = heardInRound.size() > (hears ? 1 : 0);
+        boolean hearsOthers = blindRounds == 0 && heardInRound.size() > (hears ? 1 : 0);
         return Optional.of(new Message.LinkReport(segment, hears, hearsOthers, everHeard));
     }
 

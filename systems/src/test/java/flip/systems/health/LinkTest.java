@@ -14,10 +14,12 @@ class LinkTest {
     private static final Message.LinkReport WITNESS = new Message.LinkReport(SEGMENT, false, true, true);
 
     private final Link link = new Link();
+    private boolean complete = true;
 
     private void round(boolean sent, ServerId... heard) {
         link.probed(
-                new LinkProbe("eth0", SEGMENT, ImmutableSortedSet.of("ip"), sent, ImmutableSortedSet.copyOf(heard)),
+                new LinkProbe(
+                        "eth0", SEGMENT, ImmutableSortedSet.of("ip"), sent, ImmutableSortedSet.copyOf(heard), complete),
                 true);
     }
 
@@ -79,5 +81,24 @@ class LinkTest {
 
         round(true, B);
         assertThat(link.takeReport(B)).isEmpty();
+    }
+
+    @Test
+    void aServerThatDropsProbesBlamesNobody() {
+        ServerId c = new ServerId("c");
+        round(true, B);
+        complete = false;
+
+        for (int i = 0; i < 10; i++) {
+            round(true);
+            assertThat(link.takeReport(B)).as("b still counts as heard").isEmpty();
+            assertThat(link.takeReport(c).orElseThrow().hearsOthers()).isFalse();
+        }
+
+        complete = true;
+        for (int i = 0; i < 3; i++) {
+            round(true, B);
+        }
+        assertThat(link.takeReport(c).orElseThrow().hearsOthers()).isTrue();
     }
 }

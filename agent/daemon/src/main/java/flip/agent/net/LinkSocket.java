@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Exchanges datagrams with all hosts on one interface, in one version of IP. It uses the all-hosts group, which
@@ -21,8 +22,24 @@ public final class LinkSocket implements AutoCloseable {
     private static final byte[] ALL_HOSTS = {(byte) 224, 0, 0, 1};
     private static final byte[] ALL_NODES = {(byte) 0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
-    /** Most reads in one call, about what the kernel's buffer holds. */
-    private static final int MAX_READS = 512;
+    /** Receive buffer that is asked for. The kernel limits it to net.core.rmem_max. */
+    private static final int BUFFER_BYTES = 512 * 1024;
+
+    /**
+     * Most that a short datagram takes of that: half a page, and the kernel's notes. The kernel doubles what is asked
+     * for.
+     */
+    private static final int BYTES_PER_DATAGRAM = 2304 / 2;
+
+    /**
+     * Datagrams that have waited.
+     *
+     * @param complete false if others may have been dropped, here or in the kernel
+     */
+    public record Batch(List<byte[]> datagrams, boolean complete) {}
+
+    /** Number of waiting datagrams from which the kernel may drop some. */
+    private final int capacity;
 
     private final InetSocketAddress group;
     private final InetSocketAddress source;
@@ -44,9 +61,11 @@ public final class LinkSocket implements AutoCloseable {
         try {
             // The heartbeats may have this port on all addresses.
             receiver.setOption(StandardSocketOptions.SO_REUSEPORT, true)
+                    .setOption(StandardSocketOptions.SO_RCVBUF, BUFFER_BYTES)
                     .bind(group)
                     .configureBlocking(false);
             receiver.join(group.getAddress(), device);
+            capacity = receiver.getOption(StandardSocketOptions.SO_RCVBUF) / BYTES_PER_DATAGRAM;
             sender = DatagramChannel.open(family);
         } catch (IOException e) {
             receiver.close();
@@ -73,17 +92,24 @@ public final class LinkSocket implements AutoCloseable {
         sender.send(ByteBuffer.wrap(datagram), group);
     }
 
-    /** Returns at most so many waiting datagrams. Drops the rest, which would be stale later. */
-    public List<byte[]> receive(int limit) throws IOException {
-        List<byte[]> datagrams = new ArrayList<>();
-        for (int i = 0; i < MAX_READS && receiver.receive(buffer.clear()) != null; i++) {
-            if (i < limit) {
-                byte[] datagram = new byte[buffer.flip().remaining()];
-                buffer.get(datagram);
-                datagrams.add(datagram);
+    /**
+     * Returns at most so many of the waiting datagrams that are wanted. Drops the rest, which would be stale later.
+     *
+     * @param isWanted a quick test. Other clusters may probe on the same network
+     */
+    public Batch receive(int limit, Predicate<byte[]> isWanted) throws IOException {
+        List<byte[]> wanted = new ArrayList<>();
+        int reads = 0;
+        // The shortest datagrams take a third of the usual room.
+        while (reads < 3 * capacity && receiver.receive(buffer.clear()) != null) {
+            reads++;
+            byte[] datagram = new byte[buffer.flip().remaining()];
+            buffer.get(datagram);
+            if (isWanted.test(datagram)) {
+                wanted.add(datagram);
             }
         }
-        return datagrams;
+        return new Batch(wanted.subList(0, Math.min(limit, wanted.size())), wanted.size() <= limit && reads < capacity);
     }
 
     @Override

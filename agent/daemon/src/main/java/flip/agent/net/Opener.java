@@ -64,6 +64,13 @@ public final class Opener {
         return refused(known ? NetworkEvent.REFUSED_NOT_AUTHENTIC : NetworkEvent.REFUSED_UNKNOWN_KEY);
     }
 
+    /** Tells quickly whether a key of the ring may open a packet. One in 256 other keys passes, too. */
+    boolean mayOpen(byte[] sealed) {
+        return sealed.length >= Envelope.OVERHEAD_BYTES
+                && sealed[Envelope.VERSION_AT] == Envelope.VERSION
+                && keys.opening().stream().anyMatch(key -> key.fingerprint() == sealed[Envelope.FINGERPRINT_AT]);
+    }
+
     /** Tells whether a packet has the salt of an earlier valid one, and so needs no new key. */
     boolean hasKnownSalt(byte[] sealed) {
         return subKeys.containsKey(sender(sealed));

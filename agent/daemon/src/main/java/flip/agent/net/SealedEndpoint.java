@@ -271,6 +271,11 @@ public final class SealedEndpoint implements AutoCloseable {
         return sealer.seal(payload);
     }
 
+    /** Tells quickly whether a datagram may be of this cluster. Only on the event loop. */
+    public boolean mayOpen(byte[] sealed) {
+        return opener.mayOpen(sealed);
+    }
+
     /** Opens a datagram that came by another socket; empty if it is not of this cluster. Only on the event loop. */
     public Optional<byte[]> openDatagram(byte[] sealed) {
         return opener.open(sealed, Sealer.MAX_DATAGRAM_BYTES) instanceof OpenResult.Payload payload

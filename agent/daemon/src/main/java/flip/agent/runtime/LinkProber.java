@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * group may wait for seconds while the kernel changes an interface.
  */
 final class LinkProber implements NodeAdapter, AutoCloseable {
-    /** Datagrams that a socket may bring in a round beyond one for each server. Bounds a flood. */
-    private static final int MAX_EXTRA_DATAGRAMS = 32;
+    /** Datagrams that are opened in a round beyond one for each server. Bounds a flood. */
+    private static final int MAX_EXTRA_DATAGRAMS = 64;
 
     private static final Logger log = LoggerFactory.getLogger(LinkProber.class);
 
@@ -151,13 +151,17 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
         String name = link.device().getName();
         List<Server> servers = List.copyOf(roster.servers());
         Set<String> payloads = new HashSet<>();
+        boolean complete = true;
         for (LinkSocket socket : target.sockets()) {
             try {
-                for (byte[] datagram : socket.receive(servers.size() + MAX_EXTRA_DATAGRAMS)) {
+                LinkSocket.Batch batch = socket.receive(servers.size() + MAX_EXTRA_DATAGRAMS, endpoint::mayOpen);
+                complete &= batch.complete();
+                for (byte[] datagram : batch.datagrams()) {
                     endpoint.openDatagram(datagram)
                             .ifPresent(it -> payloads.add(new String(it, StandardCharsets.UTF_8)));
                 }
             } catch (IOException e) {
+                complete = false;
                 log.debug("link probes on {} are not read: {}", name, e.toString());
             }
         }
@@ -166,7 +170,12 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
                 .filter(it -> !it.equals(self) && payloads.contains(payload(it)))
                 .toList();
         return new LinkProbe(
-                name, link.segment(), link.systems(), sentOn.contains(name), ImmutableSortedSet.copyOf(heard));
+                name,
+                link.segment(),
+                link.systems(),
+                sentOn.contains(name),
+                ImmutableSortedSet.copyOf(heard),
+                complete);
     }
 
     private void send(Target target) {

@@ -222,7 +222,7 @@ class ReplayTest {
                 new Event.Lost("a system", "", Step.DRIVER, text),
                 new Event.Removed("a system", text),
                 new Event.LinksProbed(ImmutableList.of(new LinkProbe(
-                        text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a"))))),
+                        text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a")), false))),
                 new Event.Validated(3, ImmutableSortedSet.of("ip")),
                 new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
                 new Event.Found("a system", text),
