@@ -343,6 +343,11 @@ public final class Membership {
         return step(now, effects -> effects.send(to, report));
     }
 
+    /** Sends a report to other servers. */
+    public List<Effect> report(Moment now, List<ServerId> to, Message.Report report) {
+        return step(now, effects -> to.forEach(it -> effects.send(it, report)));
+    }
+
     /** Adds the header to a message that is sent now, to another server. */
     public Message addHeader(Moment now, ServerId to, Message.Body body) {
         return messageBuilder.build(now, to, body);
@@ -437,6 +442,11 @@ public final class Membership {
     /** Latest statements of the other servers about themselves. */
     public ImmutableSortedMap<ServerId, MemberStatus> members(Moment now) {
         return receiver.members(now, startedAt);
+    }
+
+    /** Servers, this one too, that were lately refused because their state is an old copy. */
+    public List<StaleState> staleStates(Moment now) {
+        return receiver.staleStates(now);
     }
 
     /** Reason why this server is not in the cluster yet; empty when it is. */

@@ -112,6 +112,8 @@ final class MessageDispatcher {
             }
         } else if (body instanceof Message.LinkReport report) {
             effects.add(new Effect.LinkReported(header.sender(), report));
+        } else if (body instanceof Message.Report report) {
+            effects.note(new Notice.ReportHeard(from, report));
         } else if (body instanceof Message.Contacts contacts) {
             effects.note(new Notice.ContactsHeard(contacts.text()));
         } else if (body instanceof Message.RecoveryAsked asked) {

@@ -9,7 +9,10 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Takes in the header of every message: it checks that the message is fresh, and notes round trips and news. A message
@@ -17,6 +20,14 @@ import java.util.Optional;
  * gets no grant.
  */
 final class MessageReceiver {
+    /** Multiple of L for which a refusal is shown. Each period brings a new one. */
+    private static final int REFUSAL_RETENTION = 3;
+
+    private record Refusal(StaleState state, Moment until) {}
+
+    /** Latest refusal between this server and each other one, in either direction. */
+    private final Map<ServerId, Refusal> staleStates = new TreeMap<>();
+
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
     private final ForeignViews foreignViews;
@@ -75,8 +86,11 @@ final class MessageReceiver {
 
     /** Returns whether a message may have waited for long: it echoes nothing that this server sent within L. */
     private boolean isLate(Moment now, Message message) {
-        Moment sentAt = self.sequenceNumbers().sentAt(message.header().echo());
-        return now.since(sentAt).compareTo(self.pingTimeout()) > 0;
+        return isOld(now, message.header().echo());
+    }
+
+    private boolean isOld(Moment now, long ownSequenceNumber) {
+        return now.since(self.sequenceNumbers().sentAt(ownSequenceNumber)).compareTo(self.pingTimeout()) > 0;
     }
 
     /**
@@ -137,6 +151,14 @@ final class MessageReceiver {
             return Freshness.REFUSED;
         }
         Member member = known.get();
+        if (message.body() instanceof Message.StateRefused refused) {
+            // Its header proves nothing: it echoes a number of the newer state.
+            long number = refused.sequenceNumber();
+            if (self.sequenceNumbers().wasSent(number, member.id()) && !isOld(now, number)) {
+                noteStale(now, member.id(), new StaleState(self.id(), member.id(), refused.hasQuorum()), effects);
+            }
+            return Freshness.REFUSED;
+        }
         MemberIdentity memberIdentity = member.identityOrNew(header.identity());
         if (!self.sequenceNumbers().wasSent(header.echo(), member.id())
                 || memberIdentity.mayHaveCounted(header.echo())) {
@@ -152,20 +174,17 @@ final class MessageReceiver {
             return Freshness.UNPROVEN;
         }
         if (!memberIdentity.window().markSeen(header.sequenceNumber())) {
-            // While the member answers, this is only a recorded message.
-            if (memberIdentity.window().isFarBehind(header.sequenceNumber()) && !self.isReached(now, member.id())) {
-                effects.note(
-                        now,
-                        copyWarnings,
-                        new Notice.Told(
-                                        Notice.Code.SERVER_REFUSED,
-                                        member.id()
-                                                + " is refused, because it lacks what it did before: another"
-                                                + " machine ran with a copy of its data_dir")
-                                .with("server", member.id()));
+            // While the member answers, this is only a recorded message. So is one with an old echo.
+            if (memberIdentity.window().isFarBehind(header.sequenceNumber())
+                    && !self.isReached(now, member.id())
+                    && !isLate(now, message)) {
+                boolean hasQuorum = self.reachesQuorum(now);
+                effects.send(member.id(), new Message.StateRefused(header.sequenceNumber(), hasQuorum));
+                noteStale(now, member.id(), new StaleState(member.id(), self.id(), hasQuorum), effects);
             }
             return Freshness.REFUSED;
         }
+        staleStates.remove(member.id());
         memberIdentity.heardProven(now, header.sequenceNumber());
         member.heardProven(memberIdentity, header.echo());
         boolean isLastWill = message.body() instanceof Message.LastWill;
@@ -192,6 +211,21 @@ final class MessageReceiver {
                             .with("server", member.id()));
         }
         return Freshness.FRESH;
+    }
+
+    private void noteStale(Moment now, ServerId other, StaleState state, Effects effects) {
+        staleStates.put(other, new Refusal(state, now.plus(self.pingTimeout().multipliedBy(REFUSAL_RETENTION))));
+        effects.note(
+                now,
+                copyWarnings,
+                new Notice.Told(Notice.Code.SERVER_REFUSED, state.sentence()).with("server", state.server()));
+    }
+
+    List<StaleState> staleStates(Moment now) {
+        return staleStates.values().stream()
+                .filter(it -> it.until().isAfter(now))
+                .map(Refusal::state)
+                .toList();
     }
 
     /** Returns whether a member has a lease of another cluster. It then does not give way to this one. */

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableMap;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -244,6 +245,14 @@ public sealed interface Notice {
         }
     }
 
+    /** Another server has sent a report. It is not for the log. */
+    record ReportHeard(ServerId from, Message.Report report) implements Notice {
+        @Override
+        public String sentence() {
+            return from + " reports " + report;
+        }
+    }
+
     /** Notice for the operator, on which no code decides. */
     record Told(Code code, String sentence, ImmutableMap<String, String> fields) implements Notice {
         public Told(Code code, String sentence) {
@@ -285,6 +294,7 @@ public sealed interface Notice {
         FENCE_ENDED,
         FENCE_TIMED_OUT,
         HANDOVER_TIMED_OUT,
+        HELD_DOWN,
         JOIN_WAITING,
         LEASE_ENDED,
         LEASE_HELD,

@@ -97,7 +97,7 @@ final class LoneVoterTest {
         voter.passes(Duration.ofSeconds(5));
 
         assertThat(voter.hears("a", new Message.ViewWanted())).noneMatch(Message.Chosen.class::isInstance);
-        assertThat(voter.notices).anyMatch(line -> line.startsWith("a is refused, because it lacks"));
+        assertThat(voter.notices).anyMatch(line -> line.startsWith("a runs, but v refuses it"));
     }
 
     /** R10: an attacker with a recorded message must not end the lease of a server. */

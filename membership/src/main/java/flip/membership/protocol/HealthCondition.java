@@ -1,5 +1,7 @@
 package flip.membership.protocol;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 
@@ -12,8 +14,22 @@ import java.util.Comparator;
  * @param penalty sum of the penalties of an avoided server. It is 0 if a cause has no penalty, or if the server is not
  *     avoided
  * @param role result of the role checks
+ * @param flags further facts that placement needs
  */
-public record HealthCondition(Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role) {
+public record HealthCondition(
+        Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role, ImmutableSet<Flag> flags) {
+    /** A fact about a server and a system. The order is part of the wire format. */
+    public enum Flag {
+        /** No route leads out of the interface of an address, apart from those that flip adds. */
+        NO_ROUTE,
+        /** A health check fails or has begun to, while the host and its links work. */
+        CHECK_FAILS,
+        /** The data have moved too often. For now they stay on this server, whatever its checks say. */
+        HOLD_DOWN_OWNER,
+        /** This server has no data, and takes none while another one is the {@link #HOLD_DOWN_OWNER}. */
+        HOLD_DOWN_STANDBY
+    }
+
     /** Highest sum of penalties. */
     public static final int MAX_PENALTY = 32_000;
 
@@ -39,8 +55,22 @@ public record HealthCondition(Fitness fitness, String reason, boolean standby, i
         this(fitness, reason, standby, 0, ServiceRole.UNKNOWN);
     }
 
+    /** Makes a condition without flags. */
+    public HealthCondition(Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role) {
+        this(fitness, reason, standby, penalty, role, ImmutableSet.of());
+    }
+
     public HealthCondition withPenalty(int sum) {
-        return new HealthCondition(fitness, reason, standby, sum, role);
+        return new HealthCondition(fitness, reason, standby, sum, role, flags);
+    }
+
+    /** The same condition with exactly these flags. */
+    public HealthCondition withFlags(Iterable<Flag> others) {
+        return new HealthCondition(fitness, reason, standby, penalty, role, Sets.immutableEnumSet(others));
+    }
+
+    public boolean has(Flag flag) {
+        return flags.contains(flag);
     }
 
     /** Weight of the failures; 0 if there are none. A failure without a penalty outweighs any sum. */
@@ -58,10 +88,10 @@ public record HealthCondition(Fitness fitness, String reason, boolean standby, i
 
     /** The same condition with a reason of at most so many bytes. */
     public HealthCondition truncated(int maxBytes) {
-        return new HealthCondition(fitness, truncate(reason, maxBytes), standby, penalty, role);
+        return new HealthCondition(fitness, truncate(reason, maxBytes), standby, penalty, role, flags);
     }
 
-    private static String truncate(String text, int maxBytes) {
+    static String truncate(String text, int maxBytes) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         int end = Math.min(bytes.length, maxBytes);
         while (end < bytes.length && (bytes[end] & 0xc0) == 0x80) {

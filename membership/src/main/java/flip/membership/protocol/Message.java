@@ -1,6 +1,7 @@
 package flip.membership.protocol;
 
 import com.google.common.collect.ImmutableList;
+import java.time.Duration;
 
 /**
  * A message between two servers: a header, which every message carries, and one of the bodies below. Servers say
@@ -150,11 +151,37 @@ public record Message(Header header, Body body) {
      * Answers a {@link ValidationRequest}.
      *
      * @param refusal reason why the configuration cannot work there; empty if it can
+     * @param failedChecks new health checks whose first try has failed there
      */
-    public record ValidationResult(long nonce, String refusal) implements Body {
+    public record ValidationResult(long nonce, String refusal, ImmutableList<FailedCheck> failedChecks)
+            implements Body {
+        /** Most failed checks in one answer. */
+        public static final int MAX_FAILED_CHECKS = 64;
+
         /** Longest reason, in bytes of UTF-8. */
         public static final int MAX_REFUSAL_BYTES = 1500;
     }
+
+    /**
+     * A health check that has failed a try.
+     *
+     * @param index position among the checks of the system, from 0
+     * @param reason is cut to {@link HealthCondition#MAX_REASON_BYTES}
+     */
+    public record FailedCheck(String system, int index, String reason) {
+        public FailedCheck {
+            reason = HealthCondition.truncate(reason, HealthCondition.MAX_REASON_BYTES);
+        }
+    }
+
+    /**
+     * Tells the receiver that its messages are refused, because it has used higher sequence numbers before. Its state
+     * is an old copy.
+     *
+     * @param sequenceNumber of the refused message
+     * @param hasQuorum whether the sender reaches a quorum without the receiver
+     */
+    public record StateRefused(long sequenceNumber, boolean hasQuorum) implements Body {}
 
     /**
      * Whose link probes the sender hears on one network segment. Two servers exchange these only while one of them does
@@ -164,6 +191,66 @@ public record Message(Header header, Body body) {
      * @param everHeard whether the sender has heard any server there since it began to listen
      */
     public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard) implements Body {}
+
+    // Reports (docs/internals/design.md, "Looking from outside").
+
+    /** Content that only informs the status. No view and no move depends on it. */
+    public sealed interface Report extends Body {}
+
+    /**
+     * What the sender's pings show of the addresses that some server finds silent. It replaces the last such report.
+     */
+    public record PingReport(ImmutableList<PingResult> results) implements Report {
+        /** Most results. They fit into one datagram. */
+        public static final int MAX_RESULTS = 96;
+    }
+
+    /**
+     * What the pings of one server show of one address.
+     *
+     * @param target digest of the datum and its owner
+     */
+    public record PingResult(long target, Verdict verdict) {
+        /** The order is part of the wire format. */
+        public enum Verdict {
+            /** The address has never answered the sender, or the sender's own network is in doubt. */
+            UNKNOWN,
+            ANSWERS,
+            /** It has answered before, and does not now. */
+            SILENT
+        }
+    }
+
+    /**
+     * Asks for a {@link PathTestAnswer}.
+     *
+     * @param isLong whether the message is padded to {@link #PADDING_BYTES}, so that it travels over TCP
+     * @param unreached servers that the sender's long messages do not reach
+     */
+    public record PathTest(boolean isLong, ImmutableList<ServerId> unreached) implements Report {
+        /** More than a jumbo frame holds. So the message needs packets of the full MTU. */
+        public static final int PADDING_BYTES = 10_000;
+
+        public static final int MAX_UNREACHED = 8;
+    }
+
+    /** Tells that a {@link PathTest} has arrived. */
+    public record PathTestAnswer(boolean wasLong) implements Report {}
+
+    /**
+     * The former owner of a system's data tells how long they have not been served.
+     *
+     * @param ago time since its last good try
+     */
+    public record LastServed(String system, Duration ago) implements Report {}
+
+    /**
+     * The new owner has just acquired the data of a failover.
+     *
+     * @param group the first of that failover
+     * @param gap as the new owner has measured it
+     */
+    public record Acquired(String system, String group, Duration gap) implements Report {}
 
     // Recovery by an operator (docs/internals/design.md, "When the quorum is lost").
 

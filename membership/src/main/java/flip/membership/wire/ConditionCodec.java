@@ -3,6 +3,7 @@ package flip.membership.wire;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -21,6 +22,9 @@ public final class ConditionCodec {
     private static final ImmutableList<Fitness> FITNESS = ImmutableList.copyOf(Fitness.values());
 
     private static final ImmutableList<ServiceRole> ROLES = ImmutableList.copyOf(ServiceRole.values());
+
+    private static final ImmutableList<HealthCondition.Flag> FLAGS =
+            ImmutableList.copyOf(HealthCondition.Flag.values());
 
     private static final WireList<Map.Entry<String, HealthCondition>> HEALTH = new WireList<>(
             "health conditions",
@@ -88,20 +92,38 @@ public final class ConditionCodec {
         writeSystem(out, entry.getKey());
         out.octet(FITNESS.indexOf(entry.getValue().fitness()));
         out.text(entry.getValue().reason(), HealthCondition.MAX_REASON_BYTES);
-        out.flag(entry.getValue().standby());
+        out.octet(marks(entry.getValue()));
         out.number(entry.getValue().penalty());
         out.octet(ROLES.indexOf(entry.getValue().role()));
     }
 
+    /** The lowest bit is {@code standby}. The flags follow. */
+    private static int marks(HealthCondition condition) {
+        int marks = condition.standby() ? 1 : 0;
+        for (HealthCondition.Flag flag : condition.flags()) {
+            marks |= mark(flag);
+        }
+        return marks;
+    }
+
+    private static int mark(HealthCondition.Flag flag) {
+        return 2 << FLAGS.indexOf(flag);
+    }
+
     private static Map.Entry<String, HealthCondition> readHealth(WireReader in) throws WireException {
+        String system = readSystem(in);
+        Fitness fitness = FITNESS.get(in.choice(FITNESS.size() - 1, "a fitness"));
+        String reason = in.text("a condition's reason", HealthCondition.MAX_REASON_BYTES);
+        int marks = in.choice((2 << FLAGS.size()) - 1, "a condition's flags");
         return Map.entry(
-                readSystem(in),
+                system,
                 new HealthCondition(
-                        FITNESS.get(in.choice(FITNESS.size() - 1, "a fitness")),
-                        in.text("a condition's reason", HealthCondition.MAX_REASON_BYTES),
-                        in.flag("whether a server stands by"),
+                        fitness,
+                        reason,
+                        (marks & 1) != 0,
                         readPenalty(in),
-                        ROLES.get(in.choice(ROLES.size() - 1, "a role"))));
+                        ROLES.get(in.choice(ROLES.size() - 1, "a role")),
+                        FLAGS.stream().filter(it -> (marks & mark(it)) != 0).collect(Sets.toImmutableEnumSet())));
     }
 
     private static int readPenalty(WireReader in) throws WireException {

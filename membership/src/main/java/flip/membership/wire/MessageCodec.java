@@ -1,8 +1,10 @@
 package flip.membership.wire;
 
+import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Round;
@@ -34,6 +36,45 @@ final class MessageCodec {
     private static final int VALIDATION_REQUEST = 19;
     private static final int VALIDATION_RESULT = 20;
     private static final int LINK_REPORT = 21;
+    private static final int STATE_REFUSED = 22;
+    private static final int PING_REPORT = 23;
+    private static final int PATH_TEST = 24;
+    private static final int PATH_TEST_ANSWER = 25;
+    private static final int LAST_SERVED = 26;
+    private static final int ACQUIRED = 27;
+
+    /** The index in this list is what is written. */
+    private static final ImmutableList<Message.PingResult.Verdict> VERDICTS =
+            ImmutableList.copyOf(Message.PingResult.Verdict.values());
+
+    private static final WireList<Message.PingResult> PING_RESULTS = new WireList<>(
+            "results of pings",
+            Message.PingReport.MAX_RESULTS,
+            9,
+            (out, result) -> {
+                out.fixed(result.target());
+                out.octet(VERDICTS.indexOf(result.verdict()));
+            },
+            in -> new Message.PingResult(
+                    in.fixed("the target of a ping"),
+                    VERDICTS.get(in.choice(VERDICTS.size() - 1, "the result of a ping"))));
+
+    private static final WireList<ServerId> UNREACHED = new WireList<>(
+            "unreached servers", Message.PathTest.MAX_UNREACHED, 2, WireWriter::id, in -> in.id("an unreached server"));
+
+    private static final WireList<Message.FailedCheck> FAILED_CHECKS = new WireList<>(
+            "failed checks",
+            Message.ValidationResult.MAX_FAILED_CHECKS,
+            3,
+            (out, check) -> {
+                out.text(check.system(), ViewCodec.MAX_NAME_LENGTH);
+                out.octet(check.index());
+                out.text(check.reason(), HealthCondition.MAX_REASON_BYTES);
+            },
+            in -> new Message.FailedCheck(
+                    readName(in),
+                    in.octet("the index of a check"),
+                    in.text("a check's reason", HealthCondition.MAX_REASON_BYTES)));
 
     /** Longest key in bytes. No configuration file is longer. */
     private static final int MAX_KEY_LENGTH = 4 * 1024 * 1024;
@@ -47,6 +88,8 @@ final class MessageCodec {
 
     /** Longest configuration in bytes: UTF-8 needs at most three for one Java character. */
     static final int MAX_CONFIGURATION = 3 * ClusterConfig.MAX_BYTES;
+
+    private static final String PADDING = " ".repeat(Message.PathTest.PADDING_BYTES);
 
     private MessageCodec() {}
 
@@ -117,6 +160,18 @@ final class MessageCodec {
             return VALIDATION_REQUEST;
         } else if (body instanceof Message.ValidationResult) {
             return VALIDATION_RESULT;
+        } else if (body instanceof Message.StateRefused) {
+            return STATE_REFUSED;
+        } else if (body instanceof Message.PingReport) {
+            return PING_REPORT;
+        } else if (body instanceof Message.PathTest) {
+            return PATH_TEST;
+        } else if (body instanceof Message.PathTestAnswer) {
+            return PATH_TEST_ANSWER;
+        } else if (body instanceof Message.LastServed) {
+            return LAST_SERVED;
+        } else if (body instanceof Message.Acquired) {
+            return ACQUIRED;
         } else if (body instanceof Message.Unknown unknown) {
             return unknown.kind();
         }
@@ -178,6 +233,12 @@ final class MessageCodec {
         } else if (body instanceof Message.ValidationResult result) {
             out.fixed(result.nonce());
             out.text(result.refusal(), Message.ValidationResult.MAX_REFUSAL_BYTES);
+            FAILED_CHECKS.write(out, result.failedChecks());
+        } else if (body instanceof Message.StateRefused refused) {
+            out.fixed(refused.sequenceNumber());
+            out.flag(refused.hasQuorum());
+        } else if (body instanceof Message.Report report) {
+            writeReport(out, report);
         } else if (body instanceof Message.RecoveryAsked asked) {
             RecoveryCodec.write(out, asked.recovery());
             ViewCodec.writeConfigVersion(out, asked.configVersion());
@@ -187,6 +248,28 @@ final class MessageCodec {
             out.flag(answered.ordered());
             out.text(answered.refusal(), Message.RecoveryAnswered.MAX_REFUSAL_LENGTH);
         }
+    }
+
+    private static void writeReport(WireWriter out, Message.Report report) {
+        if (report instanceof Message.PingReport pings) {
+            PING_RESULTS.write(out, pings.results());
+        } else if (report instanceof Message.PathTest test) {
+            out.text(test.isLong() ? PADDING : "", Message.PathTest.PADDING_BYTES);
+            UNREACHED.write(out, test.unreached());
+        } else if (report instanceof Message.PathTestAnswer answer) {
+            out.flag(answer.wasLong());
+        } else if (report instanceof Message.LastServed served) {
+            out.text(served.system(), ViewCodec.MAX_NAME_LENGTH);
+            out.duration(served.ago());
+        } else if (report instanceof Message.Acquired acquired) {
+            out.text(acquired.system(), ViewCodec.MAX_NAME_LENGTH);
+            out.text(acquired.group(), ViewCodec.MAX_NAME_LENGTH);
+            out.duration(acquired.gap());
+        }
+    }
+
+    private static String readName(WireReader in) throws WireException {
+        return in.text("the name of a system or group", ViewCodec.MAX_NAME_LENGTH);
     }
 
     private static Message.Body readBody(WireReader in, int kind) throws WireException {
@@ -213,7 +296,18 @@ final class MessageCodec {
             case VALIDATION_REQUEST -> new Message.ValidationRequest(in.fixed("a nonce"), readConfigurationText(in));
             case VALIDATION_RESULT ->
                 new Message.ValidationResult(
-                        in.fixed("a nonce"), in.text("a refusal", Message.ValidationResult.MAX_REFUSAL_BYTES));
+                        in.fixed("a nonce"),
+                        in.text("a refusal", Message.ValidationResult.MAX_REFUSAL_BYTES),
+                        FAILED_CHECKS.read(in));
+            case STATE_REFUSED ->
+                new Message.StateRefused(in.fixed("the refused sequence number"), in.flag("whether there is a quorum"));
+            case PING_REPORT -> new Message.PingReport(PING_RESULTS.read(in));
+            case PATH_TEST ->
+                new Message.PathTest(
+                        !in.text("padding", Message.PathTest.PADDING_BYTES).isEmpty(), UNREACHED.read(in));
+            case PATH_TEST_ANSWER -> new Message.PathTestAnswer(in.flag("whether the test was long"));
+            case LAST_SERVED -> new Message.LastServed(readName(in), in.duration("the time since the last good try"));
+            case ACQUIRED -> new Message.Acquired(readName(in), readName(in), in.duration("a gap"));
             case LAST_WILL -> new Message.LastWill();
             case CONFIGURATION_WANTED -> new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));
             case CONFIGURATION_OFFERED ->

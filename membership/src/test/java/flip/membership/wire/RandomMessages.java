@@ -61,9 +61,17 @@ final class RandomMessages {
                     recovery(), new ConfigVersion(number(), random().nextLong()), random().nextBoolean()),
             () -> new Message.RecoveryAnswered(random().nextLong(), random().nextBoolean(), text(40)),
             Message.LastWill::new,
+            () -> new Message.StateRefused(random().nextLong(), random().nextBoolean()),
+            () -> new Message.PingReport(
+                    ImmutableList.of(new Message.PingResult(random().nextLong(), Message.PingResult.Verdict.SILENT))),
+            () -> new Message.PathTest(false, ImmutableList.of(new ServerId("web1"))),
+            () -> new Message.PathTestAnswer(random().nextBoolean()),
+            () -> new Message.LastServed("ip", Duration.ofMillis(random().nextInt(9000))),
+            () -> new Message.Acquired("ip", "group", Duration.ofMillis(random().nextInt(9000))),
             () -> new Message.Contacts(text(40)),
             () -> new Message.ValidationRequest(random().nextLong(), "{}"),
-            () -> new Message.ValidationResult(random().nextLong(), "no"),
+            () -> new Message.ValidationResult(
+                    random().nextLong(), "no", ImmutableList.of(new Message.FailedCheck("ip", 1, "refused"))),
             () -> new Message.LinkReport(
                     random().nextLong(), random().nextBoolean(), random().nextBoolean(), random().nextBoolean()),
             () -> new Message.KeysWanted(random().nextLong()),

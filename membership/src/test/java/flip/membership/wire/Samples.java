@@ -298,8 +298,32 @@ public final class Samples {
                 .put("will", new Message.LastWill())
                 .put("contacts", new Message.Contacts("10.0.0.9,020000000009"))
                 .put("validation-request", new Message.ValidationRequest(7, "{}"))
-                .put("validation-result", new Message.ValidationResult(7, "no"))
+                .put(
+                        "validation-result",
+                        new Message.ValidationResult(
+                                7, "no", ImmutableList.of(new Message.FailedCheck("ip", 1, "refused"))))
                 .put("link-report", new Message.LinkReport(7, false, true, true))
+                .put("state-refused", new Message.StateRefused(7, true))
+                .put(
+                        "ping-report",
+                        new Message.PingReport(Stream.of(Message.PingResult.Verdict.values())
+                                .map(it -> new Message.PingResult(7, it))
+                                .collect(ImmutableList.toImmutableList())))
+                .put("path-test", new Message.PathTest(false, ImmutableList.of(new ServerId("web1"))))
+                .put("path-test-answer", new Message.PathTestAnswer(true))
+                .put("last-served", new Message.LastServed("ip", Duration.ofSeconds(3)))
+                .put("acquired", new Message.Acquired("ip", "10.0.0.50", Duration.ofMillis(40)))
+                .put(
+                        "flagging",
+                        new Message.ExclusionRequest(
+                                3,
+                                ImmutableList.of(),
+                                new ServerConditions(
+                                        ImmutableSortedMap.of(
+                                                "ip",
+                                                HealthCondition.FIT.withFlags(List.of(HealthCondition.Flag.values()))),
+                                        ImmutableSortedSet.of(),
+                                        ImmutableSortedSet.of())))
                 .put("keys-wanted", new Message.KeysWanted(7))
                 .put("keys-offered", new Message.KeysOffered(7, ImmutableList.of("one", "two")))
                 .put("of-a-later-version", new Message.Unknown(99))

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -145,7 +146,9 @@ class WireCompatibilityTest {
             sampled.add(value.getClass());
             for (Class<?> type : value.getClass().getInterfaces()) {
                 if (type.isSealed()) {
-                    possible.addAll(List.of(type.getPermittedSubclasses()));
+                    Stream.of(type.getPermittedSubclasses())
+                            .filter(Class::isRecord)
+                            .forEach(possible::add);
                 }
             }
             for (RecordComponent component : value.getClass().getRecordComponents()) {

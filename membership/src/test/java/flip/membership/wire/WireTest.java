@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,8 +63,11 @@ class WireTest {
             }
         }
 
-        for (Class<?> kinds : List.of(Message.Body.class, Change.class, Vote.class)) {
-            assertThat(seen).contains(kinds.getPermittedSubclasses());
+        for (Class<?> kinds : List.of(Message.Body.class, Message.Report.class, Change.class, Vote.class)) {
+            assertThat(seen)
+                    .containsAll(Stream.of(kinds.getPermittedSubclasses())
+                            .filter(Class::isRecord)
+                            .toList());
         }
     }
 

@@ -1,13 +1,19 @@
 package flip.agent.health;
 
+import com.google.common.util.concurrent.Futures;
 import flip.agent.helper.https.HttpGet;
 import flip.agent.hooks.HookContext;
+import flip.agent.os.Threads;
 import flip.membership.protocol.ConfigVersion;
+import flip.membership.protocol.Message;
 import flip.systems.Event;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
+import flip.systems.command.NewCheck;
 import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,13 +21,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
  * Runs the health checks of the systems that this server carries. The node judges the results. Only on the event loop.
  */
 public final class HealthChecks {
+
+    /** Longest time for {@link #tryOnce}. An operator waits, and the process for https must start. */
+    public static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(4);
 
     private record Key(String system, HealthCheck check) {}
 
@@ -61,10 +72,41 @@ public final class HealthChecks {
     }
 
     private Future<?> start(Key key) {
-
         long id = key.check().id();
-        return new RunningCheck(key.check(), isHttps(key) ? https()::prepare : Optional::empty, attempt(key))
-                .begin(failure -> node.submit(new Event.Probed(key.system(), id, failure)));
+        return prepare(key).begin(failure -> node.submit(new Event.Probed(key.system(), id, failure)));
+    }
+
+    private RunningCheck prepare(Key key) {
+        return new RunningCheck(key.check(), isHttps(key) ? https()::prepare : Optional::empty, attempt(key));
+    }
+
+    /**
+     * Tries new checks once, side by side, and returns those that fail. Any thread may call this. A try that has not
+     * ended after {@link #TRIAL_TIMEOUT} does not count.
+     *
+     * @param context has the plan of the new configuration
+     */
+    public static List<Message.FailedCheck> tryOnce(HookContext context, List<NewCheck> checks)
+            throws InterruptedException {
+        HealthChecks trial = new HealthChecks(context);
+        try {
+            List<Callable<Optional<String>>> tries = new ArrayList<>();
+            checks.forEach(it -> tries.add(trial.prepare(new Key(it.spec().name(), it.check()))::failure));
+            List<Future<Optional<String>>> results =
+                    Threads.POOL.invokeAll(tries, TRIAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            List<Message.FailedCheck> failed = new ArrayList<>();
+            for (int at = 0; at < checks.size(); at++) {
+                NewCheck check = checks.get(at);
+                if (!results.get(at).isCancelled()) {
+                    Futures.getUnchecked(results.get(at))
+                            .ifPresent(why -> failed.add(
+                                    new Message.FailedCheck(check.spec().name(), check.index(), why)));
+                }
+            }
+            return failed;
+        } finally {
+            trial.stop();
+        }
     }
 
     private Supplier<Optional<String>> attempt(Key key) {

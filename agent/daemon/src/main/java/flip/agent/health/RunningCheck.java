@@ -52,7 +52,8 @@ final class RunningCheck {
         }
     }
 
-    private Optional<String> failure() throws InterruptedException {
+    /** Tries once. */
+    Optional<String> failure() throws InterruptedException {
         try {
             Optional<String> unprepared = preparation.get();
             if (unprepared.isPresent()) {

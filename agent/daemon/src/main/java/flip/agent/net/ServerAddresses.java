@@ -245,8 +245,7 @@ public final class ServerAddresses implements AutoCloseable {
         InetAddress own = IpAddress.parse(name(server)).orElseThrow().inetAddress();
         if (!own.equals(from) && elsewhere.get(server.id()).size() < MAX_WARNINGS && elsewhere.put(server.id(), from)) {
             log.warn(
-                    "{} speaks as server {}, whose address is {}: if it is another machine, stop"
-                            + " its agent, and remove its copy of `data_dir`",
+                    "{} speaks as server {}, whose address is {}. Behind NAT that is normal. Otherwise look whether a second machine runs under this id",
                     from.getHostAddress(),
                     server.id(),
                     own.getHostAddress());

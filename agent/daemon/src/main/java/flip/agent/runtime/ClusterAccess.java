@@ -7,6 +7,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.command.NewCheck;
 import flip.systems.placement.Move;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +82,11 @@ public interface ClusterAccess {
 
     /** Servers that hold data with other settings than those in force. */
     Set<ServerId> outdated();
+
+    /**
+     * Tries new checks of a configuration on this host, and returns those that fail. Blocks for a few seconds at most.
+     */
+    List<Message.FailedCheck> tryChecks(ClusterSpec next, List<NewCheck> checks);
 
     /** Sends a message about keys or validation, past the node. */
     void send(ServerId to, Message.Body body);

@@ -2,6 +2,7 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
 import flip.agent.api.AgentUnavailableException;
+import flip.agent.health.HealthChecks;
 import flip.agent.net.KeyRing;
 import flip.agent.net.NetworkPaths;
 import flip.membership.Notice;
@@ -12,6 +13,7 @@ import flip.systems.Node;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.catalog.DatumName;
+import flip.systems.command.NewCheck;
 import flip.systems.placement.Move;
 import java.time.Duration;
 import java.util.List;
@@ -168,6 +170,16 @@ public final class NodeGateway implements ClusterAccess {
     @Override
     public Set<ServerId> outdated() {
         return query(present -> present.node().status().outdatedServers());
+    }
+
+    @Override
+    public List<Message.FailedCheck> tryChecks(ClusterSpec next, List<NewCheck> checks) {
+        try {
+            return HealthChecks.tryOnce(running().hookContext(next), checks);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AgentUnavailableException("the agent is ending", e);
+        }
     }
 
     @Override

@@ -7,6 +7,8 @@ import flip.agent.config.Settings;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.agent.dump.NodeStart;
+import flip.agent.hooks.HookContext;
+import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
 import flip.agent.net.ListenAddress;
 import flip.agent.net.NetworkPaths;
@@ -19,13 +21,18 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.NodeExit;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.command.ConfigPolicy;
+import flip.systems.placement.Plan;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -63,6 +70,8 @@ public final class RunningNode implements AutoCloseable {
     private final AddressWatch watch;
 
     private final Plugins plugins;
+    private final ProgramRunner programs;
+    private final ServerId self;
 
     /** Messages that come before the first step are lost, as on any network. */
     private volatile PayloadReceiver receiver = (from, way, payload) -> {};
@@ -75,6 +84,9 @@ public final class RunningNode implements AutoCloseable {
             Settings settings, StateFile file, EventLoopGroup group, AgentClock clock, NodeServices nodeServices)
             throws IOException {
         Optional<PersistentState> persistentState = loadState(file);
+        if (persistentState.isPresent()) {
+            requireOwn(persistentState.get(), settings);
+        }
         long seed = new SecureRandom().nextLong();
         log.info("seed {}", seed);
         ClusterConfig configuration = settings.clusterSpec().configuration();
@@ -102,9 +114,28 @@ public final class RunningNode implements AutoCloseable {
                 group, at, nodeServices.keys().ring(), (from, way, payload) -> receiver.received(from, way, payload));
         watch = nodeServices.watch();
         plugins = nodeServices.plugins();
+        programs = nodeServices.programs();
+        self = settings.self();
         NodeLoop.Port port = new NodeLoop.Port(endpoint, addresses);
         node = new NodeLoop(core, loop, clock, inForce, port, file, nodeServices);
         node.start(() -> receiver = node::received);
+    }
+
+    /** Refuses the state of another server. A host that was renamed would speak for a server that may still run. */
+    private static void requireOwn(PersistentState state, Settings settings) throws IOException {
+        View view = state.knownView();
+        if (view.stateOf(settings.self())
+                .filter(it -> it.identity() != 0 && it.identity() != state.identity())
+                .isEmpty()) {
+            return; // Its own id, or a new one.
+        }
+        for (Map.Entry<ServerId, ServerState> other : view.serverStates().entrySet()) {
+            if (other.getValue().identity() == state.identity()) {
+                throw new IOException(
+                        "this host would start as server %s, but its data_dir %s is that of server %s. If the host was renamed, change the name back, or write \"id\": \"%3$s\" in its file"
+                                .formatted(settings.self(), settings.dataDir(), other.getKey()));
+            }
+        }
     }
 
     private static Node core(NodeStart nodeStart, Settings settings, ClusterSpecCache clusterSpecs, StateFile file)
@@ -132,6 +163,12 @@ public final class RunningNode implements AutoCloseable {
     /** Only on the event loop. */
     List<NetworkPaths.LostPath> lostPaths() {
         return List.copyOf(addresses.lostPaths());
+    }
+
+    /** What programs would get if that configuration were in force. */
+    HookContext hookContext(ClusterSpec next) {
+        Plan plan = new Plan(next, snapshot().view(), self);
+        return new HookContext(self, node::execute, node::submit, () -> plan, programs, plugins);
     }
 
     public SealedEndpoint endpoint() {

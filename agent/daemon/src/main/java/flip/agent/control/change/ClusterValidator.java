@@ -1,6 +1,8 @@
 package flip.agent.control.change;
 
 import com.google.common.collect.EvictingQueue;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
@@ -16,6 +18,7 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.command.NewCheck;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +43,9 @@ public final class ClusterValidator {
     /** Longest wait for the answers. A silent server must not block the change that would remove it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /** The same if the servers try new health checks, which they do for up to 4 s. */
+    private static final Duration TIMEOUT_WITH_CHECKS = TIMEOUT.plusSeconds(4);
+
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     /** Most requests that are remembered as answered. */
@@ -49,10 +56,23 @@ public final class ClusterValidator {
      *
      * @param refusal reason, to follow the name of the configuration; empty if nobody refuses it
      * @param silent servers that were asked, and have not answered in time
+     * @param failedChecks new health checks that fail on some server
      */
-    public record Result(Optional<String> refusal, List<ServerId> silent) {}
+    public record Result(Optional<String> refusal, List<ServerId> silent, List<FailedCheck> failedChecks) {
+        static Result refused(String reason) {
+            return new Result(Optional.of(reason), List.of(), List.of());
+        }
+    }
 
-    private record Answer(ServerId server, String refusal) {}
+    /**
+     * A new health check that has failed its trial.
+     *
+     * @param reason that of the first server
+     * @param everywhere whether it has failed on each server that has tried it
+     */
+    public record FailedCheck(NewCheck check, List<ServerId> servers, String reason, boolean everywhere) {}
+
+    private record Answer(ServerId server, Message.ValidationResult result) {}
 
     private final HostValidator host;
     private final ClusterAccess cluster;
@@ -89,7 +109,7 @@ public final class ClusterValidator {
         Optional<String> refusal = whyQuorumIsLost(agreed, servers)
                 .or(() -> host.whyNotOffered(agreed.clusterSpec(), next))
                 .or(() -> whyNoPathIsLeft(servers));
-        return refusal.isPresent() ? new Result(refusal, List.of()) : askOthers(asked, next);
+        return refusal.map(Result::refused).orElseGet(() -> ask(asked, agreed.clusterSpec(), next));
     }
 
     /** A firewall may block a new address or port. Without a quorum, nobody could undo the change. */
@@ -137,18 +157,25 @@ public final class ClusterValidator {
                 .isPresent();
     }
 
-    private Result askOthers(Set<ServerId> servers, ClusterSpec next) {
+    private Result ask(Set<ServerId> servers, ClusterSpec before, ClusterSpec next) {
+        List<NewCheck> checks = NewCheck.between(before, next);
         Set<ServerId> silent = new TreeSet<>(servers);
+        Map<ServerId, List<Message.FailedCheck>> tried = new TreeMap<>();
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = System.nanoTime() + (checks.isEmpty() ? TIMEOUT : TIMEOUT_WITH_CHECKS).toNanos();
         try {
             send(silent, next, answers);
+            tried.put(host.self(), tryHere(checks, next));
             while (!silent.isEmpty() && System.nanoTime() - deadline < 0) {
                 Answer answer = answers.poll(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
                 if (answer == null) {
                     send(silent, next, answers);
-                } else if (silent.remove(answer.server()) && !answer.refusal().isEmpty()) {
-                    return new Result(Optional.of(TextSanitizer.printable(answer.refusal())), List.of());
+                } else if (silent.remove(answer.server())) {
+                    if (!answer.result().refusal().isEmpty()) {
+                        return Result.refused(
+                                TextSanitizer.printable(answer.result().refusal()));
+                    }
+                    tried.put(answer.server(), answer.result().failedChecks());
                 }
             }
         } catch (InterruptedException e) {
@@ -160,7 +187,30 @@ public final class ClusterValidator {
         silent.forEach(server -> Events.of(EventCode.CONFIG_UNCHECKED)
                 .with("server", server)
                 .publish("{} has not said whether the new configuration works there", server));
-        return new Result(Optional.empty(), List.copyOf(silent));
+        return new Result(
+                Optional.empty(),
+                List.copyOf(silent),
+                checks.stream().flatMap(it -> failure(it, tried).stream()).toList());
+    }
+
+    private ImmutableList<Message.FailedCheck> tryHere(List<NewCheck> checks, ClusterSpec next) {
+        List<NewCheck> own = checks.stream()
+                .filter(it -> it.spec().servers().contains(host.self()))
+                .toList();
+        return own.isEmpty() ? ImmutableList.of() : ImmutableList.copyOf(cluster.tryChecks(next, own));
+    }
+
+    private static Optional<FailedCheck> failure(NewCheck check, Map<ServerId, List<Message.FailedCheck>> tried) {
+        Map<ServerId, List<Message.FailedCheck>> carriers =
+                Maps.filterKeys(tried, check.spec().servers()::contains);
+        Map<ServerId, String> reasons = new TreeMap<>();
+        carriers.forEach((server, failed) -> failed.stream()
+                .filter(it -> it.system().equals(check.spec().name()) && it.index() == check.index())
+                .forEach(it -> reasons.put(server, TextSanitizer.printable(it.reason()))));
+        return reasons.values().stream()
+                .findFirst()
+                .map(reason -> new FailedCheck(
+                        check, List.copyOf(reasons.keySet()), reason, reasons.size() == carriers.size()));
     }
 
     private void send(Set<ServerId> servers, ClusterSpec next, BlockingQueue<Answer> answers) {
@@ -175,29 +225,40 @@ public final class ClusterValidator {
     public void received(ServerId from, Message.Body body) {
         if (body instanceof Message.ValidationResult result) {
             Optional.ofNullable(requests.get(result.nonce()))
-                    .ifPresent(answers -> answers.add(new Answer(from, result.refusal())));
+                    .ifPresent(answers -> answers.add(new Answer(from, result)));
         } else if (body instanceof Message.ValidationRequest request
                 && !answered.contains(request.nonce())
                 && checking.tryAcquire()) {
             answered.add(request.nonce());
-            Threads.reportIfFails(Threads.supplyAsync(() -> check(request.text()))
-                    .whenComplete((refusal, fault) -> {
-                        checking.release();
-                        if (fault == null) {
-                            cluster.send(from, new Message.ValidationResult(request.nonce(), refusal));
-                        } else {
-                            Events.of(EventCode.CONFIG_UNCHECKED)
-                                    .with("server", from)
-                                    .publish("the new configuration of {} is not checked: {}", from, fault.toString());
-                        }
-                    }));
+            Threads.reportIfFails(Threads.supplyAsync(() -> answer(request)).whenComplete((result, fault) -> {
+                checking.release();
+                if (fault == null) {
+                    cluster.send(from, result);
+                } else {
+                    Events.of(EventCode.CONFIG_UNCHECKED)
+                            .with("server", from)
+                            .publish("the new configuration of {} is not checked: {}", from, fault.toString());
+                }
+            }));
         }
+    }
+
+    private Message.ValidationResult answer(Message.ValidationRequest request) {
+        String refusal = check(request.text());
+        if (!refusal.isEmpty()) {
+            return new Message.ValidationResult(request.nonce(), refusal, ImmutableList.of());
+        }
+        ClusterSpec next = new AgreedSpecReader(host.self()).read(request.text());
+        return new Message.ValidationResult(request.nonce(), "", tryHere(NewCheck.between(inForce(), next), next));
+    }
+
+    private ClusterSpec inForce() {
+        return cluster.agreed().map(Agreed::clusterSpec).orElse(host.settings().clusterSpec());
     }
 
     /** Returns why a text cannot work on this server; empty if it can. */
     public String check(String text) {
-        ClusterSpec before =
-                cluster.agreed().map(Agreed::clusterSpec).orElse(host.settings().clusterSpec());
+        ClusterSpec before = inForce();
         String refusal;
         try {
             ClusterSpec next = new AgreedSpecReader(host.self()).read(text);

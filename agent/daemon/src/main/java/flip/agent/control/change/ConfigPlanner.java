@@ -1,13 +1,16 @@
 package flip.agent.control.change;
 
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.MultimapBuilder;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
+import flip.agent.control.change.ClusterValidator.FailedCheck;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.ConfigPolicy;
 import flip.systems.command.ConfigPolicy.Trigger;
@@ -16,8 +19,10 @@ import flip.systems.command.Risk;
 import flip.systems.placement.DocumentDraft;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Plans each change of the configuration: that of {@code flip apply}, of a short cut such as {@code flip data add}, of
@@ -70,8 +75,17 @@ public final class ConfigPlanner {
         if (checked.refusal().isPresent()) {
             throw new RefusedChangeException(name + " " + checked.refusal().get());
         }
-        List<String> warnings =
-                clauses(risks).stream().map(it -> "this change " + it).toList();
+        Optional<FailedCheck> fatal =
+                checked.failedChecks().stream().filter(FailedCheck::everywhere).findFirst();
+        if (fatal.isPresent() && trigger != Trigger.FORCE) {
+            throw new RefusedChangeException(name + " " + clause(fatal.get())
+                    + ". Correct the check, or start the service. To put it in force anyway, "
+                    + (trigger == Trigger.APPLY ? "add --force" : "run `flip apply`"));
+        }
+        List<String> warnings = Stream.concat(
+                        clauses(risks).stream(), checked.failedChecks().stream().map(ConfigPlanner::clause))
+                .map(it -> "this change " + it)
+                .toList();
         return new PlannedChange(draft.configure(next), "", "", "", differences, warnings, checked.silent());
     }
 
@@ -119,6 +133,17 @@ public final class ConfigPlanner {
         return subjects.keySet().stream()
                 .map(kind -> clause(kind, ConfigDifferences.sentence(subjects.get(kind))))
                 .toList();
+    }
+
+    private static String clause(FailedCheck failed) {
+        HealthCheck check = failed.check().check();
+        return "makes %s %s for %s: the new check `%s` fails there: %s"
+                .formatted(
+                        ConfigDifferences.sentence(Lists.transform(failed.servers(), ServerId::value)),
+                        check.failure().word(),
+                        failed.check().spec().name(),
+                        check,
+                        failed.reason());
     }
 
     private static String clause(Risk.Kind kind, String subjects) {

@@ -134,4 +134,42 @@ class ApplyTest {
 
         assertThat(answer.warnings()).hasSize(isRisk ? 1 : 0);
     }
+
+    private static String withCheck(String keys) {
+        return FILE.replace("'driver'", "'health': [{'tcp': '127.0.0.1:81'" + keys + "}], 'driver'");
+    }
+
+    @Test
+    void aNewCheckThatFailsOnEveryServerNeedsForce() {
+        cluster.failing = Set.of("a", "b");
+
+        assertThatThrownBy(() -> apply(withCheck(""), false))
+                .hasMessageContainingAll(
+                        "makes a, b unfit for ip", "tcp 127.0.0.1:81", "Connection refused", "--force");
+        assertThat(cluster.now().revision()).isZero();
+        assertThat(apply(withCheck(""), true).warnings()).anyMatch(it -> it.contains("Connection refused"));
+        assertThat(apply(withCheck(", 'fall': 9"), false).warnings())
+                .as("a check that is only tuned")
+                .isEmpty();
+    }
+
+    @Test
+    void aNewCheckThatFailsOnOneServerIsAWarning() {
+        cluster.failing = Set.of("b");
+
+        assertThat(apply(withCheck(", 'penalty': 5"), false).warnings())
+                .singleElement()
+                .asString()
+                .contains("makes b avoided for ip");
+    }
+
+    @Test
+    void checksThatMayFailOnAStandbyAreNotTried() {
+        cluster.failing = Set.of("a", "b");
+
+        assertThat(apply(withCheck(", 'role': true"), false).outcome()).isEqualTo(CommandResponse.DONE);
+        assertThat(apply(withCheck("").replace("'driver'", "'follow': '/db', 'driver'"), false)
+                        .outcome())
+                .isEqualTo(CommandResponse.DONE);
+    }
 }

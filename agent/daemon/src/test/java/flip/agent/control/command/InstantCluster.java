@@ -1,5 +1,6 @@
 package flip.agent.control.command;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
@@ -23,6 +24,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.command.NewCheck;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
@@ -67,6 +69,9 @@ final class InstantCluster implements ClusterAccess {
 
     /** Servers that do not answer the check of a configuration. */
     volatile Set<ServerId> silent = Set.of();
+
+    /** Servers on which the first check of the system ip fails. */
+    volatile Set<String> failing = Set.of();
 
     volatile Set<ServerId> outdated = Set.of();
     volatile Map<ServerId, ServerConditions> conditions = Map.of();
@@ -178,7 +183,9 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public synchronized void send(ServerId to, Message.Body body) {
         if (body instanceof Message.ValidationRequest request && !silent.contains(to)) {
-            commandExecutor.validator().received(to, new Message.ValidationResult(request.nonce(), ""));
+            commandExecutor
+                    .validator()
+                    .received(to, new Message.ValidationResult(request.nonce(), "", failedChecks(to)));
         }
         others.computeIfAbsent(to, it -> new KeyExchange(it, this, keys::secrets, TIMEOUT))
                 .received(settings.self(), body)
@@ -192,4 +199,15 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public void useKeys(KeyRing ring) {}
+
+    @Override
+    public List<Message.FailedCheck> tryChecks(ClusterSpec next, List<NewCheck> checks) {
+        return failedChecks(settings.self());
+    }
+
+    private ImmutableList<Message.FailedCheck> failedChecks(ServerId server) {
+        return failing.contains(server.value())
+                ? ImmutableList.of(new Message.FailedCheck("ip", 0, "Connection refused"))
+                : ImmutableList.of();
+    }
 }
