@@ -27,7 +27,7 @@ class PackageDependenciesTest {
             membership          -> membership.protocol membership.wire
             systems.catalog     -> membership.protocol membership.wire
             systems.placement   -> membership.protocol membership.wire systems.catalog
-            systems.health      -> membership.protocol systems.catalog systems.placement
+            systems.health      -> membership.protocol membership.wire systems.catalog systems.placement
             systems.command     -> membership.protocol systems.catalog systems.placement
             systems.election    -> membership.protocol membership.wire
             systems             -> membership.protocol membership systems.catalog systems.placement
@@ -60,7 +60,7 @@ class PackageDependenciesTest {
             dump        ->
             driver      -> process script disk api telemetry kernel helper.io helper.driver helper.jobs
             plugins     -> api telemetry
-            host        -> api driver script config telemetry
+            host        -> address api driver script config telemetry
             hooks       -> script plugins config api telemetry
             health      -> hooks driver script process helper.https
             telemetry   -> api config

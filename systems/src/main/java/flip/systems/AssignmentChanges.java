@@ -12,6 +12,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.health.HoldDown;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Placement;
@@ -87,12 +88,22 @@ final class AssignmentChanges {
                         || !health.reason().equals(was.reason())) {
                     changes.add(new Action.Publish(fitness(server, system, health, plan)));
                 }
+                if (isHeldDown(health) && !isHeldDown(was)) {
+                    changes.add(
+                            new Action.Publish(new Notice.Told(Notice.Code.HELD_DOWN, HoldDown.sentence(server, system))
+                                    .with("server", server)
+                                    .with("system", system)));
+                }
             }
             for (Fence fence : Sets.difference(present.fenced(), former.fenced())) {
                 changes.add(new Action.Publish(fenceEnded(server, fence)));
             }
         }
         return changes;
+    }
+
+    private static boolean isHeldDown(HealthCondition health) {
+        return health.has(HealthCondition.Flag.HOLD_DOWN_OWNER);
     }
 
     private static Notice fitness(ServerId server, String system, HealthCondition health, Plan plan) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Step;
@@ -47,8 +48,20 @@ public sealed interface Event {
      */
     record Probed(String system, long check, Optional<String> failure) implements Report {}
 
-    /** {@link flip.systems.health.HostFitness} gives a system another fitness. The reason is empty if it is fit. */
-    record Checked(String system, Fitness fitness, String reason) implements Report {}
+    /**
+     * {@link flip.systems.health.HostFitness} has another verdict for a system.
+     *
+     * @param lacksRoute whether no route of this host leads out of the interface of an address
+     */
+    record Checked(String system, Fitness fitness, String reason, boolean lacksRoute) implements Report {
+        public Checked(String system, Fitness fitness, String reason) {
+            this(system, fitness, reason, false);
+        }
+
+        public Checked(String system, HealthCondition verdict) {
+            this(system, verdict.fitness(), verdict.reason(), verdict.has(HealthCondition.Flag.NO_ROUTE));
+        }
+    }
 
     /**
      * This host was checked against a document. Held data get new settings only after that.
@@ -71,6 +84,9 @@ public sealed interface Event {
 
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
+
+    /** The agent has a report for other servers. */
+    record SendReport(ImmutableList<ServerId> to, Message.Report report) implements Event {}
 
     /** This host knows neighbours or clients that the other servers should know, too. */
     record ContactsFound(String text) implements Event {}

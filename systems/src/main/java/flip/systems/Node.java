@@ -9,6 +9,7 @@ import flip.membership.MemberStatus;
 import flip.membership.Membership;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.StaleState;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.HealthCondition;
@@ -140,6 +141,8 @@ public final class Node {
             reported.reports().forEach(each -> handle(now, each, world));
         } else if (event instanceof Event.ContactsFound contacts) {
             effects.addAll(membership.shareContacts(now, contacts.text()));
+        } else if (event instanceof Event.SendReport send) {
+            effects.addAll(membership.report(now, send.to(), send.report()));
         } else if (event instanceof Event.LinksProbed probed) {
             linksProbed(now, probed.results());
         } else if (event instanceof Event.Contested contested) {
@@ -441,6 +444,21 @@ public final class Node {
     /** Sentences about interfaces on which this server is not heard, for an unknown reason. */
     public List<String> linkProblems() {
         return reconciler.links().problems();
+    }
+
+    /** Returns whether nothing is known against this server's own way to the network of a system. */
+    public boolean isConnected(String system) {
+        return reconciler.health(system).isConnected() && reconciler.links().isUsable(system);
+    }
+
+    /** Moment until which this server was able to serve a system; empty unless it is unfit. */
+    public Optional<Moment> lastServed(String system) {
+        return reconciler.health(system).lastServed();
+    }
+
+    /** Servers, this one too, that are refused because their state is an old copy. */
+    public List<StaleState> staleStates() {
+        return membership.staleStates(lastStep);
     }
 
     /** Moment of the last step. */

@@ -18,6 +18,7 @@ import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.LinkProbe;
 import flip.systems.health.Links;
+import flip.systems.health.SystemHealth;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
@@ -127,10 +128,11 @@ final class Reconciler {
         for (String system : plan.systemNames()) {
             if (before.view().isFormed() && plan.revision().hasFailbackSince(before.revision(), system)) {
                 wantedExclusions.fitness(system).forceFailback();
-                wantedExclusions.fitness(system).health().endPause();
+                health(system).endPause();
                 pendingGroups.forgetFailures(system);
                 rollbacks.retry(system);
             }
+            wantedExclusions.fitness(system).planned(now, before, plan);
         }
         settlement.planned(plan);
         actions.addAll(desiredState.planned(plan));
@@ -179,10 +181,10 @@ final class Reconciler {
         } else if (event instanceof Event.Found found) {
             found(new DatumName(found.system(), found.datum()));
         } else if (event instanceof Event.Checked checked) {
-            wantedExclusions.fitness(checked.system()).health().hostChecked(checked.fitness(), checked.reason());
+            health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.lacksRoute());
             trigger.change();
         } else if (event instanceof Event.Probed probed
-                && wantedExclusions.fitness(probed.system()).health().probed(probed.check(), probed.failure())) {
+                && health(probed.system()).probed(now, probed.check(), probed.failure())) {
             trigger.change();
         } else if (event instanceof Event.LocksChanged locks) {
             wantedExclusions.locksChanged(locks.paths());
@@ -454,6 +456,10 @@ final class Reconciler {
 
     ImmutableListMultimap<String, HealthCondition> healthProblems() {
         return wantedExclusions.healthProblems();
+    }
+
+    SystemHealth health(String system) {
+        return wantedExclusions.fitness(system).health();
     }
 
     Links links() {

@@ -1,6 +1,9 @@
 package flip.lab.check;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
@@ -11,20 +14,94 @@ import flip.systems.ScriptEnvironment;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Placement;
 import flip.systems.placement.Primaries;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * I13: while a fit server is there, no datum is acquired by one that is known to be unfit for it, or released for such
  * a one. Under {@code keep}, no datum is released for nobody. A standby by its role gets nothing, and among avoided
- * servers the least penalty wins.
+ * servers the least penalty wins. The owner of a hold-down counts as fit. No failback goes to a server that the view
+ * shows as failing.
  */
 final class FitComesFirst implements Invariant {
     private final GroundTruth truth;
 
     FitComesFirst(GroundTruth truth) {
         this.truth = truth;
+    }
+
+    @Override
+    public void chosen(ChosenView choice) {
+        View view = choice.view();
+        Optional<View> before = choice.before().filter(it -> it.configVersion().equals(view.configVersion()));
+        if (before.isEmpty() || !choice.anew() || view.conditions().isEmpty()) {
+            return;
+        }
+        for (SystemSpec spec : truth.document(view.configVersion()).systems().values()) {
+            List<ServerId> failing = spec.servers().stream()
+                    .filter(it -> isFailing(view.fitness(it, spec.name())))
+                    .toList();
+            if (!failing.isEmpty()
+                    && spec.kind() != SystemSpec.Kind.REPLICATE
+                    && !spec.isFollower()
+                    && !spec.hasRoleCheck()) {
+                checkFailbacks(before.get(), view, spec, failing);
+            }
+        }
+    }
+
+    private static boolean isFailing(Fitness fitness) {
+        return fitness.compareTo(Fitness.FALLING) >= 0;
+    }
+
+    private static void checkFailbacks(View before, View view, SystemSpec spec, List<ServerId> failing) {
+        Map<String, ImmutableList<ServerId>> former = Placement.of(spec, before);
+        Map<String, ImmutableList<ServerId>> present = Placement.of(spec, view);
+        for (DataGroup group : spec.groups()) {
+            List<ServerId> from = Objects.requireNonNull(former.get(group.name()));
+            List<ServerId> to = Objects.requireNonNull(present.get(group.name()));
+            boolean couldStay = from.stream()
+                    .anyMatch(it -> view.isAvailable(it)
+                            && Placement.isAble(spec, view, it, group)
+                            && view.fitness(it, spec.name()).isBetterThan(Fitness.UNFIT));
+            // An avoided owner of shards may hand over to a failing server that serves others. That is no failback.
+            boolean isFailback =
+                    from.stream().allMatch(it -> view.fitness(it, spec.name()).isBetterThan(Fitness.AVOIDED))
+                            || to.stream().anyMatch(it -> !before.isAvailable(it) || before.isStandby(it, spec.name()));
+            if (couldStay
+                    && isFailback
+                    && !from.equals(to)
+                    && to.stream().anyMatch(failing::contains)
+                    && !isHeldDown(view, spec, to)) {
+                throw new Violation(
+                        "I13",
+                        "%s/%s goes from %s to %s, which is failing, in view %d: %s after %s"
+                                .formatted(
+                                        spec.name(),
+                                        group.name(),
+                                        from,
+                                        to,
+                                        view.epoch(),
+                                        conditions(view, spec),
+                                        conditions(before, spec)));
+            }
+        }
+    }
+
+    private static Map<ServerId, String> conditions(View view, SystemSpec spec) {
+        return Maps.toMap(
+                spec.servers(),
+                it -> view.isAvailable(it)
+                        ? view.fitness(it, spec.name()).word() + (view.isStandby(it, spec.name()) ? " standby" : "")
+                        : "away");
+    }
+
+    private static boolean isHeldDown(View view, SystemSpec spec, List<ServerId> owners) {
+        return owners.stream().anyMatch(it -> view.health(it, spec.name()).has(HealthCondition.Flag.HOLD_DOWN_OWNER));
     }
 
     @Override
@@ -57,6 +134,9 @@ final class FitComesFirst implements Invariant {
         if (spec.hasRoleCheck()
                 && owners.stream().anyMatch(it -> view.health(it, spec.name()).role() == ServiceRole.STANDBY)) {
             throw new Violation("I13", spec.name() + "/" + group + " goes to a standby in " + view);
+        }
+        if (isHeldDown(view, spec, owners)) {
+            return;
         }
         List<ServerId> up = spec.servers().stream()
                 .filter(it ->

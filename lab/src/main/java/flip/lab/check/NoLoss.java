@@ -150,9 +150,11 @@ public final class NoLoss implements Invariant {
             ServerConditions conditions = view.conditionsOf(server);
             if (!conditions.failed().stream().allMatch(it -> isServedElsewhere(server, it, group -> true, status))
                     || !conditions.health().keySet().stream()
-                            .allMatch(it -> waitsForOperator(view, server, it)
-                                    || reportsOnlyItsRole(view, server, it)
-                                    || failsOnlyWithPenalties(view.health(server, it)))) {
+                            .allMatch(it -> view.health(server, it).flags().stream()
+                                            .allMatch(HealthCondition.Flag.CHECK_FAILS::equals)
+                                    && (waitsForOperator(view, server, it)
+                                            || reportsOnlyItsRole(view, server, it)
+                                            || failsOnlyWithPenalties(view.health(server, it))))) {
                 return Optional.of(server + " still reports " + conditions);
             }
         }

@@ -166,6 +166,7 @@ final class SimConfigs {
                 timeout,
                 it.follow(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty(),
+                it.pingCheck()));
     }
 }

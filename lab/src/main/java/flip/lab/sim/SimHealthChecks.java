@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
-import flip.lab.check.Holds;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -11,6 +10,7 @@ import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HoldDown;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
@@ -40,6 +40,7 @@ final class SimHealthChecks {
     private final Map<String, HealthCondition> verdicts = new TreeMap<>();
 
     private boolean hasHadVerdict;
+    private boolean hasFailedCheck;
     private final Map<String, Integer> failures = new TreeMap<>();
 
     /** Whether a check fails outside the faults, too. So a calm cluster has standbys and ties. */
@@ -48,8 +49,8 @@ final class SimHealthChecks {
     /** Grows with each plan and each end of the process, so that earlier timers do nothing. */
     private int era;
 
-    SimHealthChecks(SimHost host, Simulation simulation, Holds holds) {
-        monitor = new SimHostMonitor(host, simulation, holds, this::judged);
+    SimHealthChecks(SimHost host, Simulation simulation) {
+        monitor = new SimHostMonitor(host, simulation, this::judged);
         this.host = host;
         this.simulation = simulation;
     }
@@ -125,6 +126,7 @@ final class SimHealthChecks {
     /** Lets each try of a check fail. A check that fails in calm times passes instead. */
     void fail(String system, HealthCheck check) {
         failing.add(new Target(system, check));
+        hasFailedCheck = true;
         failures.merge(system, 1, Integer::sum);
     }
 
@@ -143,15 +145,16 @@ final class SimHealthChecks {
     }
 
     private void judged(String system, HealthCondition verdict) {
-        Event.Checked finding = new Event.Checked(system, verdict.fitness(), verdict.reason());
-        if (verdict.fitness() == Fitness.FIT) {
+        Event.Checked finding = new Event.Checked(system, verdict);
+        if (verdict.equals(HealthCondition.FIT)) {
             verdicts.remove(system);
             finding = hostFindings.getOrDefault(system, finding);
         } else {
             verdicts.put(system, verdict);
         }
         hasHadVerdict = true;
-        failures.merge(system, finding.fitness().isBetterThan(Fitness.AVOIDED) ? 0 : 1, Integer::sum);
+        failures.merge(
+                system, finding.fitness().isBetterThan(Fitness.AVOIDED) && !finding.lacksRoute() ? 0 : 1, Integer::sum);
         report(List.of(finding));
     }
 
@@ -161,13 +164,14 @@ final class SimHealthChecks {
         List.copyOf(hostFindings.keySet()).forEach(system -> hostBecomes(system, Fitness.FIT));
     }
 
-    /** Longest time until the host is fit again: {@code rise}, a scan, and the documented flap damping. */
+    /** Longest time until the host is fit again: {@code rise}, a scan, flap damping, and a hold-down. */
     Duration longestRecovery() {
         int most = failures.values().stream().reduce(0, Math::max) + (lasting.containsValue(true) ? 1 : 0);
         long pauseSeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
         Duration scans = hasHadVerdict ? SimHostMonitor.PERIOD : Duration.ZERO;
         return INTERVAL.multipliedBy(most == 0 ? 0 : 3)
-                .plusSeconds(pauseSeconds)
+                .plusSeconds(pauseSeconds + (most == 0 ? 0 : 1))
+                .plus(hasFailedCheck ? HoldDown.LENGTH : Duration.ZERO)
                 .plus(scans);
     }
 

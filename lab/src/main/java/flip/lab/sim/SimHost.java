@@ -85,7 +85,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         exemptions = new InvariantExemptions(id, simulation, simEnvironment, checks, holds);
         clock = new Clock(0, random);
         time = new ProcessClock(simulation, clock);
-        health = new SimHealthChecks(this, simulation, holds);
+        health = new SimHealthChecks(this, simulation);
         fences = new SimFences(this, simulation, simEnvironment);
         processor = new Processor(simulation);
         disk = new Disk(simulation, simulation.random("disk " + id), this);

@@ -1,19 +1,12 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
-import flip.lab.check.Hold;
-import flip.lab.check.Holds;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
-import flip.systems.catalog.DataGroup;
-import flip.systems.catalog.Datum;
-import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HostFacts;
-import flip.systems.health.HostFacts.Address;
 import flip.systems.health.HostFacts.Defect;
 import flip.systems.health.HostFacts.Kind;
-import flip.systems.health.HostFacts.Route;
 import flip.systems.health.HostFitness;
 import flip.systems.placement.Plan;
 import java.time.Duration;
@@ -36,7 +29,7 @@ final class SimHostMonitor {
 
     private final SimHost host;
     private final Simulation simulation;
-    private final Holds holds;
+
     private final BiConsumer<String, HealthCondition> verdicts;
     private final Set<String> withoutCarrier = new TreeSet<>();
     private final Set<String> withoutRoute = new TreeSet<>();
@@ -47,10 +40,10 @@ final class SimHostMonitor {
 
     private long nextScanNanos = Long.MAX_VALUE;
 
-    SimHostMonitor(SimHost host, Simulation simulation, Holds holds, BiConsumer<String, HealthCondition> verdicts) {
+    SimHostMonitor(SimHost host, Simulation simulation, BiConsumer<String, HealthCondition> verdicts) {
         this.host = host;
         this.simulation = simulation;
-        this.holds = holds;
+
         this.verdicts = verdicts;
     }
 
@@ -120,10 +113,8 @@ final class SimHostMonitor {
     }
 
     private HostFacts facts(Plan inForce) {
-        List<DatumName> present =
-                holds.byServer(host.id()).stream().map(Hold::datum).toList();
         ImmutableList.Builder<Defect> defects = ImmutableList.builder();
-        ImmutableList.Builder<Address> addresses = ImmutableList.builder();
+
         for (SystemSpec spec : inForce.systems().values()) {
             if (!spec.servers().contains(host.id())) {
                 continue;
@@ -131,14 +122,10 @@ final class SimHostMonitor {
             if (withoutCarrier.contains(spec.name())) {
                 defects.add(new Defect(spec.name(), Kind.NO_CARRIER, "no carrier"));
             }
-            Route route = withoutRoute.contains(spec.name()) ? Route.NONE : Route.OWN_ADDRESS;
-            for (DataGroup group : spec.groups()) {
-                for (Datum datum : group.data()) {
-                    DatumName name = new DatumName(spec.name(), datum.id());
-                    addresses.add(new Address(name, spec.name(), present.contains(name), route));
-                }
+            if (withoutRoute.contains(spec.name())) {
+                defects.add(new Defect(spec.name(), Kind.NO_ROUTE, "no route"));
             }
         }
-        return new HostFacts(inForce.view().configVersion().version(), false, defects.build(), addresses.build());
+        return new HostFacts(inForce.view().configVersion().version(), false, defects.build());
     }
 }

@@ -3,9 +3,19 @@ package flip.lab.e2e;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -17,13 +27,7 @@ class DeadPortTest {
 
     @Test
     void theAddressStaysAwayFromADeadPort() {
-        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
-        Hosts hosts = fixture.lab().hosts();
-        Iterator<String> heartbeats =
-                fixture.segment().secondNetwork(hosts.servers()).iterator();
-        hosts.servers().forEach(it -> file.server(it.name()).addProperty("ip", heartbeats.next()));
-        fixture.agents().startAll();
-        fixture.awaitAllUp();
+        Hosts hosts = start();
 
         fixture.segment().cut(List.of(fixture.host("flip1")), hosts.all());
         fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
@@ -43,5 +47,83 @@ class DeadPortTest {
 
         fixture.segment().heal();
         fixture.awaitAnswer(FIRST, "flip1");
+    }
+
+    private Hosts start() {
+        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        Hosts hosts = fixture.lab().hosts();
+        Iterator<String> heartbeats =
+                fixture.segment().secondNetwork(hosts.servers()).iterator();
+        hosts.servers().forEach(it -> file.server(it.name()).addProperty("ip", heartbeats.next()));
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        return hosts;
+    }
+
+    @Test
+    void theProbesOfOtherClustersHideNothing() throws IOException {
+        Hosts hosts = start();
+        // Each of 60 servers with another key sends a probe in each round.
+        try (DatagramChannel others = hosts.client()
+                        .namespace()
+                        .call(() -> DatagramChannel.open(StandardProtocolFamily.INET)
+                                .bind(new InetSocketAddress(hosts.client().ip(), 0)));
+                ForeignProbes rounds = new ForeignProbes(others)) {
+            fixture.assertNothingMovesFor(Duration.ofSeconds(8));
+            assertThat(rounds.isRunning()).isTrue();
+            fixture.awaitStatus("flip1", it -> it.problems().isEmpty());
+
+            fixture.segment().cut(List.of(fixture.host("flip1")), hosts.all());
+
+            fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
+        }
+    }
+
+    /** Sends the probes of other clusters, until it is closed. */
+    private static final class ForeignProbes implements AutoCloseable {
+        private static final InetSocketAddress ALL_HOSTS = new InetSocketAddress("224.0.0.1", ClusterFile.PORT);
+
+        private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+        private final Future<?> sending;
+
+        ForeignProbes(DatagramChannel channel) {
+            sending = executor.scheduleAtFixedRate(() -> send(channel), 0, 200_000 / 60, TimeUnit.MICROSECONDS);
+        }
+
+        private static void send(DatagramChannel channel) {
+            try {
+                channel.send(ByteBuffer.allocate(70), ALL_HOSTS);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        boolean isRunning() {
+            return !sending.isDone();
+        }
+
+        @Override
+        public void close() {
+            executor.shutdownNow();
+        }
+    }
+
+    @Test
+    void aServerThatRebootsWithoutAnAddressOnTheClientsNetworkTakesNothing() {
+        start();
+        fixture.rebootWithoutAgent("flip1");
+        Netns host = fixture.host("flip1").namespace();
+        host.ip("-4", "address", "flush", "dev", Host.INTERFACE);
+        // A failed DHCP leaves such an address, with a route.
+        host.ip("address", "add", "169.254.7.7/16", "dev", Host.INTERFACE);
+        long since = System.nanoTime();
+
+        fixture.agents().start("flip1");
+
+        fixture.awaitProblem("flip2", "flip1 has no address or route of its own on interface eth0");
+        fixture.assertNothingMovesFor(Duration.ofSeconds(3));
+        assertThat(fixture.lab().timeline().since(since)).isEmpty();
+        fixture.host("flip1").boot();
+        fixture.awaitTable(ClusterExtension.ALL_UP);
     }
 }

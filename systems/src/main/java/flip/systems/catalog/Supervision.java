@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param follow path of the election whose leader gets all data
  * @param scriptTimeout time limit of {@code alive} and {@code down}, if it is not that of the system
  * @param user user of {@code alive}, {@code down}, {@code check} and {@code run}, if it is not that of the agent
+ * @param pingCheck whether other servers ping the addresses, for the status
  */
 public record Supervision(
         ImmutableList<HealthCheck> health,
@@ -34,7 +35,8 @@ public record Supervision(
         Duration fenceTimeout,
         Optional<String> follow,
         Optional<Duration> scriptTimeout,
-        Optional<RunAs> user) {
+        Optional<RunAs> user,
+        boolean pingCheck) {
     /** Failback that waits for an operator. */
     public static final Duration MANUAL = Duration.ofSeconds(-1);
 
@@ -57,7 +59,8 @@ public record Supervision(
                 Duration.ofSeconds(60),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                true);
     }
 
     /** The same for a system that follows a path. Such a system also needs the policy {@code stop}. */
@@ -75,7 +78,8 @@ public record Supervision(
                 fenceTimeout,
                 Optional.of(path),
                 scriptTimeout,
-                user);
+                user,
+                pingCheck);
     }
 
     /** The same with other health checks. */
@@ -93,7 +97,8 @@ public record Supervision(
                 fenceTimeout,
                 follow,
                 scriptTimeout,
-                user);
+                user,
+                pingCheck);
     }
 
     /** All programs that are configured. */

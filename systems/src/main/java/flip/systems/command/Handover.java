@@ -9,6 +9,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
+import flip.systems.placement.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,8 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
 
     /** Finds a move whose datum belongs elsewhere by now. */
     public Optional<Move> diverted(ClusterSpec inForce, View now) {
-        Map<DatumName, Move> planned = Maps.uniqueIndex(Move.ofAll(inForce, now), Move::datum);
+        Map<DatumName, Move> planned =
+                Maps.uniqueIndex(Move.ofAll(inForce, Placement.withoutHoldDowns(now)), Move::datum);
         return moves.stream()
                 .filter(Move::isHandover)
                 .filter(it -> !new Move(it.datum(), ImmutableList.of(), it.to()).equals(planned.get(it.datum())))

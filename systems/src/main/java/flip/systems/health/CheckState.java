@@ -2,7 +2,9 @@ package flip.systems.health;
 
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Moment;
 import flip.systems.catalog.HealthCheck;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Turns the tries of one health check into a fitness, by {@code rise} and {@code fall}. */
@@ -12,6 +14,9 @@ final class CheckState {
      * a view each time.
      */
     private static final int STABLE_RESULTS = 10;
+
+    /** A shared fault may end so much later on another server, and still count as one recovery. */
+    private static final Duration RECOVERY_SKEW = Duration.ofSeconds(1);
 
     private boolean tried;
     private boolean passing;
@@ -26,6 +31,16 @@ final class CheckState {
     private Optional<String> last = Optional.empty();
 
     private int repeats;
+    /** Good tries in a row, up to {@code rise}, and the moment of the first. */
+    private int passes;
+
+    private Moment firstPassAt = Moment.NEVER;
+
+    /** Last good try while the check passed; the first try if it never has. */
+    private Moment lastGoodAt = Moment.NEVER;
+
+    private Moment recoveredEverywhereAt = Moment.NEVER;
+
     private HealthCondition condition;
     private final HealthCheck check;
 
@@ -52,8 +67,31 @@ final class CheckState {
         return tried && !passing;
     }
 
+    /** Returns whether a try has failed, and the check has not recovered from that. */
+    boolean isInTrouble() {
+        return tried && condition.fitness() != Fitness.FIT;
+    }
+
+    /** Returns whether the check passes, but has not had {@code rise} good tries in a row. */
+    boolean isUnproven() {
+        return passing && passes < check.rise();
+    }
+
+    /** Moment of the last good try, if this check makes the server unfit. */
+    Optional<Moment> lastServed() {
+        return isFailing() && check.failure() == Fitness.UNFIT ? Optional.of(lastGoodAt) : Optional.empty();
+    }
+
+    /** Moment by which each server that has shared the last recovery of this check has had a good try. */
+    Moment recoveredEverywhereAt() {
+        return recoveredEverywhereAt;
+    }
+
     /** Takes the result of a try. The first one decides alone. */
-    void tried(Optional<String> failure) {
+    void tried(Moment now, Optional<String> failure) {
+        firstPassAt = passes == 0 ? now : firstPassAt;
+        passes = failure.isEmpty() ? Math.min(check.rise(), passes + 1) : 0;
+        boolean wasFailing = isFailing();
         repeats = failure.equals(last) ? Math.min(STABLE_RESULTS, repeats + 1) : 1;
         last = failure;
         // Each new reason costs a view, so a failed check changes its reason only for one that
@@ -68,6 +106,12 @@ final class CheckState {
             passing = failure.isEmpty();
             against = 0;
             steady = STABLE_RESULTS;
+        }
+        if (!tried || (passing && failure.isEmpty())) {
+            lastGoodAt = now;
+        }
+        if (wasFailing && passing && check.failure() == Fitness.UNFIT) {
+            recoveredEverywhereAt = firstPassAt.plus(check.interval()).plus(RECOVERY_SKEW);
         }
         tried = true;
         Fitness fitness = fitness();

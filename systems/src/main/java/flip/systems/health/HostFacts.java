@@ -2,7 +2,6 @@ package flip.systems.health;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
-import flip.systems.catalog.DatumName;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -11,10 +10,8 @@ import java.util.TreeMap;
  *
  * @param revision of the document that says what to look for
  * @param cutOff whether no interface towards the other servers has a carrier
- * @param addresses those that this server may get
  */
-public record HostFacts(
-        long revision, boolean cutOff, ImmutableList<Defect> defects, ImmutableList<Address> addresses) {
+public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> defects) {
     /**
      * Something that a system needs, and that this host lacks.
      *
@@ -26,33 +23,14 @@ public record HostFacts(
     public enum Kind {
         NO_INTERFACE,
         NO_CARRIER,
+        /** An interface has no address of its own, and no route but those that come with flip's addresses. */
+        NO_ROUTE,
         /** A start of the driver has failed, and no process is ready. */
         DRIVER_FAILED,
         NO_KERNEL_LEASE,
         /** The driver is not ready, so it cannot tell whether it has a kernel lease. */
         KERNEL_LEASE_UNKNOWN,
         NO_PRIVILEGE
-    }
-
-    /**
-     * An address of the configuration.
-     *
-     * @param present whether it is on its interface here, whoever put it there
-     */
-    public record Address(DatumName datum, String interfaceName, boolean present, Route route) {
-        /** Says what {@link Route#NONE} means for this address. */
-        public String unroutableReason() {
-            return "%s may answer nobody, because no route leads out of interface %s".formatted(datum, interfaceName);
-        }
-    }
-
-    /** The way of answers out of an interface, in the version of IP that an address has. */
-    public enum Route {
-        /** The interface has an address of its own. */
-        OWN_ADDRESS,
-        /** It has none. But it has a route, or the address brings one, or it needs none. */
-        OTHER,
-        NONE
     }
 
     /**

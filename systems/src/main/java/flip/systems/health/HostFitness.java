@@ -3,21 +3,17 @@ package flip.systems.health;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
-import flip.systems.catalog.DatumName;
-import flip.systems.health.HostFacts.Address;
 import flip.systems.health.HostFacts.Kind;
-import flip.systems.health.HostFacts.Route;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +26,15 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * finding                        at first   confirmed   when it is gone
  * interface, carrier or driver   FALLING    UNFIT       RISING, and FIT once that is confirmed
- * route of a held address        FALLING    AVOIDED     FIT
  * privilege or kernel lease      FALLING    AVOIDED     FIT
+ * route of an address            FALLING    FIT         FIT
  * </pre>
  *
- * <p>An upper row hides a lower one. In the first scan, the first row needs no confirmation: this server is not up yet,
- * and the others must not release data for it.
+ * <p>An upper row hides a lower one. A missing route always sets {@link HealthCondition.Flag#NO_ROUTE}. It makes the
+ * server avoided only if another one has a route, and {@link LocalFitness} decides that.
+ *
+ * <p>In the first scan, the first and the last row need no confirmation: this server is not up yet, and the others must
+ * not release data for it.
  */
 public final class HostFitness {
     /**
@@ -62,11 +61,8 @@ public final class HostFitness {
 
     // The three rows.
     private Map<String, Finding> unusable = ImmutableMap.of();
-    private Map<DatumName, Finding> unroutable = ImmutableMap.of();
+    private Map<String, Finding> unroutable = ImmutableMap.of();
     private Map<String, Finding> unprotected = ImmutableMap.of();
-
-    /** Data whose interface has had an address of its own, under this revision. */
-    private final Set<DatumName> everRoutable = new TreeSet<>();
 
     /** Revision of the last scan; empty before the first. */
     private OptionalLong revision = OptionalLong.empty();
@@ -77,9 +73,7 @@ public final class HostFitness {
     /** Takes a scan. Returns the systems whose verdict has changed, each with the new one. */
     public ImmutableSortedMap<String, HealthCondition> scanned(Moment now, HostFacts facts) {
         boolean isSameRevision = revision.equals(OptionalLong.of(facts.revision()));
-        if (!isSameRevision) {
-            everRoutable.clear();
-        }
+
         unusable = judgeUnusable(now, facts, isSameRevision);
         unroutable = judgeRoutes(now, facts);
         unprotected = judgeProtection(now, facts);
@@ -130,25 +124,19 @@ public final class HostFitness {
         return findings;
     }
 
-    /**
-     * Finds held addresses that have lost their route, as after an expired DHCP lease. The finding outlasts the
-     * address, until the route is back. An interface that never had one may be routed in a way that flip does not see.
-     */
-    private Map<DatumName, Finding> judgeRoutes(Moment now, HostFacts facts) {
-        Map<DatumName, Finding> findings = new TreeMap<>();
-        for (Address address : facts.addresses()) {
-            DatumName datum = address.datum();
-            Finding before = unroutable.get(datum);
-            if (address.route() == Route.OWN_ADDRESS) {
-                everRoutable.add(datum);
-            } else if (address.route() == Route.NONE
-                    && !facts.cutOff()
-                    && everRoutable.contains(datum)
-                    && (address.present() || before != null)) {
-                findings.put(
-                        datum, Finding.of(before, Fitness.AVOIDED, address.unroutableReason(), now, CONFIRM_DELAY));
-            }
+    /** A server that is cut off may have lost its routes with the link, so its last findings stand. */
+    private Map<String, Finding> judgeRoutes(Moment now, HostFacts facts) {
+        if (facts.cutOff()) {
+            return ImmutableMap.copyOf(
+                    Maps.filterValues(unroutable, it -> it.fitness().isDecided()));
         }
+        Map<String, Finding> findings = new TreeMap<>();
+        facts.reasons(Kind.NO_ROUTE)
+                .forEach((system, reason) -> findings.put(
+                        system,
+                        revision.isEmpty()
+                                ? Finding.decided(Fitness.FIT, reason)
+                                : Finding.of(unroutable.get(system), Fitness.FIT, reason, now, CONFIRM_DELAY)));
         return findings;
     }
 
@@ -165,15 +153,12 @@ public final class HostFitness {
     }
 
     private Map<String, HealthCondition> verdicts() {
-        Map<String, Finding> routes = new TreeMap<>();
-        unroutable.forEach((datum, finding) -> routes.merge(
-                datum.system(),
-                finding,
-                (first, next) -> !first.fitness().isDecided() && next.fitness().isDecided() ? next : first));
         Map<String, HealthCondition> all = new TreeMap<>();
-        for (Map<String, Finding> row : List.of(unprotected, routes, unusable)) {
+        for (Map<String, Finding> row : List.of(unroutable, unprotected, unusable)) {
             row.forEach((system, it) -> all.put(system, new HealthCondition(it.fitness(), it.reason(), false)));
         }
+        all.replaceAll((system, it) ->
+                unroutable.containsKey(system) ? it.withFlags(List.of(HealthCondition.Flag.NO_ROUTE)) : it);
         return all;
     }
 }

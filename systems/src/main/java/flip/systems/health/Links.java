@@ -72,6 +72,11 @@ public final class Links {
         return bySystem.getOrDefault(system, Verdict.USABLE);
     }
 
+    /** Returns whether no port of a system is in doubt. */
+    public boolean isUsable(String system) {
+        return verdict(system).state() == Link.State.USABLE;
+    }
+
     /** Reasons of silent ports. A dead one is a problem of the health. */
     public List<String> problems() {
         return bySystem.values().stream()

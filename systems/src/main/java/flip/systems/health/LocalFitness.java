@@ -2,10 +2,12 @@ package flip.systems.health;
 
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
@@ -13,8 +15,12 @@ import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Fitness of this server for one system, and whether it stands by for that reason.
@@ -27,7 +33,14 @@ public final class LocalFitness {
     private final ServerId self;
     private final String system;
     private final SystemHealth health = new SystemHealth();
+    private final HoldDown holdDown;
     private boolean standby;
+
+    /** Whether this server has come back, and its checks have not passed {@code rise} tries in a row since. */
+    private boolean proving;
+
+    /** End of the wait for an unfit owner that may be recovering, too. */
+    private Moment recoveryEndsAt = Moment.FOREVER;
 
     /** Present while the system follows a path. */
     private Optional<LockFollower> follower = Optional.empty();
@@ -61,10 +74,16 @@ public final class LocalFitness {
     public LocalFitness(ServerId self, String system) {
         this.self = self;
         this.system = system;
+        holdDown = new HoldDown(self);
     }
 
     public SystemHealth health() {
         return health;
+    }
+
+    /** Takes a new plan, before the next {@link #update}. */
+    public void planned(Moment now, Plan before, Plan after) {
+        holdDown.planned(now, Objects.requireNonNull(after.systems().get(system)), before, after);
     }
 
     /** Ends each wait for the failback, on an operator's order. */
@@ -86,16 +105,56 @@ public final class LocalFitness {
     public Optional<HealthCondition> update(
             Moment now, Plan plan, Standing standing, Links.Verdict link, Set<String> locks) {
         SystemSpec spec = plan.systems().get(system);
-        health.linkChecked(spec == null ? HealthCondition.FIT : condition(link, spec));
+        health.linkChecked(now, spec == null ? HealthCondition.FIT : condition(link, spec));
+        health.weighRoute(spec != null && canAnotherRoute(plan.view(), spec));
+        recoveryEndsAt = Moment.FOREVER;
+        boolean isOwner = standing == Standing.UP && plan.owners(system).contains(self);
+        holdDown.update(now, isOwner && !health.isHostUnfit());
         if (spec != null && spec.isFollower()) {
             return follow(now, plan, spec, standing == Standing.UP, locks);
         }
         follower = Optional.empty();
         health.ignoreChecks(false);
+        HealthCondition own = withRole(now, plan, standing, link);
+        if (spec != null && spec.servers().contains(self)) {
+            own = own.withFlags(flags(plan.view(), spec, isOwner));
+        }
+        return Optional.of(own).filter(it -> !it.equals(HealthCondition.FIT));
+    }
+
+    private boolean canAnotherRoute(View view, SystemSpec spec) {
+        return health.lacksRoute() && others(view, spec).anyMatch(it -> !it.has(Flag.NO_ROUTE));
+    }
+
+    /** Conditions of the other servers that may be given data. */
+    private Stream<HealthCondition> others(View view, SystemSpec spec) {
+        return spec.servers().stream()
+                .filter(it -> !it.equals(self) && view.isAvailable(it))
+                .map(it -> view.health(it, system));
+    }
+
+    private Set<Flag> flags(View view, SystemSpec spec, boolean isOwner) {
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        if (health.lacksRoute()) {
+            flags.add(Flag.NO_ROUTE);
+        }
+        if (health.failsOnlyChecks()) {
+            flags.add(Flag.CHECK_FAILS);
+        }
+        if (holdDown.isActive()) {
+            flags.add(Flag.HOLD_DOWN_OWNER);
+        } else if (!isOwner && others(view, spec).anyMatch(it -> it.has(Flag.HOLD_DOWN_OWNER))) {
+            flags.add(Flag.HOLD_DOWN_STANDBY);
+        }
+        return flags;
+    }
+
+    private HealthCondition withRole(Moment now, Plan plan, Standing standing, Links.Verdict link) {
+        SystemSpec spec = plan.systems().get(system);
         ServiceRole role = health.role();
         if (spec == null || role == ServiceRole.UNKNOWN) {
             yielding = false;
-            return Optional.of(weigh(now, plan, standing, link)).filter(it -> it.fitness() != Fitness.FIT);
+            return weigh(now, plan, standing, link);
         }
         if (role == ServiceRole.STANDBY || standing != Standing.UP) {
             yielding = true;
@@ -105,7 +164,7 @@ public final class LocalFitness {
         }
         HealthCondition own = weigh(now, plan, standing, link);
         String reason = own.fitness() == Fitness.FIT ? health.standbyReason() : own.reason();
-        return Optional.of(new HealthCondition(own.fitness(), reason, own.standby() || yielding, own.penalty(), role));
+        return new HealthCondition(own.fitness(), reason, own.standby() || yielding, own.penalty(), role);
     }
 
     /** Makes the report that {@link Leadership} reads. */
@@ -155,12 +214,22 @@ public final class LocalFitness {
                 && !forced
                 && !(standing == Standing.UP && plan.owners(system).contains(self));
         Fitness fitness = checked == Fitness.FIT && (waiting || unheard) ? Fitness.WAITING : checked;
+        String notYet = whyNotYet(now, plan, spec, standing);
+        if (!notYet.isEmpty() && fitness.isBetterThan(Fitness.UNFIT)) {
+            standby |= standing != Standing.UP || !plan.owners(system).contains(self);
+            return new HealthCondition(Fitness.RISING, notYet, standby);
+        }
         if (fitness == Fitness.FIT) {
             standby = false;
             return HealthCondition.FIT;
         }
         if (standing != Standing.UP) {
-            standby = waiting || unheard || fitness != Fitness.FALLING;
+            // A check without a result is FALLING, too. It must not decide where the first plan puts the data.
+            standby = waiting
+                    || unheard
+                    || fitness != Fitness.FALLING
+                    || standing == Standing.RETURNING
+                    || !plan.owners(system).isEmpty();
         } else if (fitness.isDecided()) {
             decide(now, plan, spec, worst, tieEndedAt);
         } else {
@@ -171,6 +240,42 @@ public final class LocalFitness {
             why = unheard ? link.reason() : failbackWords(spec);
         }
         return new HealthCondition(fitness, why, standby).withPenalty(worst.penalty());
+    }
+
+    /** Says why a server whose checks pass should take no data yet; empty if it may. The move would soon be undone. */
+    private String whyNotYet(Moment now, Plan plan, SystemSpec spec, Standing standing) {
+        boolean up = standing == Standing.UP;
+        Set<ServerId> owners = plan.owners(system);
+        proving = !up || (proving && !health.isProven() && !owners.contains(self));
+        if (spec.kind() == SystemSpec.Kind.REPLICATE || spec.hasRoleCheck()) {
+            return "";
+        }
+        // The plan of a server that returns may be an old one.
+        boolean isServed = standing == Standing.RETURNING
+                || owners.stream()
+                        .anyMatch(it -> !it.equals(self) && plan.view().fitness(it, system) != Fitness.UNFIT);
+        if (proving && isServed && !health.isProven()) {
+            return "its checks have not passed `rise` tries yet";
+        }
+        if (up && health.recoveredEverywhereAt().isAfter(now) && wouldReturn(plan, spec)) {
+            recoveryEndsAt = health.recoveredEverywhereAt();
+            return "it has just recovered, and waits whether the owner does, too";
+        }
+        return "";
+    }
+
+    /** Returns whether an unfit owner has a group that it would take back from this server. */
+    private boolean wouldReturn(Plan plan, SystemSpec spec) {
+        return spec.supervision().failback().isZero()
+                && plan.groups(system)
+                        .anyMatch(placed -> placed.owners().stream()
+                                .anyMatch(owner -> plan.view().fitness(owner, system) == Fitness.UNFIT
+                                        && comesFirst(owner, spec, placed.group())));
+    }
+
+    private boolean comesFirst(ServerId other, SystemSpec spec, DataGroup group) {
+        List<ServerId> order = Placement.candidates(spec, group);
+        return order.indexOf(other) < order.indexOf(self);
     }
 
     private static HealthCondition condition(Links.Verdict link, SystemSpec spec) {
@@ -235,6 +340,7 @@ public final class LocalFitness {
         if (follower.isPresent()) {
             return follower.get().wakeAt();
         }
-        return Moment.earlier(health.wakeAt(), Moment.earlier(failbackAt, tieEndsAt));
+        return Stream.of(failbackAt, tieEndsAt, recoveryEndsAt, holdDown.wakeAt())
+                .reduce(health.wakeAt(), Moment::earlier);
     }
 }

@@ -1,5 +1,6 @@
 package flip.systems.health;
 
+import com.google.common.collect.Streams;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
@@ -24,6 +25,13 @@ public final class SystemHealth {
     private final FlapDamping damping = new FlapDamping();
     private HealthCondition host = HealthCondition.FIT;
     private HealthCondition link = HealthCondition.FIT;
+
+    /** The verdict about the host, as it came. A missing route leaves it fit. */
+    private HealthCondition hostVerdict = HealthCondition.FIT;
+
+    private boolean lacksRoute;
+    private Moment hostFitUntil = Moment.NEVER;
+    private Moment linkFitUntil = Moment.NEVER;
     private HealthCondition pause = HealthCondition.FIT;
     private Moment pauseEndsAt = Moment.FOREVER;
 
@@ -82,16 +90,17 @@ public final class SystemHealth {
         return checks.values().stream().filter(CheckState::isRoleCheck);
     }
 
-    /** Takes the result of a try. Returns whether the check's condition has changed. */
-    public boolean probed(long check, Optional<String> failure) {
+    /** Takes the result of a try. Returns whether that may change the fitness. */
+    public boolean probed(Moment now, long check, Optional<String> failure) {
         CheckState state = checks.get(check);
         if (state == null) {
             return false; // The check was removed while it ran.
         }
         HealthCondition before = state.condition();
-        state.tried(failure);
+        boolean wasUnproven = state.isUnproven();
+        state.tried(now, failure);
         updateRole();
-        return !state.condition().equals(before);
+        return !state.condition().equals(before) || state.isUnproven() != wasUnproven;
     }
 
     /** Sets whether only host and link count. The checks keep their state meanwhile. */
@@ -99,13 +108,66 @@ public final class SystemHealth {
         ignoresChecks = ignore;
     }
 
-    void linkChecked(HealthCondition finding) {
+    void linkChecked(Moment now, HealthCondition finding) {
+        if (link.fitness() == Fitness.FIT) {
+            linkFitUntil = now.minus(Link.DETECTION_TIME);
+        }
         link = finding;
     }
 
     /** Takes the verdict about the host. */
-    public void hostChecked(Fitness fitness, String reason) {
-        host = new HealthCondition(fitness, reason, false);
+    public void hostChecked(Moment now, Fitness fitness, String reason, boolean lacksRoute) {
+        if (hostVerdict.fitness().isBetterThan(Fitness.UNFIT)) {
+            hostFitUntil = now;
+        }
+        hostVerdict = new HealthCondition(fitness, reason, false);
+        host = hostVerdict;
+        this.lacksRoute = lacksRoute;
+    }
+
+    boolean lacksRoute() {
+        return lacksRoute;
+    }
+
+    /** Sets whether a missing route counts. It does not where no server has one: flip may not see how they route. */
+    void weighRoute(boolean counts) {
+        host = counts && lacksRoute && hostVerdict.fitness() == Fitness.FIT
+                ? new HealthCondition(Fitness.AVOIDED, hostVerdict.reason(), false)
+                : hostVerdict;
+    }
+
+    /** Returns whether the host has its interfaces, carriers and routes. */
+    public boolean isConnected() {
+        return !lacksRoute && host.fitness().isBetterThan(Fitness.UNFIT);
+    }
+
+    /** Returns whether the host or a link makes this server unfit, whatever the checks say. */
+    boolean isHostUnfit() {
+        return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT;
+    }
+
+    /** Returns whether a check fails or has begun to, while host and links work. */
+    boolean failsOnlyChecks() {
+        return !isHostUnfit() && serviceChecks().anyMatch(CheckState::isInTrouble);
+    }
+
+    /** Returns whether each check that passes has had {@code rise} good tries in a row. */
+    boolean isProven() {
+        return serviceChecks().noneMatch(CheckState::isUnproven);
+    }
+
+    /** Moment by which each server that has shared the last recovery has had a good try. */
+    Moment recoveredEverywhereAt() {
+        return serviceChecks().map(CheckState::recoveredEverywhereAt).reduce(Moment.NEVER, Moment::later);
+    }
+
+    /** Moment until which this server was able to serve; empty unless it is unfit. */
+    public Optional<Moment> lastServed() {
+        return Streams.concat(
+                        serviceChecks().flatMap(it -> it.lastServed().stream()),
+                        Stream.of(hostFitUntil).filter(it -> host.fitness() == Fitness.UNFIT),
+                        Stream.of(linkFitUntil).filter(it -> link.fitness() == Fitness.UNFIT))
+                .reduce(Moment::earlier);
     }
 
     /**
@@ -169,12 +231,11 @@ public final class SystemHealth {
     }
 
     private Stream<HealthCondition> findings() {
-        return Stream.concat(
-                Stream.of(host, link),
-                ignoresChecks
-                        ? Stream.empty()
-                        : checks.values().stream()
-                                .filter(it -> !it.isRoleCheck())
-                                .map(CheckState::condition));
+        return Stream.concat(Stream.of(host, link), serviceChecks().map(CheckState::condition));
+    }
+
+    /** The checks that count for the fitness. */
+    private Stream<CheckState> serviceChecks() {
+        return checks.values().stream().filter(it -> !ignoresChecks && !it.isRoleCheck());
     }
 }

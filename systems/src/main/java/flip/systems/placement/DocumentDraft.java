@@ -224,7 +224,9 @@ public final class DocumentDraft {
             }
             ServerId to = new ServerId(constraint.server());
             DataGroup group = group(spec, constraint).orElseThrow();
-            if (!new Placement(spec, view).eligible(group).contains(to)) {
+            if (!new Placement(spec, Placement.withoutHoldDowns(view))
+                    .eligible(group)
+                    .contains(to)) {
                 throw new RefusedChangeException(to
                         + " cannot take "
                         + spec.label(group.name())
@@ -280,7 +282,7 @@ public final class DocumentDraft {
         View later = view.with(
                 ImmutableSortedSet.copyOf(Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
                 Maps.transformValues(view.conditions(), this::afterFailbacks));
-        return Move.between(inForce, view, next, later).stream()
+        return Move.between(inForce, view, next, Placement.withoutHoldDowns(later)).stream()
                 .filter(it -> !isGuess(it, next))
                 .collect(ImmutableList.toImmutableList());
     }

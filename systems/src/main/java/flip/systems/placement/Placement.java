@@ -7,9 +7,12 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -18,9 +21,11 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -112,6 +117,10 @@ public final class Placement {
             return Optional.of("a second primary")
                     .filter(it -> !new Placement(spec, view).eligible(group).contains(server));
         }
+        if (view.fitness(server, spec.name()) == Fitness.FIT
+                && view.health(server, spec.name()).has(Flag.HOLD_DOWN_STANDBY)) {
+            return Optional.of("waiting for the end of a hold-down");
+        }
         return switch (view.fitness(server, spec.name())) {
             case UNFIT, RISING -> Optional.of("unfit");
             case AVOIDED -> Optional.of("avoided");
@@ -142,6 +151,9 @@ public final class Placement {
         if (able.isEmpty()) {
             return allowed;
         }
+        if (able.stream().anyMatch(server -> health(server).has(Flag.HOLD_DOWN_OWNER))) {
+            return only(able, server -> keepsInHoldDown(health(server)));
+        }
         ImmutableSortedSet<HealthCondition> found = able.stream()
                 .map(this::health)
                 .collect(ImmutableSortedSet.toImmutableSortedSet(HealthCondition.BEST_FIRST));
@@ -157,6 +169,29 @@ public final class Placement {
         return found.first().fitness() == Fitness.RISING
                 ? able
                 : only(able, server -> HealthCondition.BEST_FIRST.compare(health(server), found.first()) == 0);
+    }
+
+    /** In a hold-down its owner counts as fit, and a server without data gets none. */
+    private static boolean keepsInHoldDown(HealthCondition health) {
+        return health.has(Flag.HOLD_DOWN_OWNER)
+                || !(health.has(Flag.HOLD_DOWN_STANDBY)
+                        || health.standby()
+                        || HealthCondition.FIT.isBetterThan(health));
+    }
+
+    /** Returns the view as it will be after an order: each one ends all hold-downs. */
+    public static View withoutHoldDowns(View view) {
+        Set<Flag> ended = EnumSet.of(Flag.HOLD_DOWN_OWNER, Flag.HOLD_DOWN_STANDBY);
+        return view.with(
+                view.exclusions(),
+                Maps.transformValues(
+                        view.conditions(),
+                        it -> new ServerConditions(
+                                ImmutableSortedMap.copyOf(Maps.transformValues(
+                                        it.health(),
+                                        health -> health.withFlags(Sets.difference(health.flags(), ended)))),
+                                it.failed(),
+                                it.fenced())));
     }
 
     /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */

@@ -19,6 +19,7 @@ import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Plan of one epoch: which server should hold which group and datum. */
 public final class Plan {
@@ -139,12 +140,15 @@ public final class Plan {
         return find(name).map(PlacedGroup::owners).orElse(ImmutableList.of());
     }
 
+    /** Groups of one system. */
+    public Stream<PlacedGroup> groups(String system) {
+        return groups.tailMap(new DataGroupName(system, "")).values().stream()
+                .takeWhile(placed -> placed.spec().name().equals(system));
+    }
+
     /** Servers that should hold any datum of a system. */
     public ImmutableSet<ServerId> owners(String system) {
-        return groups.tailMap(new DataGroupName(system, "")).values().stream()
-                .takeWhile(placed -> placed.spec().name().equals(system))
-                .flatMap(placed -> placed.owners().stream())
-                .collect(ImmutableSet.toImmutableSet());
+        return groups(system).flatMap(placed -> placed.owners().stream()).collect(ImmutableSet.toImmutableSet());
     }
 
     /** Index of a group of this plan. It is the same on all servers. */

@@ -6,11 +6,8 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
-import flip.systems.catalog.DatumName;
-import flip.systems.health.HostFacts.Address;
 import flip.systems.health.HostFacts.Defect;
 import flip.systems.health.HostFacts.Kind;
-import flip.systems.health.HostFacts.Route;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,8 +19,7 @@ class HostFitnessTest {
     private final HostFitness host = new HostFitness();
     private long revision = 1;
     private boolean cutOff;
-    private boolean present = true;
-    private Route route = Route.OWN_ADDRESS;
+
     private HealthCondition verdict = HealthCondition.FIT;
 
     private static Moment at(long millis) {
@@ -33,9 +29,8 @@ class HostFitnessTest {
     private Fitness scan(long millis, Kind... kinds) {
         ImmutableList<Defect> defects =
                 Stream.of(kinds).map(it -> new Defect("ip", it, it.name())).collect(ImmutableList.toImmutableList());
-        Address address = new Address(new DatumName("ip", "10.0.0.50"), "eth0", present, route);
-        Map<String, HealthCondition> changed =
-                host.scanned(at(millis), new HostFacts(revision, cutOff, defects, ImmutableList.of(address)));
+
+        Map<String, HealthCondition> changed = host.scanned(at(millis), new HostFacts(revision, cutOff, defects));
         assertThat(changed.get("ip")).as("only changes are reported").isNotEqualTo(verdict);
         verdict = changed.getOrDefault("ip", verdict);
         return verdict.fitness();
@@ -90,38 +85,27 @@ class HostFitnessTest {
     void aServerThatIsCutOffBlamesNeitherCarrierNorRoute() {
         scan(0);
         cutOff = true;
-        route = Route.NONE;
-
-        assertThat(scan(10, Kind.NO_CARRIER)).isEqualTo(Fitness.FIT);
+        assertThat(scan(10, Kind.NO_CARRIER, Kind.NO_ROUTE)).isEqualTo(Fitness.FIT);
         assertThat(scan(20, Kind.NO_INTERFACE)).isEqualTo(Fitness.FALLING);
     }
 
     @Test
-    void aLostRouteCountsUntilItIsBackEvenIfTheAddressHasLeft() {
+    void aMissingRouteIsFlaggedAtOnceAndDecidedLater() {
         scan(0);
-        route = Route.NONE;
 
-        assertThat(scan(10)).isEqualTo(Fitness.FALLING);
-        assertThat(scan(1010)).isEqualTo(Fitness.AVOIDED);
-        assertThat(verdict.reason())
-                .isEqualTo("ip/10.0.0.50 may answer nobody, because no route leads out of interface eth0");
-        present = false;
-        assertThat(scan(9000)).isEqualTo(Fitness.AVOIDED);
-        route = Route.OTHER;
-        assertThat(scan(9001)).isEqualTo(Fitness.FIT);
+        assertThat(scan(10, Kind.NO_ROUTE)).isEqualTo(Fitness.FALLING);
+        assertThat(verdict.flags()).containsExactly(HealthCondition.Flag.NO_ROUTE);
+        assertThat(scan(1010, Kind.NO_ROUTE)).isEqualTo(Fitness.FIT);
+        assertThat(verdict.flags()).containsExactly(HealthCondition.Flag.NO_ROUTE);
+        scan(9000);
+        assertThat(verdict).isEqualTo(HealthCondition.FIT);
     }
 
-    @ParameterizedTest
-    @CsvSource({"OTHER, true, 1", "OWN_ADDRESS, false, 1", "OWN_ADDRESS, true, 2"})
-    void onlyAHeldAddressThatWasRoutableUnderThisRevisionCanLoseItsRoute(
-            Route before, boolean held, long nextRevision) {
-        route = before;
-        scan(0);
-        route = Route.NONE;
-        present = held;
-        revision = nextRevision;
-
-        assertThat(scan(10)).isEqualTo(Fitness.FIT);
+    @Test
+    void aRouteThatWasNeverThereCountsInTheFirstScan() {
+        assertThat(scan(0, Kind.NO_ROUTE)).isEqualTo(Fitness.FIT);
+        assertThat(verdict.flags()).containsExactly(HealthCondition.Flag.NO_ROUTE);
+        assertThat(host.rescanAt()).isEqualTo(Moment.FOREVER);
     }
 
     @Test

@@ -34,6 +34,17 @@ public enum EventCode {
             "No server can take the data.",
             "system group count from"),
 
+    DATA_RELEASED(
+            Topic.FAILOVERS,
+            Severity.WARNING,
+            "This server gives data up, because it reaches no quorum.",
+            "system datum count"),
+    HELD_DOWN(
+            Topic.FAILOVERS,
+            Severity.WARNING,
+            "Data have moved too often for a failed check, and stay for a minute.",
+            "server system"),
+
     SERVER_UP(Topic.SERVERS, Severity.NOTICE, "A server has joined.", "server"),
     SERVER_DOWN(Topic.SERVERS, Severity.WARNING, "A quorum agreed that a server has failed.", "server"),
     SERVER_LEFT(Topic.SERVERS, Severity.NOTICE, "An agent has ended, and its data were handed over.", "server"),

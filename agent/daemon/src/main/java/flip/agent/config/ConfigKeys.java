@@ -71,6 +71,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "handover_timeout",
             "parallel",
             "health",
+            "ping_check",
             "when_all_fail",
             "follow",
             "failback",

@@ -58,7 +58,8 @@ final class SupervisionReader {
                 fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
                 Optional.empty(),
                 scriptTimeout(),
-                user(fields, List.of("alive", "check", "run")));
+                user(fields, List.of("alive", "check", "run")),
+                fields.flag("ping_check").orElse(usual.pingCheck()));
         return follow(kind).map(written::following).orElse(written);
     }
 

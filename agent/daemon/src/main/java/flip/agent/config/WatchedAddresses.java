@@ -51,9 +51,16 @@ public final class WatchedAddresses {
      * @param ours whether this server may get it
      * @param routed whether routes come with it
      * @param mac the virtual MAC, on whose link the address is held
+     * @param configJson the config of the datum
      */
     public record Watched(
-            DatumName name, String place, InetAddress address, boolean ours, boolean routed, Optional<VirtualMac> mac) {
+            DatumName name,
+            String place,
+            InetAddress address,
+            boolean ours,
+            boolean routed,
+            Optional<VirtualMac> mac,
+            String configJson) {
         /** Returns the name of the link of its virtual MAC. */
         public Optional<String> macLink() {
             return mac.map(VirtualMac::linkName);
@@ -79,7 +86,7 @@ public final class WatchedAddresses {
                     boolean routed = datum.environment().containsKey(ROUTES);
                     Optional<VirtualMac> mac =
                             Optional.ofNullable(datum.environment().get(MAC)).flatMap(VirtualMac::parse);
-                    all.add(new Watched(name, place, address, ours, routed, mac));
+                    all.add(new Watched(name, place, address, ours, routed, mac, datum.configJson()));
                 }
             }
         }

@@ -4,12 +4,10 @@ import com.google.common.base.CaseFormat;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
-import flip.systems.catalog.Step;
 import java.io.PrintWriter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -121,10 +119,8 @@ final class DumpLineCodec {
             return Long.parseLong(word);
         } else if (type == boolean.class) {
             return Boolean.valueOf(word);
-        } else if (type == Fitness.class) {
-            return Fitness.valueOf(word);
-        } else if (type == Step.class) {
-            return Step.valueOf(word);
+        } else if (type instanceof Class<?> kind && kind.isEnum()) {
+            return kind.getField(word).get(null);
         } else if (type == String.class) {
             return URLDecoder.decode(word, StandardCharsets.UTF_8);
         }

@@ -165,8 +165,7 @@ public final class HostMonitor implements AutoCloseable {
                     network.probed(clusterSpec.configuration().roster(), self));
         } catch (SocketException e) {
             log.warn(UNREADABLE, e.getMessage());
-            HostFacts none =
-                    new HostFacts(clusterSpec.configuration().version(), false, ImmutableList.of(), ImmutableList.of());
+            HostFacts none = new HostFacts(clusterSpec.configuration().version(), false, ImmutableList.of());
             return new Scan(none, ImmutableSet.of(), ImmutableSet.of(), ImmutableList.of());
         }
     }
@@ -174,7 +173,7 @@ public final class HostMonitor implements AutoCloseable {
     private static HostFacts interfaceFacts(ClusterSpec spec, LocalNetwork network) {
         // In this order. A cable that is pulled in between then looks like the cut that it is.
         ImmutableList<Defect> defects = network.defects();
-        return new HostFacts(spec.configuration().version(), network.isCutOff(), defects, ImmutableList.of());
+        return new HostFacts(spec.configuration().version(), network.isCutOff(), defects);
     }
 
     /** Takes a new cluster spec, and scans soon: this host may have one of its addresses already. */
@@ -308,7 +307,7 @@ public final class HostMonitor implements AutoCloseable {
                 .addAll(privileges.defects())
                 .build();
         listener.scanned(new Scan(
-                new HostFacts(ofInterfaces.revision(), ofInterfaces.cutOff(), defects, network.ownAddresses()),
+                new HostFacts(ofInterfaces.revision(), ofInterfaces.cutOff(), defects),
                 network.present(),
                 network.absent(),
                 network.probed(spec.configuration().roster(), self)));

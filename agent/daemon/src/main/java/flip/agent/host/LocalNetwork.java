@@ -8,6 +8,9 @@ import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
+import flip.agent.address.AddressSpec;
+import flip.agent.address.Route;
+import flip.agent.address.Subnet;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.WatchedAddresses;
@@ -21,17 +24,17 @@ import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
-import flip.systems.health.HostFacts.Address;
 import flip.systems.health.HostFacts.Defect;
 import flip.systems.health.HostFacts.Kind;
-import flip.systems.health.HostFacts.Route;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -195,9 +198,10 @@ final class LocalNetwork {
         return Stream.concat(mainNames.values().stream(), own.stream()).collect(ImmutableSet.toImmutableSet());
     }
 
-    /** Returns the interfaces that a system needs, and that are missing or have no carrier. */
+    /** Returns the interfaces that a system needs, and that are missing or have no carrier or route. */
     ImmutableList<Defect> defects() {
         Map<String, Boolean> carriers = new HashMap<>();
+        Map<String, Boolean> routes = new HashMap<>();
         ImmutableSet.Builder<Defect> defects = ImmutableSet.builder();
         for (Watched each : configured) {
             String system = each.name().system();
@@ -206,7 +210,13 @@ final class LocalNetwork {
             }
             if (!mainNames.containsKey(each.place())) {
                 defects.add(new Defect(system, Kind.NO_INTERFACE, lack("interface", each)));
-            } else if (!carriers.computeIfAbsent(main(each), Interfaces::hasCarrier)) {
+                continue;
+            }
+            if (!routes.computeIfAbsent(
+                    main(each) + isIpv4(each.address()), key -> canRoute(main(each), isIpv4(each.address())))) {
+                defects.add(new Defect(system, Kind.NO_ROUTE, lack("address or route of its own on interface", each)));
+            }
+            if (!carriers.computeIfAbsent(main(each), Interfaces::hasCarrier)) {
                 defects.add(new Defect(system, Kind.NO_CARRIER, lack("carrier on interface", each)));
             }
         }
@@ -214,8 +224,7 @@ final class LocalNetwork {
     }
 
     private static String lack(String what, Watched each) {
-        return "this host has no " + what + " " + each.place() + ", which system "
-                + each.name().system() + " needs";
+        return "this host has no " + what + " " + each.place();
     }
 
     /** Whether no interface towards the other servers has a carrier. */
@@ -239,8 +248,10 @@ final class LocalNetwork {
         here().filter(each -> each.ours() && !isRouted(each))
                 .forEach(each -> first.putIfAbsent(main(each) + isIpv4(each.address()), each));
         for (Watched each : first.values()) {
-            if (route(main(each), isIpv4(each.address()), expected.keySet()) == Route.NONE) {
-                String reason = new Address(each.name(), each.place(), true, Route.NONE).unroutableReason();
+            boolean ipv4 = isIpv4(each.address());
+            if (needsRoute(main(each), ipv4) && !Interfaces.hasRoute(main(each), ipv4)) {
+                String reason = "%s may answer nobody, because no route leads out of interface %s"
+                        .formatted(each.name(), each.place());
                 problems.add(Problem.of(ProblemCode.ADDRESS_UNROUTABLE, reason).withDatum(each.name()));
             }
         }
@@ -276,40 +287,46 @@ final class LocalNetwork {
                 .with("interface", name);
     }
 
-    /** Returns the addresses that this server may get. */
-    ImmutableList<Address> ownAddresses() {
-        ImmutableSet<InetAddress> moving = moving();
-        ImmutableSet<DatumName> present = present();
-        Map<String, Route> routes = new HashMap<>();
-        ImmutableList.Builder<Address> found = ImmutableList.builder();
-        for (Watched each : configured) {
-            if (each.ours()) {
-                boolean ipv4 = isIpv4(each.address());
-                Route route = routes.computeIfAbsent(main(each) + ipv4, key -> route(main(each), ipv4, moving));
-                found.add(new Address(
-                        each.name(),
-                        each.place(),
-                        present.contains(each.name()),
-                        route == Route.NONE && isRouted(each) ? Route.OTHER : route));
-            }
-        }
-        return found.build();
-    }
-
     private ImmutableSet<InetAddress> moving() {
         return configured.stream().map(Watched::address).collect(ImmutableSet.toImmutableSet());
     }
 
-    private boolean hasOwnAddress(String main, boolean ipv4, Set<InetAddress> moving) {
+    /** Returns whether answers need a route to leave an interface. An address of its own brings one. */
+    private boolean needsRoute(String main, boolean ipv4) {
+        Set<InetAddress> moving = moving();
         return addresses.get(main).stream()
-                .anyMatch(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress() && !moving.contains(it));
+                        .noneMatch(it -> isIpv4(it) == ipv4 && !it.isLinkLocalAddress() && !moving.contains(it))
+                && Interfaces.answersArp(main);
     }
 
-    /** The way out of an interface. Addresses that move do not count as its own. */
-    private Route route(String main, boolean ipv4, Set<InetAddress> moving) {
-        if (hasOwnAddress(main, ipv4, moving)) {
-            return Route.OWN_ADDRESS;
+    /** Returns whether answers can leave an interface by a way that flip has not made. */
+    private boolean canRoute(String main, boolean ipv4) {
+        if (!needsRoute(main, ipv4)) {
+            return true;
         }
-        return Interfaces.answersArp(main) && !Interfaces.hasRoute(main, ipv4) ? Route.NONE : Route.OTHER;
+        long routes = Interfaces.countRoutes(main, ipv4);
+        return routes > 0 && routes > countOwnRoutes(main, ipv4);
+    }
+
+    /** Counts the routes in the main table that flip's addresses have brought to an interface. */
+    private int countOwnRoutes(String main, boolean ipv4) {
+        AddressSpec.Parser parser = new AddressSpec.Parser();
+        List<Subnet> subnets = new ArrayList<>();
+        Set<Route> routes = new HashSet<>();
+        for (Watched each : configured) {
+            if (isIpv4(each.address()) != ipv4 || !addresses.containsEntry(main, each.address())) {
+                continue;
+            }
+            AddressSpec spec = parser.parse(each.name().system(), each.name().datum(), each.configJson());
+            spec.options().routes().stream()
+                    .filter(it -> it.isInMainTable() && it.device().orElse(main).equals(main))
+                    .forEach(routes::add);
+            if (spec.prefix() < Subnet.maxPrefix(spec.address())
+                    && !spec.options().noPrefixRoute()
+                    && subnets.stream().noneMatch(it -> it.prefix() == spec.prefix() && it.contains(spec.address()))) {
+                subnets.add(new Subnet(spec.address(), spec.prefix()));
+            }
+        }
+        return subnets.size() + routes.size();
     }
 }

@@ -130,8 +130,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     private void judge(HostFacts facts) {
         Moment now = clock.now();
-        fitness.scanned(now, facts)
-                .forEach((system, it) -> input.submit(new Event.Checked(system, it.fitness(), it.reason())));
+        fitness.scanned(now, facts).forEach((system, it) -> input.submit(new Event.Checked(system, it)));
         if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
             monitor.scanWithin(fitness.rescanAt().since(now));
         }

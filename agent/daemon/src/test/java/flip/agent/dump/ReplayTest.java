@@ -10,6 +10,7 @@ import flip.agent.dump.Replay.Verdict;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
@@ -229,6 +230,10 @@ class ReplayTest {
                 new Event.Failed("a system", "", Step.SCRIPTS, text),
                 new Event.Propose(7, text),
                 new Event.ContactsFound(text),
+                new Event.SendReport(
+                        ImmutableList.of(new ServerId("a")),
+                        new Message.PingReport(
+                                ImmutableList.of(new Message.PingResult(-7, Message.PingResult.Verdict.SILENT)))),
                 new Event.Probed(text, -7, Optional.of(text)),
                 new Event.Probed(text, 7, Optional.empty()),
                 new Event.FenceEnded(new Fence(text, new ServerId("b"), new Incarnation(1, 2)), true),

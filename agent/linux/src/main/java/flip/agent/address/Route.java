@@ -60,4 +60,8 @@ public record Route(
         }
         return new Route(text, destination, gateway, device, table, metric, onLink);
     }
+
+    public boolean isInMainTable() {
+        return table == RT_TABLE_MAIN;
+    }
 }

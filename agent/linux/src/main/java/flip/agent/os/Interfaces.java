@@ -2,8 +2,13 @@ package flip.agent.os;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import com.google.common.net.InetAddresses;
+import com.google.common.primitives.Ints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -112,19 +117,41 @@ public final class Interfaces {
 
     /** Tells whether a route to other hosts leads out of an interface. Where nobody can say so, there is one. */
     public static boolean hasRoute(String main, boolean ipv4) {
+        return countRoutes(main, ipv4) > 0;
+    }
+
+    /** Counts those routes, without link-local and multicast ones. Where nobody can say so, there are very many. */
+    public static long countRoutes(String main, boolean ipv4) {
         try (Stream<String> routes = Files.lines(ipv4 ? ROUTES : ROUTES_OF_IPV6)) {
             return routes.map(line -> Splitter.on(CharMatcher.whitespace())
                             .omitEmptyStrings()
                             .splitToList(line))
-                    .anyMatch(
-                            ipv4
-                                    ? words -> words.get(0).equals(main)
-                                    : words -> words.get(words.size() - 1).equals(main)
-                                            // Neither link-local nor multicast.
-                                            && !words.get(0).matches("(fe[89ab]|ff).*")
-                                            && !words.get(1).equals("80"));
+                    .filter(words -> ipv4 ? isRouteOfIpv4(main, words) : isRouteOfIpv6(main, words))
+                    .count();
         } catch (IOException | UncheckedIOException e) {
-            return true;
+            return Long.MAX_VALUE;
         }
+    }
+
+    /**
+     * A line begins with the interface and the destination. That is a hexadecimal number in the host's order of bytes.
+     */
+    private static boolean isRouteOfIpv4(String main, List<String> words) {
+        if (!words.get(0).equals(main)) {
+            return false;
+        }
+        byte[] bytes = ByteBuffer.allocate(Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .putInt(Integer.parseUnsignedInt(words.get(1), 16))
+                .array();
+        InetAddress destination = InetAddresses.fromInteger(Ints.fromByteArray(bytes));
+        return !destination.isLinkLocalAddress() && !destination.isMulticastAddress();
+    }
+
+    /** A line begins with the destination and its prefix, and ends with the interface. */
+    private static boolean isRouteOfIpv6(String main, List<String> words) {
+        return words.get(words.size() - 1).equals(main)
+                && !words.get(0).matches("(fe[89ab]|ff).*")
+                && !words.get(1).equals("80");
     }
 }

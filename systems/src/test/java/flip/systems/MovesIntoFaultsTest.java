@@ -1,0 +1,283 @@
+package flip.systems;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Program;
+import flip.systems.catalog.Supervision;
+import flip.systems.placement.DocumentDraft;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An address goes to no server that cannot serve it, and does not go to and fro. Its home is a, and c only votes. */
+class MovesIntoFaultsTest {
+    private static final int STEP_MILLIS = 50;
+    private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final HealthCheck CHECK =
+            new HealthCheck(HealthCheck.Kind.TCP, ImmutableList.of("x:1"), true, SECOND, SECOND, 2, 3, Fitness.UNFIT);
+
+    private final Map<String, ClusterSpec> documents = new HashMap<>();
+    private final Set<String> stopped = new TreeSet<>();
+
+    /** When in each second a server tries its check. */
+    private final Map<String, Integer> phases = new TreeMap<>(Map.of("a", 0, "b", 500));
+
+    /** Owners so far, without the first. */
+    private final List<String> moves = new ArrayList<>();
+
+    private final Map<String, Long> heldAt = new TreeMap<>();
+    private Predicate<String> works = server -> !stopped.contains(server);
+    private ClusterSpec file = Given.documented();
+    private NodeCluster all = new NodeCluster(file, this::read);
+    private String owner = "a";
+    private long millis;
+
+    private ClusterSpec read(String text) {
+        return Objects.requireNonNull(documents.get(text));
+    }
+
+    private void start(boolean releasesWhenAllFail) {
+        file = DocumentDraft.first(Given.clusterSpec(
+                Stream.of("a", "b", "c").map(Given::server).toList(),
+                Given.stopping(Given.spec(List.of("a", "b"), "x"))
+                        .with(Supervision.of(
+                                ImmutableList.of(CHECK), releasesWhenAllFail, Duration.ZERO, Program.NONE))));
+        all = new NodeCluster(file, this::read);
+        all.allStart();
+        run(20_000);
+        assertThat(owner).isEqualTo("a");
+        moves.clear();
+    }
+
+    private void run(long length) {
+        for (long end = millis + length; millis < end; millis += STEP_MILLIS) {
+            phases.forEach((server, phase) -> {
+                if (millis % 1000 == phase) {
+                    all.testNode(server)
+                            .step(new Event.Probed(
+                                    "ip", CHECK.id(), works.test(server) ? Optional.empty() : Optional.of("refused")));
+                }
+            });
+            all.passes(Duration.ofMillis(STEP_MILLIS));
+            for (String line : all.table()) {
+                String holder = line.substring(2);
+                heldAt.put(holder, millis);
+                if (!holder.equals(owner)) {
+                    owner = holder;
+                    moves.add(holder);
+                }
+            }
+        }
+    }
+
+    private void crash(String server) {
+        all.testNode(server).dies();
+        all.testNode(server).held.clear();
+    }
+
+    private void restart(String server) {
+        all.testNode(server).starts(file, this::read, Rules.ALL);
+    }
+
+    private void setRoute(String server, boolean present) {
+        all.testNode(server).step(new Event.Checked("ip", Fitness.FIT, present ? "" : "no route", !present));
+    }
+
+    @Test
+    void aServerThatRebootsWithoutARouteLeavesTheAddressWhereItWorks() {
+        start(false);
+        crash("a");
+        run(5000);
+
+        restart("a");
+        setRoute("a", false);
+        run(20_000);
+        assertThat(moves).containsExactly("b");
+
+        setRoute("a", true);
+        run(2000);
+        assertThat(moves).containsExactly("b", "a");
+    }
+
+    @Test
+    void ifNoServerHasARouteAllAreFitAndTheAddressReturns() {
+        start(false);
+        setRoute("b", false);
+        setRoute("a", false);
+        run(5000);
+        crash("a");
+        run(5000);
+
+        restart("a");
+        setRoute("a", false);
+        run(10_000);
+
+        assertThat(moves).containsExactly("b", "a");
+        assertThat(Stream.of("a", "b").map(it -> all.testNode("c").node().view().fitness(Given.id(it), "ip")))
+                .containsOnly(Fitness.FIT);
+    }
+
+    @Test
+    void aServerThatReturnsFromACutWhileItsCheckBeginsToFailTakesNothing() {
+        start(false);
+        all.cut("a");
+        run(10_000);
+
+        stopped.add("a");
+        run(100);
+        all.heal();
+        run(10_000);
+
+        assertThat(moves).containsExactly("b");
+    }
+
+    @Test
+    void aServerThatRestartsMustPassRiseTries() {
+        start(false);
+        crash("a");
+        run(5000);
+
+        restart("a");
+        run(500);
+        phases.remove("a");
+        run(10_000);
+        assertThat(moves).as("after one good try").containsExactly("b");
+
+        crash("b");
+        run(5000);
+        assertThat(moves).as("when the owner is lost").containsExactly("b", "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100, 200, 300, 400, 500, 600, 700, 800, 900})
+    void servicesThatRecoverHalfASecondApartMoveNothing(int offset) {
+        start(false);
+        phases.put("b", 200);
+        stopped.addAll(List.of("a", "b"));
+        run(10_000 + offset);
+
+        stopped.remove("b");
+        run(500);
+        stopped.remove("a");
+        run(10_000);
+
+        assertThat(moves).isEmpty();
+    }
+
+    @Test
+    void anOwnerThatDoesNotRecoverIsReplacedOneSecondLater() {
+        start(false);
+        stopped.addAll(List.of("a", "b"));
+        run(10_000);
+
+        stopped.remove("b");
+        run(2700);
+
+        assertThat(moves).containsExactly("b");
+    }
+
+    /** The check fails wherever the address is, and passes 2 s after it has left. */
+    private void overload() {
+        works = server -> millis - heldAt.getOrDefault(server, 0L) > 2000;
+    }
+
+    private void runUntilHoldDown() {
+        overload();
+        for (int i = 0; i < 60 && !isHeldDown(); i++) {
+            run(1000);
+        }
+        assertThat(isHeldDown()).isTrue();
+        run(8000);
+        moves.clear();
+    }
+
+    private boolean isHeldDown() {
+        return all.testNode("c").node().view().health(Given.id(owner), "ip").has(HealthCondition.Flag.HOLD_DOWN_OWNER);
+    }
+
+    @Test
+    void anAddressThatMakesEachOwnerFailMovesOnceAMinute() {
+        start(false);
+
+        overload();
+        run(60_000);
+        assertThat(moves).hasSize(4);
+        run(600_000);
+
+        assertThat(moves).hasSize(14);
+        assertThat(all.mostHolders).containsEntry("x", 1);
+    }
+
+    @Test
+    void underReleaseNothingWaits() {
+        start(true);
+
+        overload();
+        run(60_000);
+
+        assertThat(moves).hasSizeGreaterThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"crash", "cut", "stop", "carrier", "drain", "move", "failback"})
+    void onlyAFailedCheckWaitsForTheEndOfAHoldDown(String fault) {
+        start(false);
+        runUntilHoldDown();
+        String other = owner.equals("a") ? "b" : "a";
+
+        switch (fault) {
+            case "crash" -> crash(owner);
+            case "cut" -> all.cut(owner);
+            case "stop" -> all.testNode(owner).step(new Event.Leave());
+            case "carrier" -> all.testNode(owner).step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+            case "drain" -> order(Constraint.Kind.DRAIN, owner, "", "");
+            case "move" -> order(Constraint.Kind.MOVE, other, "ip", "x");
+            default -> order(Constraint.Kind.FAILBACK, "", "", "");
+        }
+        run(3000);
+
+        assertThat(moves).startsWith(other);
+    }
+
+    private void order(Constraint.Kind kind, String server, String system, String group) {
+        ClusterSpec next = new DocumentDraft(file, all.testNode("c").node().view())
+                .add(new Constraint(kind, server, system, group, new Constraint.Metadata("test", 1, 0, "")))
+                .build("test", "an order");
+        documents.put(next.configuration().text(), next);
+        all.testNode("c").proposes(next.configuration().text());
+    }
+
+    @Test
+    void lostCarriersBeginNoHoldDown() {
+        start(false);
+
+        for (int i = 0; i < 6; i++) {
+            String failing = owner;
+            all.testNode(failing).step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+            run(500);
+            assertThat(owner).isNotEqualTo(failing);
+            assertThat(isHeldDown()).isFalse();
+            all.testNode(failing).step(new Event.Checked("ip", Fitness.FIT, ""));
+            run(500);
+        }
+    }
+}
