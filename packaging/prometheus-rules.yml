@@ -3,8 +3,9 @@ groups:
   - name: flip
     interval: 15s
     rules:
+      # A server with a quorum that knows of no owner sees a failover that is stuck.
       - alert: FlipDataUnowned
-        expr: max by (job, system) (flip_data_unowned) > 0
+        expr: max by (job, system) (flip_data_unowned + flip_data_unknown * on (job, instance) group_left () (flip_quorum_reached >= bool flip_quorum_needed)) > 0
         for: 30s
         labels:
           severity: critical
@@ -20,6 +21,15 @@ groups:
         annotations:
           summary: "The health checks of {{ $labels.system }} in {{ $labels.job }} fail where it is, and no server has taken over."
           runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipownerunfit
+
+      - alert: FlipNoAnswer
+        expr: max by (job) (flip_problems{code="no_answer"}) > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "An address of {{ $labels.job }} is held, and no longer answers the pings of the other servers."
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipnoanswer
 
       - alert: FlipQuorumLost
         expr: max by (job) (flip_quorum_reached - flip_quorum_needed) < 0

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:The cluster is healthy.",
             "1:Degraded: the cluster works, but something is wrong.",
-            "2:Critical: an address or job is on no server, there is no quorum, or the agent has stalled.",
+            "2:Critical: an address or job is on no server or is not served, there is no quorum, or the agent has stalled.",
             "3:Unknown: no agent answers, or the command line is wrong."
         },
         footer = {"  flip status", "  flip status --watch"})

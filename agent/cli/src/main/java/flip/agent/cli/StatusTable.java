@@ -1,6 +1,7 @@
 package flip.agent.cli;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
@@ -74,15 +75,28 @@ final class StatusTable {
         lines.addAll(new ElectionTable(textColors, columns).lines(report.elections()));
     }
 
-    /** Problems in a row that have the same remedy share it. */
+    /**
+     * Effects stand below their cause, and have no remedy of their own. Problems in a row that have the same remedy
+     * share it.
+     */
     private void addProblems(List<String> lines, List<Problem> problems, UnaryOperator<String> color) {
+        List<Problem> causes = problems.stream().filter(it -> !it.isEffect()).toList();
+        int shown = 0;
         for (int at = 0; at < problems.size(); at++) {
             Problem problem = problems.get(at);
-            lines.add(color.apply(Terminal.wrapped("  " + problem.message(), columns)));
-            if (at + 1 == problems.size() || !problems.get(at + 1).remedy().equals(problem.remedy())) {
-                String code =
-                        problem.code() == null ? "" : " [" + problem.code().label() + "]";
-                lines.add(Terminal.labeled("    -> ", problem.remedy() + textColors.faint(code), columns));
+            if (problem.isEffect()) {
+                lines.add(Terminal.labeled("    so ", problem.message(), columns));
+            } else {
+                lines.add(color.apply(Terminal.wrapped("  " + problem.message(), columns)));
+                shown++;
+            }
+            Problem cause = causes.get(shown - 1);
+            boolean isLastOfGroup =
+                    at + 1 == problems.size() || !problems.get(at + 1).isEffect();
+            if (isLastOfGroup
+                    && (shown == causes.size() || !causes.get(shown).remedy().equals(cause.remedy()))) {
+                String code = cause.code() == null ? "" : " [" + cause.code().label() + "]";
+                lines.add(Terminal.labeled("    -> ", cause.remedy() + textColors.faint(code), columns));
             }
         }
     }
@@ -100,7 +114,8 @@ final class StatusTable {
                     + ": "
                     + textColors.bad("critical, the agent has stalled; all below is out of date");
         }
-        String verdict = Ascii.toLowerCase(report.health().name()) + outages(report) + missingQuorum(report);
+        String verdict =
+                Ascii.toLowerCase(report.health().name()) + outages(report) + unserved(report) + missingQuorum(report);
         int servers = report.servers().size();
         // No server probes itself.
         long reached = report.servers().entrySet().stream()
@@ -134,7 +149,7 @@ final class StatusTable {
                 .limit(MAX_NAMED_OUTAGES)
                 .toList();
         List<String> data = named.stream().map(OutageReport::datum).toList();
-        String subject = all.size() > named.size() ? String.join(", ", data) + " and more" : String.join(" and ", data);
+        String subject = subject(data, all.size());
         String verb = all.size() == 1 ? "is" : "are";
         if (report.problems().stream()
                 .map(it -> it.fields())
@@ -143,6 +158,25 @@ final class StatusTable {
         }
         return ", %s %s on no server"
                 .formatted(subject, named.stream().allMatch(OutageReport::certain) ? verb : "may be");
+    }
+
+    /** The same for data that are held, and of no use to a client. */
+    private static String unserved(StatusReport report) {
+        List<String> all = report.systems().values().stream()
+                .flatMap(it ->
+                        Maps.filterValues(it.data(), datum -> !datum.fault().isEmpty()).keySet().stream())
+                .toList();
+        if (all.isEmpty()) {
+            return "";
+        }
+        return ", %s %s not served"
+                .formatted(
+                        subject(all.stream().limit(MAX_NAMED_OUTAGES).toList(), all.size()),
+                        all.size() == 1 ? "is" : "are");
+    }
+
+    private static String subject(List<String> named, int count) {
+        return count > named.size() ? String.join(", ", named) + " and more" : String.join(" and ", named);
     }
 
     private static String missingQuorum(StatusReport report) {
@@ -329,6 +363,9 @@ final class StatusTable {
 
     /** Only a few words, so that the row fits. The problems have the reasons. */
     private String note(DatumReport datum) {
+        if (!datum.fault().isEmpty()) {
+            return textColors.bad("not served");
+        }
         if (datum.failures() > 0) {
             return textColors.warning("failed " + datum.failures() + "x");
         }

@@ -165,6 +165,7 @@ final class WhyCommand implements Callable<Integer> {
     private static String line(Failover failover, Failover.Step step) {
         Duration offset = Duration.between(Instant.parse(failover.startedAt()), Instant.parse(step.time()));
         String what = switch (step.step()) {
+            case LAST_SERVED -> step.server() + " was last seen to work";
             case LAST_HEARD -> step.server() + " was last heard";
             case SUSPECTED -> step.server() + " was suspected";
             case AGREED -> "a quorum agreed";

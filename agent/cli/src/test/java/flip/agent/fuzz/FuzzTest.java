@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,7 +67,11 @@ class FuzzTest {
             message(Files.readAllBytes(file)).ifPresent(kinds::add);
         }
 
-        assertThat(kinds).contains(Message.Body.class.getPermittedSubclasses());
+        assertThat(kinds)
+                .containsAll(Stream.of(Message.Body.class, Message.Report.class)
+                        .flatMap(it -> Stream.of(it.getPermittedSubclasses()))
+                        .filter(Class::isRecord)
+                        .toList());
         assertThat(Target.WIRE.corpus()).anyMatch(FuzzTest::isPromise);
         assertThat(Target.PROMISE.corpus()).anyMatch(FuzzTest::isPromise);
     }

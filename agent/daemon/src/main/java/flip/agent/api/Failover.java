@@ -95,7 +95,7 @@ public record Failover(
         boolean isReported = steps.stream().anyMatch(it -> it.step() == Stage.ACQUIRED && it.estimated());
         boolean isUpperBound =
                 cause == Cause.SERVER_DOWN || (!cause.isAnnouncedLate() && (isReported || gapMs >= 1000));
-        return "no owner for "
+        return (steps.stream().anyMatch(it -> it.step() == Stage.LAST_SERVED) ? "not served for " : "no owner for ")
                 + (isUpperBound ? "up to " : "about ")
                 + (gapMs < 1000 ? gapMs + " ms" : String.format(Locale.ROOT, "%.1f s", gapMs / 1000.0));
     }
@@ -141,6 +141,8 @@ public record Failover(
     /** Kind of a step. */
     @JsonAdapter(LowerCaseEnums.class)
     public enum Stage {
+        /** The last good try of an owner that has become unfit. */
+        LAST_SERVED,
         LAST_HEARD,
         SUSPECTED,
         AGREED,

@@ -15,6 +15,9 @@ import java.util.TreeMap;
  * @param fields what it is about, such as {@code server}, {@code system} and {@code datum}
  */
 public record Problem(ProblemCode code, Severity severity, String message, String remedy, Map<String, String> fields) {
+    /** Field with the code of the cause, in a problem that follows from another one. */
+    public static final String EFFECT_OF = "effect_of";
+
     public Problem {
         fields = Collections.unmodifiableMap(new TreeMap<>(fields));
     }
@@ -39,6 +42,11 @@ public record Problem(ProblemCode code, Severity severity, String message, Strin
     /** Returns a copy with a more exact remedy. */
     public Problem withRemedy(String exact) {
         return new Problem(code, severity, message, exact, fields);
+    }
+
+    /** Returns whether this follows from the nearest problem above it that does not. */
+    public boolean isEffect() {
+        return fields.containsKey(EFFECT_OF);
     }
 
     /** Returns whether a cluster with this problem still counts as healthy. */

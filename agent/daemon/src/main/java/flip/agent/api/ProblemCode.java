@@ -39,6 +39,9 @@ public enum ProblemCode {
             "Look for a slow `down` or a full disk on that server, or a network that drops long packets."),
     SERVER_LEAVING(Severity.ERROR, "Wait for its `down` scripts. Its log shows which still run."),
     NO_LEASE(Severity.ERROR, "Check that the server reaches a quorum of voters: run `flip doctor` there."),
+    DATA_DIR_STALE(
+            Severity.ERROR,
+            "See that no other machine runs as that server. Then stop its agent, empty its data_dir, and start it."),
     DISK_FAILED(Severity.ERROR, "Free space in data_dir, or repair its disk."),
     DISK_SLOW(Severity.ERROR, "Put data_dir on a faster or less busy disk."),
 
@@ -47,6 +50,10 @@ public enum ProblemCode {
             Severity.CRITICAL,
             "Start or repair a server of the system. `flip why ADDRESS` tells why each is ruled out."),
     OUTAGE(Severity.CRITICAL, "Run `flip status` on the server that should hold it, and repair what that names."),
+    OWNER_UNFIT(Severity.CRITICAL, "Repair what the check names, on any server of the system."),
+    NO_ANSWER(
+            Severity.CRITICAL,
+            "Check the firewall and the routes of that server. If pings are blocked on purpose, write \"ping_check\": false in the system."),
     NOT_HELD(Severity.ERROR, "Wait for the move to end. If it lasts, read the log of that server."),
     SCRIPT_FAILED(
             Severity.ERROR, "Repair the cause. The log has the output of the script. flip tries again by itself."),

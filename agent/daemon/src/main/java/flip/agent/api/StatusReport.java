@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param agent its process
  * @param health the verdict
  * @param outages data that are on no server. Of those that another server lacks, only the first are known
- * @param problems why the verdict is not {@link Health#HEALTHY}, the worst first
+ * @param problems why the verdict is not {@link Health#HEALTHY}. The worst cause comes first, and the effects of each
+ *     follow it
  * @param warnings what the operator should know although all works
  * @param orders of operators that are in force
  * @param phase sweeping, running, leaving or ended
@@ -82,7 +83,7 @@ public record StatusReport(
         /** A quorum is reached, but something is wrong. */
         @com.google.gson.annotations.SerializedName("degraded")
         DEGRADED,
-        /** A datum is on no server, no quorum is reached, or the node stalls. */
+        /** A datum is on no server or is not served, no quorum is reached, or the node stalls. */
         @com.google.gson.annotations.SerializedName("critical")
         CRITICAL
     }
@@ -212,6 +213,7 @@ public record StatusReport(
      * @param waitsFor servers that must release the datum before this one acquires it
      * @param steps state here of driver, scripts and job, in this order; empty unless the system has several, and one
      *     has begun
+     * @param fault why it is held and not served: {@code unfit} or {@code no_answer}; else empty
      */
     public record DatumReport(
             String group,
@@ -221,7 +223,18 @@ public record StatusReport(
             int failures,
             String lastFailure,
             List<String> waitsFor,
-            Map<String, String> steps) {}
+            Map<String, String> steps,
+            String fault) {
+        /** Each server that holds the datum is unfit. */
+        public static final String UNFIT = "unfit";
+
+        /** The address has stopped to answer the pings of other servers. */
+        public static final String NO_ANSWER = "no_answer";
+
+        public DatumReport {
+            fault = Objects.requireNonNullElse(fault, "");
+        }
+    }
 
     /**
      * One driver.

@@ -36,7 +36,7 @@ enum Metric {
     UNOWNED_SECONDS(
             Scope.CLUSTER,
             Type.COUNTER,
-            "Time without an owner: the sum of the gaps of moves. It grows at the end of a move.",
+            "Time in which data were not served: the sum of the gaps of moves. It grows at the end of a move.",
             "system"),
     ORDERS(
             Scope.CLUSTER,

@@ -12,7 +12,6 @@ import flip.agent.net.NetworkEvent;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Turns a status into metrics. Label values are constants, or names from the configuration. */
@@ -95,19 +94,8 @@ final class StatusMetrics {
             out.add(Metric.DATA_HELD, count(data, it -> it.here().equals("alive")), name);
             out.add(Metric.DATA_UNOWNED, certain.count(name), name);
             out.add(Metric.DATA_UNKNOWN, uncertain.count(name), name);
-            out.add(Metric.DATA_UNFIT, count(data, it -> isOnlyOnUnfit(name, it)), name);
+            out.add(Metric.DATA_UNFIT, count(data, it -> it.fault().equals(DatumReport.UNFIT)), name);
         }
-    }
-
-    private boolean isOnlyOnUnfit(String system, DatumReport datum) {
-        return !datum.held().isEmpty() && datum.held().stream().allMatch(it -> isUnfit(it, system));
-    }
-
-    private boolean isUnfit(String server, String system) {
-        return Optional.ofNullable(status.servers().get(server))
-                .map(it -> it.checks().get(system))
-                .filter(it -> it.fitness().equals("unfit"))
-                .isPresent();
     }
 
     private void owners() {

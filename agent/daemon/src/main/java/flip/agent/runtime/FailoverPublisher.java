@@ -1,14 +1,21 @@
 package flip.agent.runtime;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableList;
 import flip.agent.api.EventCode;
 import flip.agent.api.Failover;
 import flip.agent.telemetry.EventJournal;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.catalog.DatumName;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Keeps failovers in the journal, and publishes their events. */
-record FailoverPublisher(EventJournal journal) implements FailoverTracker.Listener {
+record FailoverPublisher(EventJournal journal, Consumer<Event> node) implements FailoverTracker.Listener {
     @Override
     public void changed(Failover failover) {
         journal.put(failover);
@@ -24,6 +31,23 @@ record FailoverPublisher(EventJournal journal) implements FailoverTracker.Listen
     public void stalled(Failover failover) {
         journal.put(failover);
         event(EventCode.FAILOVER_STALLED, failover).publish("{}; {}", failover.summary(), failover.gapText());
+    }
+
+    @Override
+    public void releasedWithoutQuorum(List<DatumName> data) {
+        DatumName first = data.get(0);
+        Events.of(EventCode.DATA_RELEASED)
+                .with("system", first.system())
+                .with("datum", first.datum())
+                .with("count", data.size())
+                .publish(
+                        "{} released here, because this server reaches no quorum",
+                        data.size() == 1 ? first + " is" : first + " and " + (data.size() - 1) + " more are");
+    }
+
+    @Override
+    public void send(ImmutableList<ServerId> to, Message.Report report) {
+        node.accept(new Event.SendReport(to, report));
     }
 
     private static Events.Builder event(EventCode code, Failover failover) {

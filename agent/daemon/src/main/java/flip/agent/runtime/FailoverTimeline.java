@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The steps of one failover on the monotonic clock, and what follows from them. */
 final class FailoverTimeline {
@@ -24,6 +25,9 @@ final class FailoverTimeline {
 
     private final Map<Stage, Mark> marks = new EnumMap<>(Stage.class);
     private final Moment agreed;
+
+    /** Start of the gap by the figure of the new owner. */
+    private Optional<Moment> reportedStart = Optional.empty();
 
     /** Time of day of the agreement. All others derive from it, so a clock that is set changes no gap. */
     private final Instant agreedAt;
@@ -43,6 +47,15 @@ final class FailoverTimeline {
 
     void mark(Stage stage, Moment at, ServerId server, boolean estimated) {
         marks.put(stage, new Mark(at, server.value(), estimated));
+    }
+
+    /** Ends the gap with the figure of the new owner, so that all servers show the same. */
+    void endAsReported(Moment at, ServerId owner, Duration gap) {
+        Moment start = at.minus(gap);
+        marks.replaceAll((stage, it) ->
+                new Mark(Moment.earlier(at, Moment.later(start, it.at())), it.server(), it.estimated()));
+        mark(Stage.ACQUIRED, at, owner, false);
+        reportedStart = Optional.of(start);
     }
 
     /** Drops the time of the agreement, of which this server has learned late. */
@@ -96,6 +109,11 @@ final class FailoverTimeline {
                                     timing.pingTimeout().toMillis(),
                                     timing.guard().toMillis());
         }
+        if (has(Stage.LAST_SERVED)
+                && detection.compareTo(NOTABLE) > 0
+                && detection.compareTo(release.plus(acquisition)) >= 0) {
+            return "Most of the gap passed until the fault counted, and another server was fit. A health check counts sooner with a lower `interval` or `fall`.";
+        }
         if (release.compareTo(NOTABLE) > 0 && release.compareTo(acquisition) >= 0) {
             return "Most of the gap was the release. A faster `down`, or a higher `parallel` for many addresses, shortens it.";
         }
@@ -104,13 +122,9 @@ final class FailoverTimeline {
                     ? "Most of the gap was `fence` and `alive`. fence_timeout limits the wait for the fence."
                     : "Most of the gap was the takeover. A faster `alive`, or a higher `parallel` for many addresses, shortens it.";
         }
-        return switch (cause) {
-            case UNHEALTHY ->
-                "The gap lacks the time until the fault was found. A health check finds it sooner with a lower `interval` or `fall`.";
-            case DATUM_FAILED ->
-                "The gap lacks the tries on the former owner. Lower `retries` or `retry_delay` end them sooner.";
-            default -> "";
-        };
+        return cause == Cause.DATUM_FAILED
+                ? "The gap lacks the tries on the former owner. Lower `retries` or `retry_delay` end them sooner."
+                : "";
     }
 
     private boolean isMeasured(Stage stage) {
@@ -124,7 +138,8 @@ final class FailoverTimeline {
     }
 
     private Moment start() {
-        return marks.values().stream().map(Mark::at).reduce(agreed, Moment::earlier);
+        return reportedStart.orElseGet(
+                () -> marks.values().stream().map(Mark::at).reduce(agreed, Moment::earlier));
     }
 
     private Failover.Step step(Stage stage, Mark mark) {

@@ -1,7 +1,9 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import flip.agent.api.Failover;
 import flip.agent.api.Failover.Cause;
@@ -11,14 +13,17 @@ import flip.membership.Notice;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.Node;
 import flip.systems.NodeStatus.HoldingState;
+import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
@@ -30,6 +35,7 @@ import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,8 +51,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A failover opens with {@link Notice.Assigned}: all groups of a system that move in the same way share one. If they
  * get another target before they have arrived, the failover goes on, so that its gap is the whole outage.
  *
- * <p>No server sees everything. The new owner sees the end; the others hear of it with the next ping. A server that was
- * not up meanwhile learns only the result, and reports no gap.
+ * <p>No server sees everything. An unfit owner tells the others when it last served. The new owner sees the end, and
+ * tells them its figure of the gap, so that all show the same. Where that is lost, they hear of the end with the next
+ * ping. A server that was not up meanwhile learns only the result, and reports no gap.
  */
 final class FailoverTracker {
     /** Time without an owner after which a failover is stalled. By then each server has told what it lacks. */
@@ -59,7 +66,18 @@ final class FailoverTracker {
 
         /** The data of a failover are known to be on no server. */
         void stalled(Failover failover);
+
+        /** This server has lost its lease, and releases these data of one system. */
+        void releasedWithoutQuorum(List<DatumName> data);
+
+        /** Other servers should get a report. */
+        void send(ImmutableList<ServerId> to, Message.Report report);
     }
+
+    /** Time for which a report waits for its failover. It may come before this server has the view. */
+    private static final Duration REPORT_RETENTION = Duration.ofSeconds(2);
+
+    private record Heard(ServerId from, Message.Report report, Moment at) {}
 
     private record Silence(Moment lastHeard, Moment suspected) {}
 
@@ -79,6 +97,14 @@ final class FailoverTracker {
 
     /** When each server asked to leave, which it does right after its release. */
     private final Map<ServerId, Moment> leftAt = new HashMap<>();
+
+    private final List<Heard> reports = new ArrayList<>();
+
+    /** Limits the messages with reports. A thousand systems may move at once, and the move comes first. */
+    private final RateLimit sends = new RateLimit(Duration.ofMillis(10), 128);
+
+    /** When each system last came to this server by a failover. */
+    private final Map<String, Moment> acquiredAt = new HashMap<>();
 
     private Plan plan;
     private long acceptedEpoch;
@@ -110,6 +136,7 @@ final class FailoverTracker {
         if (!plan.view().isUp(self) || (!leased && plan.epoch() > before.epoch() + 1)) {
             absentAt = now;
         }
+        reports.removeIf(it -> it.at().plus(REPORT_RETENTION).isBefore(now));
         for (Notice notice : notices) {
             if (notice instanceof Notice.Suspected suspected) {
                 MemberStatus member = node.members().get(suspected.server());
@@ -123,6 +150,11 @@ final class FailoverTracker {
                 acceptedAt = now;
             } else if (notice instanceof Notice.Assigned assigned) {
                 assign(now, time, before, assigned);
+            } else if (notice instanceof Notice.ReportHeard told
+                    && (told.report() instanceof Message.LastServed || told.report() instanceof Message.Acquired)) {
+                reports.add(new Heard(told.from(), told.report(), now));
+            } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.LEASE_LOST) {
+                reportReleases();
             }
         }
         trackLease(now, time);
@@ -140,6 +172,31 @@ final class FailoverTracker {
     /** Drops the failovers that have not ended. */
     void forget() {
         open.clear();
+    }
+
+    private void reportReleases() {
+        ListMultimap<String, DatumName> bySystem =
+                MultimapBuilder.treeKeys().arrayListValues().build();
+        for (PlacedGroup placed : plan.ours()) {
+            if (placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP) {
+                placed.configuredData().stream()
+                        .map(ConfiguredDatum::name)
+                        .filter(it ->
+                                node.stateOf(it) == HoldingState.RELEASING || node.stateOf(it) == HoldingState.ALIVE)
+                        .forEach(it -> bySystem.put(it.system(), it));
+            }
+        }
+        Multimaps.asMap(bySystem).values().forEach(listener::releasedWithoutQuorum);
+    }
+
+    private void tellAll(Moment now, Message.Report report) {
+        ImmutableList<ServerId> others = plan.view().serverStates().keySet().stream()
+                .filter(it -> !it.equals(self) && plan.view().isUp(it))
+                .collect(ImmutableList.toImmutableList());
+        if (!sends.readyAt().isAfter(now)) {
+            others.forEach(it -> sends.acquire(now));
+            listener.send(others, report);
+        }
     }
 
     private void endSilences() {
@@ -213,6 +270,9 @@ final class FailoverTracker {
             return;
         }
         Cause cause = cause(before, sample, assigned);
+        reports.removeIf(it -> it.report() instanceof Message.Acquired acquired
+                && acquired.system().equals(system)
+                && assigned.from().contains(it.from()));
         Set<String> groups = new LinkedHashSet<>(assigned.groups());
         for (OpenFailover earlier : List.copyOf(open.get(system))) {
             Set<String> shared = Sets.intersection(earlier.groups, groups).immutableCopy();
@@ -321,6 +381,9 @@ final class FailoverTracker {
         /** Advice for a failover that no setting could have made shorter; else empty. */
         private String obstacle = "";
 
+        /** Last good try of an unfit former owner, once it is known. */
+        private Optional<Moment> lastServed = Optional.empty();
+
         private boolean stalled;
         private boolean changed;
 
@@ -352,7 +415,12 @@ final class FailoverTracker {
             if (!witnessed) {
                 timeline.missedAgreement();
             }
-            if (cause == Cause.SERVER_DOWN) {
+            if (cause == Cause.UNHEALTHY && from.equals(self)) {
+                // What came before this server had the data belongs to an earlier failover.
+                lastServed = node.lastServed(spec.name())
+                        .map(it -> Moment.later(it, acquiredAt.getOrDefault(spec.name(), it)));
+                lastServed.ifPresent(at -> tellAll(now, new Message.LastServed(spec.name(), now.since(at))));
+            } else if (cause == Cause.SERVER_DOWN) {
                 markSilence(now);
             } else if (witnessed && !plan.view().isUp(from)) {
                 timeline.mark(Stage.RELEASED, leftAt.getOrDefault(from, now), from, true);
@@ -401,6 +469,7 @@ final class FailoverTracker {
             part.witnessed = witnessed;
             part.paused = paused;
             part.stalled = stalled;
+            part.lastServed = lastServed;
             part.obstacle = obstacle;
             open.put(spec.name(), part);
             return part;
@@ -440,6 +509,7 @@ final class FailoverTracker {
 
         /** Looks for progress, and tells the listener. Returns whether the failover is over. */
         boolean advance(Moment now, Map<ServerId, MemberStatus> members) {
+            markLastServed();
             if (id == 0
                     && !timeline.has(Stage.RELEASED)
                     && plan.view().isAvailable(from)
@@ -458,8 +528,7 @@ final class FailoverTracker {
                 timeline.mark(Stage.RELEASED, now, from, !from.equals(self));
                 waitsSince = now;
             }
-            if (!paused && !to.isEmpty() && isAcquired(now, members.get(to.get(0)))) {
-                timeline.mark(Stage.ACQUIRED, now, to.get(0), !to.contains(self));
+            if (!paused && !to.isEmpty() && hasEnded(now, members.get(to.get(0)))) {
                 listener.changed(toRecord());
                 return true;
             }
@@ -471,6 +540,46 @@ final class FailoverTracker {
             }
             changed = false;
             return false;
+        }
+
+        private void markLastServed() {
+            for (Heard each : reports) {
+                if (cause == Cause.UNHEALTHY
+                        && lastServed.isEmpty()
+                        && each.from().equals(from)
+                        && each.report() instanceof Message.LastServed served
+                        && served.system().equals(spec.name())) {
+                    lastServed = Optional.of(each.at().minus(served.ago()));
+                    changed = true;
+                }
+            }
+            lastServed.ifPresent(at -> timeline.mark(Stage.LAST_SERVED, at, from, !from.equals(self)));
+        }
+
+        /** Marks the end, if the new owner has all the data. */
+        private boolean hasEnded(Moment now, @Nullable MemberStatus owner) {
+            for (Heard each : reports) {
+                if (to.contains(each.from())
+                        && each.report() instanceof Message.Acquired acquired
+                        && acquired.system().equals(spec.name())
+                        && groups.contains(acquired.group())) {
+                    timeline.endAsReported(each.at(), each.from(), acquired.gap());
+                    return true;
+                }
+            }
+            if (!isAcquired(now, owner)) {
+                return false;
+            }
+            timeline.mark(Stage.ACQUIRED, now, to.get(0), !to.contains(self));
+            if (to.contains(self)) {
+                acquiredAt.put(spec.name(), now);
+                if (cause != Cause.LEASE_LOST) {
+                    tellAll(
+                            now,
+                            new Message.Acquired(spec.name(), groups.iterator().next(), timeline.gap()));
+                }
+            }
+            return true;
         }
 
         private boolean isReleased(@Nullable MemberStatus owner) {

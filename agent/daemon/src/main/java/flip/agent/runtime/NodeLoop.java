@@ -62,6 +62,7 @@ public final class NodeLoop {
     private final ControlMessageHandler controlMessages;
     private final SlowReleases slowReleases;
     private final HostAdapter host;
+    private final ReachabilityAdapter reachability;
     private final List<NodeAdapter> adapters;
     private final World world;
     private final SnapshotPublisher snapshots;
@@ -108,7 +109,7 @@ public final class NodeLoop {
                 stateFile, loop, number -> guarded(() -> dispatch(new Event.Persisted(number))), services.broken());
         clockJumpDetector = new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
         lease = new LeaseTracker(clock, node::leaseUntil);
-        notices = new NoticeQueue(self, node, clock, services.journal());
+        notices = new NoticeQueue(self, node, clock, services.journal(), input::submit);
         controlMessages = services.controlMessages(self, this::clusterSpec, this::transmit);
 
         DriverAdapter drivers = new DriverAdapter(services.drivers(), settings, clock, node::leaseUntil, input::submit);
@@ -117,6 +118,7 @@ public final class NodeLoop {
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
+        reachability = new ReachabilityAdapter(self, node, input, loop, clock);
         adapters = List.of(
                 drivers,
                 watch,
@@ -125,6 +127,7 @@ public final class NodeLoop {
                 new HookAdapter(self, node, input, clock, services),
                 host,
                 links,
+                reachability,
                 new ElectionAdapter(
                         node,
                         input,
@@ -279,7 +282,10 @@ public final class NodeLoop {
                         node.links(),
                         node.linkProblems(),
                         List.copyOf(addresses.lostPaths()),
-                        addresses.withOtherKey(endpoint, OTHER_KEY_RETENTION)));
+                        addresses.withOtherKey(endpoint, OTHER_KEY_RETENTION),
+                        node.staleStates(),
+                        reachability.silences(),
+                        reachability.brokenPaths()));
     }
 
     // Steps.
@@ -498,9 +504,12 @@ public final class NodeLoop {
         public void publish(Notice notice) {
             if (notice instanceof Notice.ContactsHeard heard) {
                 services.watch().contacts(heard.contacts());
-            } else {
-                notices.add(notice);
+                return;
             }
+            if (notice instanceof Notice.ReportHeard heard) {
+                reachability.received(heard.from(), heard.report());
+            }
+            notices.add(notice);
         }
 
         @Override

@@ -1,12 +1,15 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableSetMultimap;
 import flip.agent.net.NetworkPaths;
+import flip.membership.StaleState;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.health.AddressPings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -32,13 +35,19 @@ public record NodeSnapshot(
      * @param silentLinks a sentence for each interface on which this server is not heard
      * @param lostPaths addresses of other servers from which nothing arrives
      * @param withOtherKey servers whose last packets no key of this server opens
+     * @param staleStates servers that are refused for an old copy of their state
+     * @param silences addresses that no longer answer a ping
+     * @param brokenPaths for each server that long messages do not reach, their senders
      */
     public record Probes(
             ImmutableListMultimap<String, HealthCondition> failingChecks,
             Map<String, Boolean> links,
             List<String> silentLinks,
             List<NetworkPaths.LostPath> lostPaths,
-            List<ServerId> withOtherKey) {}
+            List<ServerId> withOtherKey,
+            List<StaleState> staleStates,
+            List<AddressPings.Silence> silences,
+            ImmutableSetMultimap<ServerId, ServerId> brokenPaths) {}
 
     public Duration age() {
         return Duration.ofNanos(System.nanoTime() - nanos);

@@ -6,6 +6,7 @@ import flip.membership.Notice;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.systems.Event;
 import flip.systems.Node;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Notices of the node that wait for the end of a task, because a log line takes longer than what it reports. Only on
@@ -27,10 +29,10 @@ final class NoticeQueue {
     private final List<Notice> waiting = new ArrayList<>();
     private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals = new HashMap<>();
 
-    NoticeQueue(ServerId self, Node node, AgentClock clock, EventJournal journal) {
+    NoticeQueue(ServerId self, Node node, AgentClock clock, EventJournal journal, Consumer<Event> events) {
         this.node = node;
         this.clock = clock;
-        failovers = new FailoverTracker(self, node, journal.abandonFailovers(), new FailoverPublisher(journal));
+        failovers = new FailoverTracker(self, node, journal.abandonFailovers(), new FailoverPublisher(journal, events));
     }
 
     void add(Notice notice) {
@@ -55,7 +57,9 @@ final class NoticeQueue {
         List<Notice> due = List.copyOf(waiting);
         waiting.clear();
         for (Notice notice : due) {
-            publisher.publish(notice);
+            if (!(notice instanceof Notice.ReportHeard)) {
+                publisher.publish(notice);
+            }
             if (notice instanceof Notice.ProposalEnded ended) {
                 Optional.ofNullable(proposals.remove(ended.proposed())).ifPresent(it -> it.complete(ended));
             }

@@ -26,6 +26,7 @@ import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.DatumName;
 import flip.systems.placement.DocumentDraft;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -234,6 +235,12 @@ public final class WarmUpCluster {
         public void changed(Failover failover) {
             String unused = ApiJson.writeLine(failover) + failover.summary() + failover.gapText();
         }
+
+        @Override
+        public void releasedWithoutQuorum(List<DatumName> data) {}
+
+        @Override
+        public void send(ImmutableList<ServerId> to, Message.Report report) {}
 
         @Override
         public void stalled(Failover failover) {

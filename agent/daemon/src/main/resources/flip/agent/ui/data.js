@@ -14,7 +14,7 @@ export function Data() {
   const [chosenRange, setRange] = useState();
   const range = chosenRange ?? defaultRange(status.agent.uptime_ms);
   const history = useMemo(() => historyOf(failovers), [failovers]);
-  const found = search(cluster, query).sort((a, b) => !a.outage - !b.outage);
+  const found = search(cluster, query).sort((a, b) => !(a.outage || a.fault) - !(b.outage || b.fault));
   const [shown, pager] = usePaging(found, PAGE_SIZE, query);
 
   const title = byResource(cluster.data)
@@ -63,7 +63,8 @@ function Row({ datum, failovers, range }) {
   `;
 }
 
-function Holder({ datum: { held, intended, outage } }) {
+function Holder({ datum: { held, intended, outage, fault } }) {
+  if (fault) return html`<${State} tone="bad">${names(held, 2)}, <b>not served</b><//>`;
   if (held.length > 0) return html`<${State} tone="good">${names(held, 2)}<//>`;
   if (outage?.certain) return html`<${State} tone="bad"><b>no server</b><//>`;
   if (outage) return html`<${State} tone="warn">not known<//>`;

@@ -8,6 +8,7 @@ import { Dialog, Note, Prose, Section, State, Table, usePage, usePaging } from "
 const PAGE_SIZE = 5;
 const MAX_NAMES = 20;
 const STEPS = {
+  last_served: (server) => `${server} was last seen to work`,
   last_heard: (server) => `${server} was last heard`,
   suspected: (server) => `${server} was suspected`,
   agreed: () => "A quorum agreed",
@@ -40,7 +41,7 @@ function gap({ ended_at, gap_ms, cause, steps }) {
 export function Failovers() {
   const [shown, pager] = usePaging([...usePage().failovers].reverse(), PAGE_SIZE);
   const table = html`
-    <${Table} kind="failovers" columns=${["When", "What moved", "Cause", "Without an owner"]}>
+    <${Table} kind="failovers" columns=${["When", "What moved", "Cause", "Not served for"]}>
       ${shown.map((failover) => html`<${Row} key=${failover.id} failover=${failover} />`)}
     <//>
   `;
@@ -82,7 +83,7 @@ export function Story({ failover: opened }) {
         <dd>${clock(failover.started_at)}</dd>
         <dt>Cause</dt>
         <dd>${failover.reason}</dd>
-        <dt>Without an owner</dt>
+        <dt>Not served for</dt>
         <dd><b>${gap(failover)}</b></dd>
         <dt>System ${failover.system}</dt>
         <dd>${names(failover.data, MAX_NAMES)}</dd>

@@ -43,6 +43,16 @@ export function clusterOf(status) {
   };
 }
 
+/** Lists the problems that follow from no other, each with its `effects`. */
+export function causesOf(problems) {
+  const causes = [];
+  for (const problem of problems) {
+    if (problem.fields.effect_of) causes.at(-1).effects.push(problem);
+    else causes.push({ ...problem, effects: [] });
+  }
+  return causes;
+}
+
 /** What is no address counts as a job. */
 export const nounOf = (resource) => (resource === "address" ? resource : "job");
 

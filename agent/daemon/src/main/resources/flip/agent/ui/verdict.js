@@ -2,10 +2,11 @@
 
 import { html } from "./lib.js";
 import { capitalize, clock, count, number, plural } from "./format.js";
-import { byResource } from "./model.js";
+import { byResource, causesOf } from "./model.js";
 import { Icon, Prose, Section, usePage, usePaging } from "./widgets.js";
 
 const PAGE_SIZE = 5;
+const MAX_EFFECTS = 5;
 const TONES = { healthy: "good", degraded: "warn", critical: "bad" };
 const SEVERE = ["emergency", "alert", "critical"];
 
@@ -32,6 +33,10 @@ function summary({ epoch, quorum, failures_tolerated, problems }, { data, isPaus
   if (lost.length > 0) {
     const state = problems.some(({ fields }) => fields.partial) ? "not fully held" : "on no server";
     return `${lost.map(([resource, some]) => count(some.length, resource)).join(" and ")} ${state}`;
+  }
+  const unserved = byResource(data.filter((datum) => datum.fault));
+  if (unserved.length > 0) {
+    return `${unserved.map(([resource, some]) => count(some.length, resource)).join(" and ")} not served`;
   }
   if (isPaused) return "Paused: nothing fails over";
   return `Tolerates ${failures_tolerated > 0 ? count(failures_tolerated, "more failure") : "no more failures"}`;
@@ -71,7 +76,10 @@ function LastKnown() {
 export function Problems() {
   const { problems, warnings } = usePage().status;
   const all = [
-    ...problems.map((it) => ({ ...it, tone: SEVERE.includes(it.severity) ? "bad" : "warn" })),
+    ...causesOf(problems).map((it) => ({
+      ...it,
+      tone: [it, ...it.effects].some(({ severity }) => SEVERE.includes(severity)) ? "bad" : "warn",
+    })),
     // Orders have their own section.
     ...warnings.filter((it) => it.code !== "order_in_force").map((it) => ({ ...it, tone: "info" })),
   ];
@@ -84,12 +92,14 @@ export function Problems() {
   `;
 }
 
-function Problem({ tone, severity, code, message, remedy }) {
+function Problem({ tone, severity, code, message, remedy, effects = [] }) {
   return html`
     <li>
       <${Icon} tone=${tone} />
       <div>
         <p><span class="unseen">${severity}: </span><b><${Prose} text=${message} /></b></p>
+        ${effects.slice(0, MAX_EFFECTS).map((it) => html`<p>So <${Prose} text=${it.message} /></p>`)}
+        ${effects.length > MAX_EFFECTS && html`<p>And ${count(effects.length - MAX_EFFECTS, "more effect")}</p>`}
         <p class="muted"><${Prose} text=${remedy} /></p>
       </div>
       <span class="problem-code">${code}</span>

@@ -91,7 +91,8 @@ public final class Reports {
                                                 2,
                                                 "exit code 1",
                                                 List.of("flip"),
-                                                Map.of())))),
+                                                Map.of(),
+                                                "")))),
                 Map.of(
                         "ip_driver",
                         new DriverReport("gone", 3_000, 0, "", false, "driver ip_driver has ended, with exit code 1")),

@@ -59,14 +59,11 @@ class MetricsExporterTest {
 
     @Test
     void dataThatStayOnAnUnfitServerAreCounted() {
-        String self = status.get("server").getAsString();
-        status.getAsJsonObject("servers")
-                .getAsJsonObject(self)
-                .add(
-                        "checks",
-                        JsonParser.parseString("{web: {fitness: unfit, role: ''}, db: {fitness: avoided, role: ''}}"));
-        String data = "{data: {x: {held: [%s], here: alive}, y: {held: [], here: down}}}".formatted(self);
-        status.add("systems", JsonParser.parseString("{web: " + data + ", db: " + data + "}"));
+        String data = "{data: {x: {held: [a], here: alive, fault: %s}, y: {held: [], here: down}}}";
+        status.add(
+                "systems",
+                JsonParser.parseString(
+                        "{web: " + data.formatted("unfit") + ", db: " + data.formatted("no_answer") + "}"));
 
         assertThat(scrape("")).contains("flip_data_unfit{system=\"web\"} 1", "flip_data_unfit{system=\"db\"} 0");
     }

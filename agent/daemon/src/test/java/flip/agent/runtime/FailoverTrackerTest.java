@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.Failover;
@@ -10,9 +11,13 @@ import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.systems.Event;
 import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DatumName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,9 +37,11 @@ class FailoverTrackerTest {
 
         long outage = standby.acquiredAt.since(cut).toMillis();
         assertThat(standby.only().gapMs()).isBetween(outage, outage + PING_MS);
-        assertThat(arbiter.only().gapMs()).isBetween(outage, outage + 2 * PING_MS);
+        assertThat(arbiter.only().gapMs()).isEqualTo(standby.only().gapMs());
         assertThat(standby.only().cause()).isEqualTo(Cause.SERVER_DOWN);
-        assertThat(standby.only().steps()).extracting(Failover.Step::step).containsExactlyInAnyOrder(Stage.values());
+        assertThat(standby.only().steps())
+                .extracting(Failover.Step::step)
+                .containsExactlyInAnyOrderElementsOf(EnumSet.range(Stage.LAST_HEARD, Stage.ACQUIRED));
         assertThat(standby.only().advice()).contains("ping_timeout (1000 ms)");
         assertThat(arbiter.stalls).isEmpty();
     }
@@ -114,7 +121,7 @@ class FailoverTrackerTest {
     }
 
     @Test
-    void aMoveInAPauseBeginsWithTheResume() {
+    void aFaultInAPauseCountsUntilTheResume() {
         cluster.order(Constraint.Kind.PAUSE, "");
         owner.step(new Event.Checked("s", Fitness.UNFIT, "no carrier"));
         cluster.runFor(10);
@@ -122,7 +129,9 @@ class FailoverTrackerTest {
 
         cluster.undo(Constraint.Kind.PAUSE);
 
-        assertThat(standby.only().gapMs()).isBetween(55L, 70L);
+        assertThat(standby.only().gapMs())
+                .as("clients have waited all the time")
+                .isBetween(10_000L, 10_200L);
     }
 
     @Test
@@ -134,6 +143,43 @@ class FailoverTrackerTest {
 
         assertThat(arbiter.only().gapMs()).isBetween(10_000L, 12_000L);
         assertThat(arbiter.only().advice()).contains("flip resume");
+    }
+
+    @Test
+    void allServersShowOneGapFromTheLastGoodTry() {
+        TrackedCluster checked = new TrackedCluster(1, ", \"health\": [{\"tcp\": \"127.0.0.1:80\"}]");
+        List<TrackedCluster.Server> all =
+                Stream.of("a", "b", "c").map(checked::server).toList();
+        for (boolean passes : List.of(true, true, true, false, false, false)) {
+            all.get(0).tried(passes);
+            all.get(1).tried(true);
+            checked.runFor(1);
+        }
+
+        assertThat(all.get(1).only().gapMs()).isBetween(3060L, 3100L);
+        assertThat(all).extracting(it -> it.only().gapText()).containsOnly("not served for up to 3.1 s");
+        assertThat(all)
+                .extracting(it -> it.only().gapMs())
+                .containsOnly(all.get(1).only().gapMs());
+        assertThat(all).allMatch(it -> it.only().advice().contains("`fall`"));
+    }
+
+    @Test
+    void withoutTheReportOfTheNewOwnerTheNextPingEndsTheGap() {
+        standby.losesReports = true;
+
+        cutOffOwner();
+
+        assertThat(arbiter.only().gapMs())
+                .isCloseTo(Objects.requireNonNull(standby.only().gapMs()), within(2 * PING_MS));
+    }
+
+    @Test
+    void aReleaseForALostQuorumIsToldAtOnce() {
+        cutOffOwner();
+
+        assertThat(owner.released).containsExactly(new DatumName("s", "d0"));
+        assertThat(standby.released).isEmpty();
     }
 
     @Test

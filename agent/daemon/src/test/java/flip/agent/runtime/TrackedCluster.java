@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import flip.agent.api.Failover;
 import flip.agent.config.AgreedSpecReader;
@@ -20,6 +21,7 @@ import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
@@ -124,6 +126,8 @@ final class TrackedCluster {
     final class Server implements World, FailoverTracker.Listener {
         final TreeMap<Long, Failover> failovers = new TreeMap<>();
         final List<Failover> stalls = new ArrayList<>();
+        final List<DatumName> released = new ArrayList<>();
+        boolean losesReports;
         boolean isCutOff;
         Duration aliveTime = SCRIPT_TIME;
         Duration downTime = SCRIPT_TIME;
@@ -164,6 +168,32 @@ final class TrackedCluster {
         public void stalled(Failover failover) {
             stalls.add(failover);
             changed(failover);
+        }
+
+        @Override
+        public void releasedWithoutQuorum(List<DatumName> data) {
+            released.addAll(data);
+        }
+
+        @Override
+        public void send(ImmutableList<ServerId> to, Message.Report report) {
+            if (!losesReports) {
+                after(Duration.ZERO, () -> step(new Event.SendReport(to, report)));
+            }
+        }
+
+        /** Ends a try of the first check of the system. */
+        void tried(boolean passes) {
+            long check = node.plan()
+                    .systems()
+                    .values()
+                    .asList()
+                    .get(0)
+                    .supervision()
+                    .health()
+                    .get(0)
+                    .id();
+            step(new Event.Probed("s", check, passes ? Optional.empty() : Optional.of("refused")));
         }
 
         @Override

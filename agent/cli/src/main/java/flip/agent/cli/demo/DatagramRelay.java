@@ -11,6 +11,7 @@ import flip.agent.os.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
@@ -38,8 +39,11 @@ final class DatagramRelay implements DemoNetwork {
     /** Longest datagram that UDP allows. */
     private static final int MAX_BYTES = 65536;
 
+    private static final int READ_TIMEOUT_MILLIS = 1000;
+
     private final String reason;
     private final Selector selector;
+    private final List<ServerSocket> listeners = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
 
     /** Ports of the servers whose cable is pulled. */
@@ -62,6 +66,10 @@ final class DatagramRelay implements DemoNetwork {
                 channel.register(
                         selector, SelectionKey.OP_READ, new InetSocketAddress(InetAddresses.forString(AGENTS), port));
                 ports.add(port);
+                ServerSocket listener = new ServerSocket(port, 0, InetAddresses.forString(publicAddress(server)));
+                listeners.add(listener);
+                Threads.create("flip-demo-relay", () -> passConnections(listener))
+                        .start();
             }
         } catch (IOException | UncheckedIOException e) {
             throw new CliException(
@@ -140,8 +148,26 @@ final class DatagramRelay implements DemoNetwork {
                 key.channel().close();
             }
             selector.close();
+            for (ServerSocket listener : listeners) {
+                listener.close();
+            }
         } catch (IOException e) {
             throw new AssertionError("closing a socket", e);
+        }
+    }
+
+    /** Passes long messages on. Each has a connection of its own, and no answer comes on that. */
+    private void passConnections(ServerSocket listener) {
+        while (!listener.isClosed()) {
+            try (Socket from = listener.accept();
+                    Socket to = new Socket(InetAddresses.forString(AGENTS), listener.getLocalPort())) {
+                from.setSoTimeout(READ_TIMEOUT_MILLIS);
+                if (!unplugged.contains(listener.getLocalPort())) {
+                    from.getInputStream().transferTo(to.getOutputStream());
+                }
+            } catch (IOException e) {
+                continue; // No agent listens there just now, so the message is lost. Or the demo is over.
+            }
         }
     }
 

@@ -75,7 +75,9 @@ final class MembersCheck {
         agent.stream()
                 .flatMap(report -> report.problems().stream())
                 .filter(problem -> problem.code() == ProblemCode.PATH_LOST)
-                .map(problem -> Finding.warn("path", problem.message(), "check its cables, switch and firewall"))
+                .map(problem -> problem.fields().containsKey("cause")
+                        ? Finding.fail("path", problem.message(), problem.remedy())
+                        : Finding.warn("path", problem.message(), "check its cables, switch and firewall"))
                 .forEach(findings::add);
         agent.flatMap(this::missingVoters).ifPresent(findings::add);
         return findings;
@@ -146,6 +148,9 @@ final class MembersCheck {
                 .stream()
                 .flatMap(it -> it.problems().stream())
                 .filter(it -> it.code() == ProblemCode.LISTEN_ADDRESS_LOST
+                        || (it.code() == ProblemCode.DATA_DIR_STALE
+                                && List.of(id, settings.self().value())
+                                        .contains(it.fields().get("server")))
                         || ("key".equals(it.fields().get("cause"))
                                 && it.fields().getOrDefault("server", id).equals(id)))
                 .findFirst()

@@ -11,6 +11,7 @@ import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.control.status.StatusReportBuilder.AgentPart;
 import flip.agent.net.NetworkPaths;
 import flip.agent.os.ShellQuoting;
+import flip.membership.StaleState;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
@@ -28,6 +29,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HoldDown;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
@@ -39,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the problems in the status of a node. */
@@ -56,22 +59,25 @@ final class ProblemFinder {
     private final ServerId self;
     private final AgentPart agent;
     private final Map<String, Resource> resources;
+    private final ServiceFaults faults;
     private final List<Problem> problems = new ArrayList<>();
     private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
 
     /** By system, because the search takes too long for each of thousands of data. */
     private final Map<String, Optional<Vacancy>> vacancies = new TreeMap<>();
 
-    private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
+    private ProblemFinder(NodeStatus status, AgentPart agent, Map<String, Resource> resources, ServiceFaults faults) {
         this.status = status;
         this.self = status.self();
         this.agent = agent;
         this.resources = resources;
+        this.faults = faults;
     }
 
     /** Returns all problems and warnings, with those of the agent. The worst come first. */
-    static List<Problem> find(NodeStatus status, AgentPart agent, Map<String, Resource> resources) {
-        return new ProblemFinder(status, agent, resources).find();
+    static List<Problem> find(
+            NodeStatus status, AgentPart agent, Map<String, Resource> resources, ServiceFaults faults) {
+        return new ProblemFinder(status, agent, resources, faults).find();
     }
 
     private List<Problem> find() {
@@ -193,7 +199,7 @@ final class ProblemFinder {
             add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
         } else {
             // In a pause, a server keeps what the plan gives to others.
-            if (isBehind && !isPaused() && hasHadTime(server, server.behind())) {
+            if (isBehind && !agent.isPaused() && hasHadTime(server, server.behind())) {
                 add(ProblemCode.SERVER_BEHIND, id, "has not carried out the last agreement");
             }
             if (!id.equals(self) && server.reached() && !server.leased() && hasHadTime(server, server.since())) {
@@ -250,6 +256,7 @@ final class ProblemFinder {
         group.data().forEach((datum, here) -> {
             DatumName name = new DatumName(system, datum);
             addPlacement(name, group);
+            addService(name, group);
             addFailure(name, here);
         });
     }
@@ -271,6 +278,24 @@ final class ProblemFinder {
                         : problem(code, name, where + cause.text());
                 add(problem.with("server", owner).with("cause", cause.label()).withRemedy(cause.remedy()));
             }
+        }
+    }
+
+    private void addService(DatumName name, GroupStatus group) {
+        if (faults.isUnfit(name.system(), group)) {
+            ServerId holder = group.holders().get(0);
+            add(problem(ProblemCode.OWNER_UNFIT, name, "is not served: it is on " + holder + ", which is unfit")
+                    .with("server", holder));
+        } else {
+            faults.silence(name, group)
+                    .ifPresent(it -> add(problem(
+                                    ProblemCode.NO_ANSWER,
+                                    name,
+                                    "is on %s, but no longer answers the pings of %s"
+                                            .formatted(
+                                                    it.owner(),
+                                                    Joiner.on(" and ").join(it.observers())))
+                            .with("server", it.owner())));
         }
     }
 
@@ -339,7 +364,7 @@ final class ProblemFinder {
             return new Cause(
                     "no_lease", owner + " has no lease", "Check that " + owner + " reaches a quorum of voters.");
         }
-        if (isPaused()) {
+        if (agent.isPaused()) {
             return new Cause("paused", "flip is paused", "Run `flip resume`.");
         }
         if (!group.releasing().isEmpty()
@@ -439,6 +464,12 @@ final class ProblemFinder {
     }
 
     private void addHealth(ServerId server, String system, HealthCondition health) {
+        if (health.has(HealthCondition.Flag.HOLD_DOWN_OWNER)) {
+            add(Problem.of(ProblemCode.FAILBACK_WAITING, HoldDown.sentence(server, system))
+                    .with("server", server)
+                    .with("system", system)
+                    .with("cause", "hold_down"));
+        }
         if (health.fitness() == Fitness.FIT) {
             return; // The report only says whether the server is a leader or a primary.
         }
@@ -446,7 +477,8 @@ final class ProblemFinder {
         add(Problem.of(code, health.sentence(server, system))
                 .with("server", server)
                 .with("system", system)
-                .with("fitness", health.fitness().word()));
+                .with("fitness", health.fitness().word())
+                .with("reason", health.reasonOf(server)));
     }
 
     /** The view has only the worst check of a system, and only with a quorum. */
@@ -479,10 +511,39 @@ final class ProblemFinder {
         for (NetworkPaths.LostPath path : agent.probes().lostPaths()) {
             add(Problem.of(ProblemCode.PATH_LOST, path.sentence()).with("server", path.server()));
         }
+        agent.probes()
+                .brokenPaths()
+                .asMap()
+                .forEach((to, from) -> add(Problem.of(
+                                ProblemCode.PATH_LOST,
+                                "long messages from %s do not reach %s, though short ones do"
+                                        .formatted(Joiner.on(", ").join(from), to))
+                        .withRemedy(
+                                "Open its port for TCP as for UDP, and check the MTU of the path with `ping -M do -s 1472`. A large configuration or failover needs that path.")
+                        .with("server", to)
+                        .with("cause", RootCauses.LONG_MESSAGES)));
+        // Each other server may refuse this one. One that has a quorum knows the remedy.
+        agent.probes().staleStates().stream()
+                .collect(Collectors.toMap(
+                        StaleState::server, it -> it, (first, next) -> first.hasQuorum() ? first : next, TreeMap::new))
+                .values()
+                .forEach(this::addStale);
         agent.probes().failingChecks().forEach(this::addOwnCheck);
         agent.probes().silentLinks().forEach(why -> addHere(Problem.of(ProblemCode.LINK_SILENT, why)));
         agent.diskTrouble().ifPresent(why -> addHere(Problem.of(ProblemCode.DISK_FAILED, why)));
         agent.problems().forEach(this::addHere);
+    }
+
+    /** Without a quorum, nobody could let an empty data_dir in, and one more vote would be lost. */
+    private void addStale(StaleState stale) {
+        Problem problem =
+                Problem.of(ProblemCode.DATA_DIR_STALE, stale.sentence()).with("server", stale.server());
+        add(
+                stale.hasQuorum()
+                        ? problem
+                        : problem.withRemedy(
+                                "Keep that data_dir for now, and start the other voters. If they cannot come back, see that no other machine runs as %s, and restart the agent on %s."
+                                        .formatted(stale.server(), stale.refusedBy())));
     }
 
     private void addDriver(String name, DriverReport driver) {
@@ -531,9 +592,5 @@ final class ProblemFinder {
                 || dataByCode.merge(problem.code(), 1, Integer::sum) <= MAX_DATA_PER_CODE) {
             problems.add(problem);
         }
-    }
-
-    private boolean isPaused() {
-        return agent.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
     }
 }

@@ -31,6 +31,7 @@ import flip.membership.protocol.ServiceRole;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.Outage;
 import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.net.InetAddress;
 import java.time.Instant;
@@ -78,16 +79,20 @@ public final class StatusReportBuilder {
             long fileVersion,
             List<Constraint> orders,
             Collection<SystemSpec> systems,
-            ElectionReport elections) {}
+            ElectionReport elections) {
+        boolean isPaused() {
+            return orders.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+        }
+    }
 
     /** Builds the report. */
     public static StatusReport report(NodeStatus status, AgentPart agentPart) {
         Map<String, Resource> resources = new TreeMap<>();
         agentPart.systems().forEach(spec -> resources.put(spec.name(), Resource.of(spec)));
-        List<Problem> problems = ProblemFinder.find(status, agentPart, resources);
+        ServiceFaults faults = new ServiceFaults(status.view(), agentPart);
+        List<Problem> problems = ProblemFinder.find(status, agentPart, resources, faults);
         Map<String, Long> counters = new TreeMap<>(agentPart.counters());
         counters.put("contested", status.contested());
-        boolean paused = agentPart.orders().stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
 
         return new StatusReport(
                 status.self().value(),
@@ -96,7 +101,8 @@ public final class StatusReportBuilder {
                 agentPart.agent(),
                 health(problems),
                 outages(status),
-                problems.stream().filter(it -> !it.isWarning()).toList(),
+                RootCauses.arrange(
+                        problems.stream().filter(it -> !it.isWarning()).toList(), status.self(), agentPart.layers()),
                 problems.stream().filter(Problem::isWarning).toList(),
                 agentPart.orders().stream()
                         .filter(it -> it.kind() != Constraint.Kind.FAILBACK)
@@ -111,11 +117,11 @@ public final class StatusReportBuilder {
                 status.settled(),
                 agentPart.fileVersion(),
                 new Quorum(status.quorum(), status.reachedVoters(), status.voters()),
-                paused ? 0 : Redundancy.failuresTolerated(status, agentPart.systems()),
+                agentPart.isPaused() ? 0 : Redundancy.failuresTolerated(status, agentPart.systems()),
                 new Lease(status.leased(), status.leaseLeft().toMillis()),
                 status.waitingFor().orElse(""),
                 servers(status, agentPart),
-                systems(status, resources),
+                systems(status, resources, faults),
                 agentPart.drivers(),
                 Collections.unmodifiableMap(agentPart.layers()),
                 Collections.unmodifiableMap(counters),
@@ -227,23 +233,28 @@ public final class StatusReportBuilder {
                 id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart));
     }
 
-    private static Map<String, SystemReport> systems(NodeStatus status, Map<String, Resource> resources) {
+    private static Map<String, SystemReport> systems(
+            NodeStatus status, Map<String, Resource> resources, ServiceFaults faults) {
         Map<String, SystemReport> systems = new LinkedHashMap<>();
         status.systems()
                 .forEach((name, system) ->
-                        systems.put(name, system(system, resources.getOrDefault(name, Resource.DATUM))));
+                        systems.put(name, system(name, system, resources.getOrDefault(name, Resource.DATUM), faults)));
         return Collections.unmodifiableMap(systems);
     }
 
-    private static SystemReport system(NodeStatus.SystemStatus system, Resource resource) {
+    private static SystemReport system(
+            String systemName, NodeStatus.SystemStatus system, Resource resource, ServiceFaults faults) {
         Map<String, DatumReport> data = new LinkedHashMap<>();
         system.groups()
-                .forEach((name, group) -> group.data().forEach((id, it) -> data.put(id, datum(name, group, it))));
+                .forEach((name, group) -> group.data()
+                        .forEach((id, it) ->
+                                data.put(id, datum(name, group, it, faults.of(new DatumName(systemName, id), group)))));
         return new SystemReport(
                 lower(system.kind()), resource, lower(system.policy()), Collections.unmodifiableMap(data));
     }
 
-    private static DatumReport datum(String name, NodeStatus.GroupStatus group, NodeStatus.DatumStatus datum) {
+    private static DatumReport datum(
+            String name, NodeStatus.GroupStatus group, NodeStatus.DatumStatus datum, String fault) {
         Map<String, String> steps = new LinkedHashMap<>();
         datum.steps().forEach((step, state) -> steps.put(lower(step), lower(state)));
         return new DatumReport(
@@ -254,7 +265,8 @@ public final class StatusReportBuilder {
                 datum.failures(),
                 datum.lastFailure().orElse(""),
                 names(group.blockedBy()),
-                Collections.unmodifiableMap(steps));
+                Collections.unmodifiableMap(steps),
+                fault);
     }
 
     private static List<String> names(ImmutableCollection<ServerId> ids) {

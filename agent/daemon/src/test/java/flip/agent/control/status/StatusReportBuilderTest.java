@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
@@ -17,10 +19,14 @@ import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.control.command.StepsCommandsTest;
 import flip.agent.runtime.NodeSnapshot;
+import flip.membership.StaleState;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
@@ -34,19 +40,30 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.AddressPings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The verdict of a status report, and its reasons. */
 class StatusReportBuilderTest {
     private static final ServerId SELF = new ServerId("flip");
     private static final ServerId OTHER = new ServerId("flip1");
 
+    private List<Problem> ownProblems = List.of();
+    private List<StaleState> staleStates = List.of();
+    private List<AddressPings.Silence> silences = List.of();
+    private ImmutableSetMultimap<ServerId, ServerId> brokenPaths = ImmutableSetMultimap.of();
+    private final Map<ServerId, ServerConditions> conditions = new TreeMap<>();
     private boolean formed = true;
     private boolean othersLeased = true;
     private Duration since = Duration.ofSeconds(4);
@@ -113,8 +130,16 @@ class StatusReportBuilderTest {
                         drivers,
                         layers,
                         diskTrouble,
-                        List.of(),
-                        new NodeSnapshot.Probes(ImmutableListMultimap.of(), Map.of(), List.of(), List.of(), List.of()),
+                        ownProblems,
+                        new NodeSnapshot.Probes(
+                                ImmutableListMultimap.of(),
+                                Map.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                staleStates,
+                                silences,
+                                brokenPaths),
                         List.of(),
                         Instant.EPOCH,
                         status.configurationVersion(),
@@ -129,14 +154,15 @@ class StatusReportBuilderTest {
         }
         ServerState up = new ServerState(new Incarnation(1, 5), ServerState.State.UP, true);
         return new View(
-                77,
-                1,
-                9,
-                new ConfigVersion(3, 1),
-                Duration.ZERO,
-                2,
-                ImmutableSortedMap.of(SELF, up, OTHER, up),
-                exclusions);
+                        77,
+                        1,
+                        9,
+                        new ConfigVersion(3, 1),
+                        Duration.ZERO,
+                        2,
+                        ImmutableSortedMap.of(SELF, up, OTHER, up),
+                        exclusions)
+                .with(exclusions, conditions);
     }
 
     private ServerStatus server(String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
@@ -456,8 +482,8 @@ class StatusReportBuilderTest {
         assertThat(report().problems())
                 .extracting(Problem::message)
                 .containsExactly(
-                        "ip/10.0.0.1 is on flip, but its job fails",
                         "the job of ip/10.0.0.1 failed here 2 times: exit code 3",
+                        "ip/10.0.0.1 is on flip, but its job fails",
                         "ip/10.0.0.1 failed on flip, but no other server can take it");
     }
 
@@ -472,5 +498,101 @@ class StatusReportBuilderTest {
         assertThat(problem.message()).contains("waits to leave flip for flip1: `down` fails on flip");
         assertThat(problem.remedy()).contains("exit 0", "kill -9");
         assertThat(problem.fields()).containsKey("partial");
+    }
+
+    private void becomes(ServerId server, Fitness fitness, String... systems) {
+        HealthCondition condition = new HealthCondition(fitness, "this host has no carrier on interface eth0", false);
+        conditions.put(
+                server,
+                new ServerConditions(
+                        ImmutableSortedMap.copyOf(Maps.toMap(List.of(systems), it -> condition)),
+                        ImmutableSortedSet.of(),
+                        ImmutableSortedSet.of()));
+    }
+
+    /** The codes in their order. Those of effects begin with a dash. */
+    private String tree() {
+        return report().problems().stream()
+                .map(it -> (it.isEffect() ? "-" : "") + it.code().label())
+                .collect(Collectors.joining(" "));
+    }
+
+    private String fault() {
+        return report().systems()
+                .values()
+                .iterator()
+                .next()
+                .data()
+                .values()
+                .iterator()
+                .next()
+                .fault();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNFIT, CRITICAL, unfit, unfit -owner_unfit unfit",
+        "AVOIDED, DEGRADED, '', unfit unfit",
+        "FALLING, DEGRADED, '', unfit unfit"
+    })
+    void anAddressOnAnUnfitServerIsNotServed(Fitness fitness, Health health, String fault, String tree) {
+        becomes(SELF, fitness, "ip");
+        becomes(OTHER, Fitness.UNFIT, "ip");
+
+        assertThat(report().health()).isEqualTo(health);
+        assertThat(fault()).isEqualTo(fault);
+        assertThat(tree()).isEqualTo(tree);
+    }
+
+    @Test
+    void anAddressThatAnswersNoPingIsNotServed() {
+        DatumName address = new DatumName("ip", "10.0.0.1");
+        silences = List.of(new AddressPings.Silence(address, SELF, ImmutableList.of(OTHER)));
+
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+        assertThat(fault()).isEqualTo("no_answer");
+        assertThat(report().problems().get(0).line())
+                .contains("ip/10.0.0.1 is on flip, but no longer answers the pings of flip1", "\"ping_check\": false");
+
+        silences = List.of(new AddressPings.Silence(address, OTHER, ImmutableList.of(SELF)));
+        assertThat(report().health()).as("after it has moved").isEqualTo(Health.HEALTHY);
+    }
+
+    @Test
+    void aPulledCableComesFirstAndTheRestFollowsFromIt() {
+        ownProblems = List.of(Problem.of(ProblemCode.NO_CARRIER, "no carrier"));
+        reached = 1;
+        suspected = true;
+        here = new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
+
+        assertThat(tree()).isEqualTo("no_carrier -no_quorum -server_suspected -not_held");
+        assertThat(report().health()).isEqualTo(Health.CRITICAL);
+    }
+
+    @Test
+    void oneCarrierIsOneProblemForAllSystemsAndHidesNoOther() {
+        becomes(OTHER, Fitness.UNFIT, "ip", "mail", "web");
+        diskTrouble = Optional.of("the disk is full");
+
+        assertThat(tree()).isEqualTo("disk_failed unfit -unfit -unfit");
+    }
+
+    @Test
+    void aServerThatLongMessagesDoNotReachIsDownForThatReason() {
+        otherState = "down";
+        brokenPaths = ImmutableSetMultimap.of(OTHER, SELF);
+
+        assertThat(tree()).isEqualTo("path_lost -server_down");
+        assertThat(report().problems().get(0).line()).contains("do not reach flip1", "TCP", "MTU");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOldDataDirIsToBeEmptiedOnlyIfAQuorumCanLetItInAgain(boolean hasQuorum) {
+        otherState = "down";
+        staleStates = List.of(new StaleState(OTHER, SELF, hasQuorum));
+
+        assertThat(tree()).isEqualTo("data_dir_stale -server_down");
+        assertThat(report().problems().get(0).remedy().contains("empty")).isEqualTo(hasQuorum);
     }
 }

@@ -1,0 +1,167 @@
+package flip.agent.control.status;
+
+import com.google.common.collect.Maps;
+import flip.agent.api.Problem;
+import flip.agent.api.StatusReport.LayersReport;
+import flip.membership.protocol.ServerId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Puts each problem that follows from another one below that. So a reader sees one problem for one cause.
+ *
+ * <p>A problem <em>shows</em> some conditions, and may be <em>explained by</em> others. It is an effect of the first
+ * problem that shows one of those.
+ */
+final class RootCauses {
+    /** Field {@code cause} of a path that carries only short messages. */
+    static final String LONG_MESSAGES = "long_messages";
+
+    private enum Kind {
+        /** This server cannot talk to any other. */
+        CUT_OFF,
+        NO_QUORUM,
+        /** A server is silent. */
+        ABSENT,
+        /** A server runs, but cannot keep up with the cluster. */
+        HINDERED,
+        /** A server is unfit for a system. Without a server: any is. */
+        UNFIT,
+        /** A server has some reason not to be fit. */
+        REASON,
+        /** A server cannot run the driver or the scripts of a system. */
+        NO_TOOL,
+        /** A datum has failed on a server. */
+        FAILED
+    }
+
+    /** What holds for a server, with the system, datum or reason that it is about. Either may be empty. */
+    private record Condition(Kind kind, String server, String subject) {
+        Condition(Kind kind) {
+            this(kind, "", "");
+        }
+    }
+
+    private final List<Problem> problems;
+    private final String self;
+    private final Map<String, LayersReport> layers;
+
+    /** Index of the first problem that shows each condition. */
+    private final Map<Condition, Integer> shownBy = new HashMap<>();
+
+    private RootCauses(List<Problem> problems, ServerId self, Map<String, LayersReport> layers) {
+        this.problems = problems;
+        this.self = self.value();
+        this.layers = layers;
+    }
+
+    /**
+     * Returns the problems in groups: a cause, and then its effects with the field {@link Problem#EFFECT_OF}.
+     *
+     * @param problems the worst first. A group has the place of its worst problem
+     * @param layers name the driver of each system here
+     */
+    static List<Problem> arrange(List<Problem> problems, ServerId self, Map<String, LayersReport> layers) {
+        return new RootCauses(problems, self, layers).arrange();
+    }
+
+    private List<Problem> arrange() {
+        for (int at = 0; at < problems.size(); at++) {
+            for (Condition condition : shows(problems.get(at))) {
+                shownBy.putIfAbsent(condition, at);
+            }
+        }
+        Map<Integer, List<Problem>> groups = new LinkedHashMap<>();
+        for (int at = 0; at < problems.size(); at++) {
+            int root = rootOf(at);
+            List<Problem> group = groups.computeIfAbsent(root, it -> new ArrayList<>(List.of(problems.get(it))));
+            if (root != at) {
+                group.add(problems.get(at)
+                        .with(Problem.EFFECT_OF, problems.get(root).code().label()));
+            }
+        }
+        return groups.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** The tables below have no circle. */
+    private int rootOf(int index) {
+        Problem problem = problems.get(index);
+        if (problem.fields().containsKey("omitted") && index > 0) { // It stays with the last one that is named.
+            int root = rootOf(index - 1);
+            return root == index - 1 ? index : root;
+        }
+        for (Condition condition : explainedBy(problem)) {
+            Integer cause = shownBy.get(condition);
+            if (cause != null && cause != index) {
+                return rootOf(cause);
+            }
+        }
+        return index;
+    }
+
+    private List<Condition> shows(Problem problem) {
+        String server = field(problem, "server");
+        String system = field(problem, "system");
+        Condition hindered = new Condition(Kind.HINDERED, server, "");
+        return switch (problem.code()) {
+            case NO_CARRIER, LISTEN_ADDRESS_LOST -> List.of(new Condition(Kind.CUT_OFF));
+            case DATA_DIR_STALE -> List.of(server.equals(self) ? new Condition(Kind.CUT_OFF) : hindered);
+            case NO_QUORUM -> List.of(new Condition(Kind.NO_QUORUM));
+            case SERVER_DOWN, SERVER_SUSPECTED -> List.of(new Condition(Kind.ABSENT, server, ""));
+            case DISK_FAILED -> List.of(hindered);
+            case PATH_LOST -> field(problem, "cause").equals(LONG_MESSAGES) ? List.of(hindered) : List.of();
+            case UNFIT ->
+                List.of(
+                        new Condition(Kind.UNFIT, server, system),
+                        new Condition(Kind.UNFIT, "", system),
+                        new Condition(Kind.REASON, server, field(problem, "reason")));
+            case PROGRAM_MISSING, PRIVILEGE_MISSING -> List.of(new Condition(Kind.NO_TOOL, server, system));
+            case DRIVER_NOT_READY ->
+                Maps.filterValues(layers, it -> it.driver().equals(field(problem, "driver"))).keySet().stream()
+                        .map(it -> new Condition(Kind.NO_TOOL, server, it))
+                        .toList();
+            case SCRIPT_FAILED -> List.of(new Condition(Kind.FAILED, server, datum(problem)));
+            default -> List.of();
+        };
+    }
+
+    private List<Condition> explainedBy(Problem problem) {
+        String server = field(problem, "server");
+        String system = field(problem, "system");
+        Condition cutOff = new Condition(Kind.CUT_OFF);
+        Condition noQuorum = new Condition(Kind.NO_QUORUM);
+        Condition hindered = new Condition(Kind.HINDERED, server, "");
+        Condition noTool = new Condition(Kind.NO_TOOL, server, system);
+        Condition failed = new Condition(Kind.FAILED, server, datum(problem));
+        Condition reason = new Condition(Kind.REASON, server, field(problem, "reason"));
+        return switch (problem.code()) {
+            case NO_QUORUM, NO_CLUSTER, LINK_SILENT, PATH_LOST -> List.of(cutOff);
+            case SERVER_DOWN, NOT_JOINED -> server.equals(self) ? List.of(cutOff, hindered) : List.of(hindered);
+            case SERVER_SUSPECTED, SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
+            case OUTAGE, NOT_HELD ->
+                List.of(cutOff, noQuorum, new Condition(Kind.ABSENT, server, ""), hindered, noTool, failed);
+            case OWNER_UNFIT, ADDRESS_UNROUTABLE -> List.of(new Condition(Kind.UNFIT, server, system));
+            // Data without a leader or primary have a remedy of their own.
+            case NO_ELIGIBLE_SERVER ->
+                problem.remedy().equals(problem.code().remedy())
+                        ? List.of(new Condition(Kind.UNFIT, "", system))
+                        : List.of();
+            case UNFIT ->
+                field(problem, "reason").contains("because driver ") ? List.of(noTool, reason) : List.of(reason);
+            case SCRIPT_FAILED, KERNEL_LEASE_MISSING -> List.of(noTool);
+            case EXCLUDED -> List.of(noTool, failed);
+            default -> List.of();
+        };
+    }
+
+    private static String datum(Problem problem) {
+        return field(problem, "system") + "/" + field(problem, "datum");
+    }
+
+    private static String field(Problem problem, String name) {
+        return problem.fields().getOrDefault(name, "");
+    }
+}

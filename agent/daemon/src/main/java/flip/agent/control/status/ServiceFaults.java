@@ -1,0 +1,44 @@
+package flip.agent.control.status;
+
+import flip.agent.api.StatusReport.DatumReport;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.View;
+import flip.systems.NodeStatus.GroupStatus;
+import flip.systems.catalog.DatumName;
+import flip.systems.health.AddressPings.Silence;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tells which data are held, and still of no use to a client. */
+final class ServiceFaults {
+    private final View view;
+    private final Map<DatumName, Silence> silences = new HashMap<>();
+
+    ServiceFaults(View view, StatusReportBuilder.AgentPart agent) {
+        this.view = view;
+        if (!agent.isPaused()) {
+            agent.probes().silences().forEach(it -> silences.put(it.datum(), it));
+        }
+    }
+
+    /** Returns whether a group is held, and only by unfit servers. */
+    boolean isUnfit(String system, GroupStatus group) {
+        return !group.holders().isEmpty()
+                && group.holders().stream().allMatch(it -> view.fitness(it, system) == Fitness.UNFIT);
+    }
+
+    /** Finds the silence of an address. One of a former owner is over. */
+    Optional<Silence> silence(DatumName name, GroupStatus group) {
+        return Optional.ofNullable(silences.get(name))
+                .filter(it -> group.holders().contains(it.owner()));
+    }
+
+    /** Returns the {@link DatumReport#fault} of a datum. */
+    String of(DatumName name, GroupStatus group) {
+        if (isUnfit(name.system(), group)) {
+            return DatumReport.UNFIT;
+        }
+        return silence(name, group).isPresent() ? DatumReport.NO_ANSWER : "";
+    }
+}
