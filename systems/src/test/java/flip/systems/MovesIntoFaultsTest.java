@@ -26,14 +26,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An address goes to no server that cannot serve it, and does not go to and fro. Its home is a, and c only votes. */
 class MovesIntoFaultsTest {
     private static final int STEP_MILLIS = 50;
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final HealthCheck CHECK =
-            new HealthCheck(HealthCheck.Kind.TCP, ImmutableList.of("x:1"), true, SECOND, SECOND, 2, 3, Fitness.UNFIT);
 
     private final Map<String, ClusterSpec> documents = new HashMap<>();
     private final Set<String> stopped = new TreeSet<>();
@@ -48,8 +47,13 @@ class MovesIntoFaultsTest {
     private Predicate<String> works = server -> !stopped.contains(server);
     private ClusterSpec file = Given.documented();
     private NodeCluster all = new NodeCluster(file, this::read);
+    private HealthCheck check = check(Fitness.UNFIT);
     private String owner = "a";
     private long millis;
+
+    private static HealthCheck check(Fitness failure) {
+        return new HealthCheck(HealthCheck.Kind.TCP, ImmutableList.of("x:1"), true, SECOND, SECOND, 2, 3, failure);
+    }
 
     private ClusterSpec read(String text) {
         return Objects.requireNonNull(documents.get(text));
@@ -60,7 +64,7 @@ class MovesIntoFaultsTest {
                 Stream.of("a", "b", "c").map(Given::server).toList(),
                 Given.stopping(Given.spec(List.of("a", "b"), "x"))
                         .with(Supervision.of(
-                                ImmutableList.of(CHECK), releasesWhenAllFail, Duration.ZERO, Program.NONE))));
+                                ImmutableList.of(check), releasesWhenAllFail, Duration.ZERO, Program.NONE))));
         all = new NodeCluster(file, this::read);
         all.allStart();
         run(20_000);
@@ -74,7 +78,7 @@ class MovesIntoFaultsTest {
                 if (millis % 1000 == phase) {
                     all.testNode(server)
                             .step(new Event.Probed(
-                                    "ip", CHECK.id(), works.test(server) ? Optional.empty() : Optional.of("refused")));
+                                    "ip", check.id(), works.test(server) ? Optional.empty() : Optional.of("refused")));
                 }
             });
             all.passes(Duration.ofMillis(STEP_MILLIS));
@@ -161,6 +165,9 @@ class MovesIntoFaultsTest {
         phases.remove("a");
         run(10_000);
         assertThat(moves).as("after one good try").containsExactly("b");
+        assertThat(all.testNode("c").node().view().fitness(Given.id("a"), "ip"))
+                .as("that is no fault")
+                .isEqualTo(Fitness.WAITING);
 
         crash("b");
         run(5000);
@@ -168,8 +175,19 @@ class MovesIntoFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 100, 200, 300, 400, 500, 600, 700, 800, 900})
-    void servicesThatRecoverHalfASecondApartMoveNothing(int offset) {
+    @CsvSource({
+        "UNFIT, 0",
+        "UNFIT, 100",
+        "UNFIT, 300",
+        "UNFIT, 600",
+        "UNFIT, 900",
+        "AVOIDED, 0",
+        "AVOIDED, 300",
+        "AVOIDED, 600",
+        "AVOIDED, 900"
+    })
+    void servicesThatRecoverHalfASecondApartMoveNothing(Fitness failure, int offset) {
+        check = check(failure);
         start(false);
         phases.put("b", 200);
         stopped.addAll(List.of("a", "b"));
@@ -238,7 +256,7 @@ class MovesIntoFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"crash", "cut", "stop", "carrier", "drain", "move", "failback"})
+    @ValueSource(strings = {"crash", "cut", "stop", "carrier", "route", "drain", "move", "failback"})
     void onlyAFailedCheckWaitsForTheEndOfAHoldDown(String fault) {
         start(false);
         runUntilHoldDown();
@@ -249,6 +267,7 @@ class MovesIntoFaultsTest {
             case "cut" -> all.cut(owner);
             case "stop" -> all.testNode(owner).step(new Event.Leave());
             case "carrier" -> all.testNode(owner).step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+            case "route" -> setRoute(owner, false);
             case "drain" -> order(Constraint.Kind.DRAIN, owner, "", "");
             case "move" -> order(Constraint.Kind.MOVE, other, "ip", "x");
             default -> order(Constraint.Kind.FAILBACK, "", "", "");

@@ -20,6 +20,8 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.health.HoldDown;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,7 @@ public final class NoLoss implements Invariant {
 
     private final GroundTruth truth;
     private final ChosenViews chosenViews;
+    private boolean hasHeldDown;
 
     /** New data that have failed on a server. Their group goes on without them, until an operator acts. */
     private final SetMultimap<DatumName, ServerId> skipped = TreeMultimap.create();
@@ -60,6 +63,7 @@ public final class NoLoss implements Invariant {
 
     @Override
     public void onNotice(ServerId server, Notice notice) {
+        hasHeldDown |= notice instanceof Notice.Told told && told.code() == Notice.Code.HELD_DOWN;
         if (notice instanceof Notice.Told told && told.sentence().contains("goes on without the new")) {
             skipped.put(
                     new DatumName(
@@ -310,5 +314,10 @@ public final class NoLoss implements Invariant {
             }
         }
         return Optional.empty();
+    }
+
+    /** Time that a hold-down may add to the bound; zero unless there has been one. */
+    public Duration holdDown() {
+        return hasHeldDown ? HoldDown.LENGTH : Duration.ZERO;
     }
 }

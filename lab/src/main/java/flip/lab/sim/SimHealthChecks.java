@@ -10,7 +10,6 @@ import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.health.HoldDown;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
@@ -40,7 +39,7 @@ final class SimHealthChecks {
     private final Map<String, HealthCondition> verdicts = new TreeMap<>();
 
     private boolean hasHadVerdict;
-    private boolean hasFailedCheck;
+
     private final Map<String, Integer> failures = new TreeMap<>();
 
     /** Whether a check fails outside the faults, too. So a calm cluster has standbys and ties. */
@@ -126,7 +125,7 @@ final class SimHealthChecks {
     /** Lets each try of a check fail. A check that fails in calm times passes instead. */
     void fail(String system, HealthCheck check) {
         failing.add(new Target(system, check));
-        hasFailedCheck = true;
+
         failures.merge(system, 1, Integer::sum);
     }
 
@@ -164,14 +163,13 @@ final class SimHealthChecks {
         List.copyOf(hostFindings.keySet()).forEach(system -> hostBecomes(system, Fitness.FIT));
     }
 
-    /** Longest time until the host is fit again: {@code rise}, a scan, flap damping, and a hold-down. */
+    /** Longest time until the host is fit again: {@code rise}, a scan, the wait for an owner, and flap damping. */
     Duration longestRecovery() {
         int most = failures.values().stream().reduce(0, Math::max) + (lasting.containsValue(true) ? 1 : 0);
         long pauseSeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
         Duration scans = hasHadVerdict ? SimHostMonitor.PERIOD : Duration.ZERO;
         return INTERVAL.multipliedBy(most == 0 ? 0 : 3)
-                .plusSeconds(pauseSeconds + (most == 0 ? 0 : 1))
-                .plus(hasFailedCheck ? HoldDown.LENGTH : Duration.ZERO)
+                .plusSeconds(pauseSeconds + (most == 0 ? 0 : 2))
                 .plus(scans);
     }
 

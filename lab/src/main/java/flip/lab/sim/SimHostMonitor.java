@@ -29,7 +29,6 @@ final class SimHostMonitor {
 
     private final SimHost host;
     private final Simulation simulation;
-
     private final BiConsumer<String, HealthCondition> verdicts;
     private final Set<String> withoutCarrier = new TreeSet<>();
     private final Set<String> withoutRoute = new TreeSet<>();
@@ -43,7 +42,6 @@ final class SimHostMonitor {
     SimHostMonitor(SimHost host, Simulation simulation, BiConsumer<String, HealthCondition> verdicts) {
         this.host = host;
         this.simulation = simulation;
-
         this.verdicts = verdicts;
     }
 
@@ -114,7 +112,6 @@ final class SimHostMonitor {
 
     private HostFacts facts(Plan inForce) {
         ImmutableList.Builder<Defect> defects = ImmutableList.builder();
-
         for (SystemSpec spec : inForce.systems().values()) {
             if (!spec.servers().contains(host.id())) {
                 continue;

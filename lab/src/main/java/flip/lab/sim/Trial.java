@@ -205,13 +205,15 @@ final class Trial {
         // that too few agreed to is proposed again after up to 2 (L + g). So the cluster has
         // converged only if it stays well for longer.
         Duration enough = Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal());
-        while (waited.compareTo(bound) < 0 && well.compareTo(enough) < 0) {
+        // A hold-down may begin with the last move.
+        while (waited.compareTo(bound.plus(cluster.checks().noLoss().holdDown())) < 0 && well.compareTo(enough) < 0) {
             cluster.run(look);
             waited = waited.plus(look);
             boolean isWell = cluster.checks().noLoss().missing(left.connected()).isEmpty()
                     && elections.filter(it -> it.mayCauseView(left.connected())).isEmpty();
             well = isWell ? well.plus(look) : Duration.ZERO;
         }
+        bound = bound.plus(cluster.checks().noLoss().holdDown());
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
         requireLeaders(left, well.minus(look));
         View view = cluster.checks().chosenViews().highest().orElseThrow();

@@ -143,8 +143,7 @@ public final class AddressPings {
         observed = new ArrayList<>();
         Table<String, ServerId, List<ServerId>> observers = TreeBasedTable.create();
         for (DatumName datum : addresses) {
-            Optional<PlacedGroup> placed =
-                    plan.find(datum).filter(it -> it.spec().supervision().pingCheck());
+            Optional<PlacedGroup> placed = plan.find(datum);
             Target before = former.get(datum);
             if (placed.isEmpty() || (placed.get().owners().isEmpty() && before == null)) {
                 continue;

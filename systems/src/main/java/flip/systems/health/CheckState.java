@@ -18,6 +18,9 @@ final class CheckState {
     /** A shared fault may end so much later on another server, and still count as one recovery. */
     private static final Duration RECOVERY_SKEW = Duration.ofSeconds(1);
 
+    /** Longest wait for such a server while it cannot serve. */
+    private static final Duration MAX_UNSERVED_WAIT = Duration.ofSeconds(2);
+
     private boolean tried;
     private boolean passing;
 
@@ -82,7 +85,7 @@ final class CheckState {
         return isFailing() && check.failure() == Fitness.UNFIT ? Optional.of(lastGoodAt) : Optional.empty();
     }
 
-    /** Moment by which each server that has shared the last recovery of this check has had a good try. */
+    /** Moment by which each server that has shared the last recovery of this check has shown that. */
     Moment recoveredEverywhereAt() {
         return recoveredEverywhereAt;
     }
@@ -110,8 +113,12 @@ final class CheckState {
         if (!tried || (passing && failure.isEmpty())) {
             lastGoodAt = now;
         }
-        if (wasFailing && passing && check.failure() == Fitness.UNFIT) {
-            recoveredEverywhereAt = firstPassAt.plus(check.interval()).plus(RECOVERY_SKEW);
+        if (wasFailing && passing) {
+            // An unfit server is undecided after one good try. An avoided one stays avoided until it has had all.
+            recoveredEverywhereAt = check.failure() == Fitness.UNFIT
+                    ? Moment.earlier(
+                            firstPassAt.plus(check.interval()).plus(RECOVERY_SKEW), now.plus(MAX_UNSERVED_WAIT))
+                    : now.plus(check.interval()).plus(RECOVERY_SKEW);
         }
         tried = true;
         Fitness fitness = fitness();

@@ -73,7 +73,6 @@ public final class HostFitness {
     /** Takes a scan. Returns the systems whose verdict has changed, each with the new one. */
     public ImmutableSortedMap<String, HealthCondition> scanned(Moment now, HostFacts facts) {
         boolean isSameRevision = revision.equals(OptionalLong.of(facts.revision()));
-
         unusable = judgeUnusable(now, facts, isSameRevision);
         unroutable = judgeRoutes(now, facts);
         unprotected = judgeProtection(now, facts);
@@ -127,7 +126,7 @@ public final class HostFitness {
     /** A server that is cut off may have lost its routes with the link, so its last findings stand. */
     private Map<String, Finding> judgeRoutes(Moment now, HostFacts facts) {
         if (facts.cutOff()) {
-            return ImmutableMap.copyOf(
+            return new TreeMap<>(
                     Maps.filterValues(unroutable, it -> it.fitness().isDecided()));
         }
         Map<String, Finding> findings = new TreeMap<>();

@@ -39,7 +39,7 @@ public final class LocalFitness {
     /** Whether this server has come back, and its checks have not passed {@code rise} tries in a row since. */
     private boolean proving;
 
-    /** End of the wait for an unfit owner that may be recovering, too. */
+    /** End of the wait for a failing owner that may be recovering, too. */
     private Moment recoveryEndsAt = Moment.FOREVER;
 
     /** Present while the system follows a path. */
@@ -89,6 +89,7 @@ public final class LocalFitness {
     /** Ends each wait for the failback, on an operator's order. */
     public void forceFailback() {
         forced = true;
+        proving = false;
         failback();
     }
 
@@ -106,10 +107,10 @@ public final class LocalFitness {
             Moment now, Plan plan, Standing standing, Links.Verdict link, Set<String> locks) {
         SystemSpec spec = plan.systems().get(system);
         health.linkChecked(now, spec == null ? HealthCondition.FIT : condition(link, spec));
-        health.weighRoute(spec != null && canAnotherRoute(plan.view(), spec));
+        health.weighRoute(spec != null && !spec.isFollower() && canAnotherRoute(plan.view(), spec));
         recoveryEndsAt = Moment.FOREVER;
         boolean isOwner = standing == Standing.UP && plan.owners(system).contains(self);
-        holdDown.update(now, isOwner && !health.isHostUnfit());
+        holdDown.update(now, isOwner && !health.isHostFailing());
         if (spec != null && spec.isFollower()) {
             return follow(now, plan, spec, standing == Standing.UP, locks);
         }
@@ -214,10 +215,19 @@ public final class LocalFitness {
                 && !forced
                 && !(standing == Standing.UP && plan.owners(system).contains(self));
         Fitness fitness = checked == Fitness.FIT && (waiting || unheard) ? Fitness.WAITING : checked;
-        String notYet = whyNotYet(now, plan, spec, standing);
-        if (!notYet.isEmpty() && fitness.isBetterThan(Fitness.UNFIT)) {
+        boolean isUnproven = isUnproven(plan, spec, standing);
+        if (fitness.isBetterThan(Fitness.UNFIT) && (isUnproven || awaitsOwner(now, plan, spec, standing))) {
             standby |= standing != Standing.UP || !plan.owners(system).contains(self);
-            return new HealthCondition(Fitness.RISING, notYet, standby);
+            // An avoided owner would hand over to a server that only waits.
+            boolean onlyWaits = isUnproven
+                    && checked == Fitness.FIT
+                    && plan.owners(system).stream().noneMatch(it -> plan.view().fitness(it, system) == Fitness.AVOIDED);
+            return new HealthCondition(
+                    onlyWaits ? Fitness.WAITING : Fitness.RISING,
+                    isUnproven
+                            ? "its checks have not passed `rise` tries yet"
+                            : "it has just recovered, and waits whether the owner does, too",
+                    standby);
         }
         if (fitness == Fitness.FIT) {
             standby = false;
@@ -242,35 +252,44 @@ public final class LocalFitness {
         return new HealthCondition(fitness, why, standby).withPenalty(worst.penalty());
     }
 
-    /** Says why a server whose checks pass should take no data yet; empty if it may. The move would soon be undone. */
-    private String whyNotYet(Moment now, Plan plan, SystemSpec spec, Standing standing) {
-        boolean up = standing == Standing.UP;
+    /** Returns whether this server has come back, and must pass {@code rise} tries before it takes served data. */
+    private boolean isUnproven(Plan plan, SystemSpec spec, Standing standing) {
         Set<ServerId> owners = plan.owners(system);
-        proving = !up || (proving && !health.isProven() && !owners.contains(self));
-        if (spec.kind() == SystemSpec.Kind.REPLICATE || spec.hasRoleCheck()) {
-            return "";
-        }
+        proving = standing != Standing.UP || (proving && !health.isProven() && !owners.contains(self));
         // The plan of a server that returns may be an old one.
         boolean isServed = standing == Standing.RETURNING
                 || owners.stream()
                         .anyMatch(it -> !it.equals(self) && plan.view().fitness(it, system) != Fitness.UNFIT);
-        if (proving && isServed && !health.isProven()) {
-            return "its checks have not passed `rise` tries yet";
-        }
-        if (up && health.recoveredEverywhereAt().isAfter(now) && wouldReturn(plan, spec)) {
-            recoveryEndsAt = health.recoveredEverywhereAt();
-            return "it has just recovered, and waits whether the owner does, too";
-        }
-        return "";
+        return proving && isServed && !health.isProven() && movesByFitness(spec);
     }
 
-    /** Returns whether an unfit owner has a group that it would take back from this server. */
+    /** Returns whether this server has just recovered, and an owner may be about to. The move would soon be undone. */
+    private boolean awaitsOwner(Moment now, Plan plan, SystemSpec spec, Standing standing) {
+        if (standing == Standing.UP
+                && movesByFitness(spec)
+                && health.recoveredEverywhereAt().isAfter(now)
+                && wouldReturn(plan, spec)) {
+            recoveryEndsAt = health.recoveredEverywhereAt();
+            return true;
+        }
+        return false;
+    }
+
+    private static boolean movesByFitness(SystemSpec spec) {
+        return spec.kind() != SystemSpec.Kind.REPLICATE && !spec.hasRoleCheck();
+    }
+
+    /** Returns whether an owner with a failed check has a group that it would take back from this server. */
     private boolean wouldReturn(Plan plan, SystemSpec spec) {
         return spec.supervision().failback().isZero()
                 && plan.groups(system)
                         .anyMatch(placed -> placed.owners().stream()
-                                .anyMatch(owner -> plan.view().fitness(owner, system) == Fitness.UNFIT
+                                .anyMatch(owner -> failsCheck(plan.view().health(owner, system))
                                         && comesFirst(owner, spec, placed.group())));
+    }
+
+    private static boolean failsCheck(HealthCondition condition) {
+        return condition.has(Flag.CHECK_FAILS) && condition.fitness().isDecided();
     }
 
     private boolean comesFirst(ServerId other, SystemSpec spec, DataGroup group) {

@@ -141,14 +141,14 @@ public final class SystemHealth {
         return !lacksRoute && host.fitness().isBetterThan(Fitness.UNFIT);
     }
 
-    /** Returns whether the host or a link makes this server unfit, whatever the checks say. */
-    boolean isHostUnfit() {
-        return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT;
+    /** Returns whether the host, a link or a route speaks for a move, whatever the checks say. */
+    boolean isHostFailing() {
+        return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT || !host.equals(hostVerdict);
     }
 
     /** Returns whether a check fails or has begun to, while host and links work. */
     boolean failsOnlyChecks() {
-        return !isHostUnfit() && serviceChecks().anyMatch(CheckState::isInTrouble);
+        return !isHostFailing() && serviceChecks().anyMatch(CheckState::isInTrouble);
     }
 
     /** Returns whether each check that passes has had {@code rise} good tries in a row. */
@@ -156,7 +156,7 @@ public final class SystemHealth {
         return serviceChecks().noneMatch(CheckState::isUnproven);
     }
 
-    /** Moment by which each server that has shared the last recovery has had a good try. */
+    /** Moment by which each server that has shared the last recovery has shown that. */
     Moment recoveredEverywhereAt() {
         return serviceChecks().map(CheckState::recoveredEverywhereAt).reduce(Moment.NEVER, Moment::later);
     }

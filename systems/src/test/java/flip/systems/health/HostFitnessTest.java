@@ -19,7 +19,6 @@ class HostFitnessTest {
     private final HostFitness host = new HostFitness();
     private long revision = 1;
     private boolean cutOff;
-
     private HealthCondition verdict = HealthCondition.FIT;
 
     private static Moment at(long millis) {
@@ -29,7 +28,6 @@ class HostFitnessTest {
     private Fitness scan(long millis, Kind... kinds) {
         ImmutableList<Defect> defects =
                 Stream.of(kinds).map(it -> new Defect("ip", it, it.name())).collect(ImmutableList.toImmutableList());
-
         Map<String, HealthCondition> changed = host.scanned(at(millis), new HostFacts(revision, cutOff, defects));
         assertThat(changed.get("ip")).as("only changes are reported").isNotEqualTo(verdict);
         verdict = changed.getOrDefault("ip", verdict);
