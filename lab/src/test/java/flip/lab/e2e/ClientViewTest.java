@@ -86,6 +86,7 @@ class ClientViewTest {
     @Test
     void anAddressBehindAFirewallIsCriticalOnEveryServerAndStaysWhereItIs() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        file.json().add("admin", PrometheusServer.admin());
         // The second address never answers a ping.
         drop("flip", "ip daddr " + ClusterExtension.SECOND);
         start();
@@ -101,6 +102,8 @@ class ClientViewTest {
                             && it.problems().get(0).contains(FIRST + " is on flip1, but no longer answers"));
         }
         assertCritical("flip1", FIRST + " is not served");
+        new PrometheusServer(fixture.lab().hosts(), fixture.agents().folder())
+                .awaitAlerts("FlipNoAnswer", "FlipProblem");
         fixture.ask("flip", "apply", write(file.copy().with("ip", "{ping_check: false}")), "--yes");
         awaitHealthy();
         assertThat(fixture.lab().timeline().since(since)).isEmpty();

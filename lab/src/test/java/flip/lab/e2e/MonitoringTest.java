@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Prometheus and rsyslog watch one cluster through its failures. */
 @NeedsNamespaces
@@ -35,6 +36,25 @@ class MonitoringTest {
             assertThat(rules).contains("problems.md#" + alert.toLowerCase(Locale.ROOT) + "\n");
             assertThat(runbook).contains("### " + alert + "\n");
         });
+    }
+
+    @Test
+    void dataOfUnknownOwnerRaiseTheAlertOnlyBesideAQuorum(@TempDir Path folder) throws IOException {
+        Path test = Files.writeString(folder.resolve("test.yml"), """
+            rule_files: [%s]
+            tests:
+              - interval: 1m
+                input_series:
+                  - {series: 'flip_data_unowned{job="j",instance="a",system="ip"}', values: 0x5}
+                  - {series: 'flip_data_unknown{job="j",instance="a",system="ip"}', values: 1x5}
+                  - {series: 'flip_quorum_needed{job="j",instance="a"}', values: 2x5}
+                  - {series: 'flip_quorum_reached{job="j",instance="a"}', values: 1 1 1 2 2 2}
+                promql_expr_test:
+                  - {eval_time: 2m, expr: 'count(ALERTS{alertname="FlipDataUnowned"})', exp_samples: []}
+                  - {eval_time: 5m, expr: 'count(ALERTS{alertname="FlipDataUnowned"})', exp_samples: [{value: 1}]}
+            """.formatted(PrometheusServer.RULES));
+
+        Command.run("promtool", "test", "rules", test.toString());
     }
 
     @Test
@@ -92,10 +112,7 @@ class MonitoringTest {
     /** Starts each agent with another way to syslog. */
     private void startAgents(ClusterFile file) {
         file.with("ip", "{when_all_fail: release, health: [{file: '%s', exists: false}]}".formatted(path("unfit")));
-        file.json()
-                .add(
-                        "admin",
-                        JsonParser.parseString("{http: {ip: '0.0.0.0', port: " + PrometheusServer.AGENT_PORT + "}}"));
+        file.json().add("admin", PrometheusServer.admin());
         String host = "host: '" + fixture.lab().hosts().client().ip() + "'";
         start("flip", file, "socket: '" + path("log") + "', facility: daemon, mask: {warning: true, notice: true}");
         start("flip1", file, host + ", facility: local3, mask: {notice: false, info: true, debug: true}");

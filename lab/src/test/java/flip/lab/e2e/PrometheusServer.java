@@ -43,6 +43,11 @@ final class PrometheusServer {
                 folder.resolve("prometheus.log"));
     }
 
+    /** Returns the section {@code admin} of an agent that this server can scrape. */
+    static JsonElement admin() {
+        return JsonParser.parseString("{http: {ip: '0.0.0.0', port: " + AGENT_PORT + "}}");
+    }
+
     /** Waits until a query returns a series. */
     void awaitData(String query) {
         awaitResult(query, series -> assertThat(series).as(query).isNotEmpty());
