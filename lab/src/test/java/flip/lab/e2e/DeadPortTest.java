@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,7 +64,7 @@ class DeadPortTest {
     @Test
     void theProbesOfOtherClustersHideNothing() throws IOException {
         Hosts hosts = start();
-        // Each of 60 servers with another key sends a probe in each round.
+
         try (DatagramChannel others = hosts.client()
                         .namespace()
                         .call(() -> DatagramChannel.open(StandardProtocolFamily.INET)
@@ -79,7 +80,10 @@ class DeadPortTest {
         }
     }
 
-    /** Sends the probes of other clusters, until it is closed. */
+    /**
+     * Sends the probes of 300 servers with other keys, until it is closed. One round of them overfills the usual
+     * buffer.
+     */
     private static final class ForeignProbes implements AutoCloseable {
         private static final InetSocketAddress ALL_HOSTS = new InetSocketAddress("224.0.0.1", ClusterFile.PORT);
 
@@ -87,12 +91,17 @@ class DeadPortTest {
         private final Future<?> sending;
 
         ForeignProbes(DatagramChannel channel) {
-            sending = executor.scheduleAtFixedRate(() -> send(channel), 0, 200_000 / 60, TimeUnit.MICROSECONDS);
+            sending = executor.scheduleAtFixedRate(() -> send(channel), 0, 10, TimeUnit.MILLISECONDS);
         }
 
         private static void send(DatagramChannel channel) {
             try {
-                channel.send(ByteBuffer.allocate(70), ALL_HOSTS);
+                for (int i = 0; i < 300 / 20; i++) {
+                    byte[] probe = new byte[70];
+                    ThreadLocalRandom.current().nextBytes(probe);
+                    probe[0] = (byte) 0xF1; // The version of the format. The fingerprint of the key follows.
+                    channel.send(ByteBuffer.wrap(probe), ALL_HOSTS);
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

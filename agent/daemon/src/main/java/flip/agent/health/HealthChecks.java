@@ -31,8 +31,8 @@ import java.util.function.Supplier;
  */
 public final class HealthChecks {
 
-    /** Longest time for {@link #tryOnce}. An operator waits, and the process for https must start. */
-    public static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(4);
+    /** Longest time for {@link #tryOnce}. An operator waits. */
+    private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(10);
 
     private record Key(String system, HealthCheck check) {}
 
@@ -82,7 +82,7 @@ public final class HealthChecks {
 
     /**
      * Tries new checks once, side by side, and returns those that fail. Any thread may call this. A try that has not
-     * ended after {@link #TRIAL_TIMEOUT} does not count.
+     * ended after {@link #TRIAL_TIMEOUT} has failed.
      *
      * @param context has the plan of the new configuration
      */
@@ -97,11 +97,11 @@ public final class HealthChecks {
             List<Message.FailedCheck> failed = new ArrayList<>();
             for (int at = 0; at < checks.size(); at++) {
                 NewCheck check = checks.get(at);
-                if (!results.get(at).isCancelled()) {
-                    Futures.getUnchecked(results.get(at))
-                            .ifPresent(why -> failed.add(
-                                    new Message.FailedCheck(check.spec().name(), check.index(), why)));
-                }
+                Optional<String> failure = results.get(at).isCancelled()
+                        ? Optional.of("no answer within the " + TRIAL_TIMEOUT.toSeconds() + " s of this trial")
+                        : Objects.requireNonNull(Futures.getUnchecked(results.get(at)));
+                failure.ifPresent(
+                        why -> failed.add(new Message.FailedCheck(check.spec().name(), check.index(), why)));
             }
             return failed;
         } finally {

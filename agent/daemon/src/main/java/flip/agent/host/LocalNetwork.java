@@ -319,10 +319,13 @@ final class LocalNetwork {
             }
             AddressSpec spec = parser.parse(each.name().system(), each.name().datum(), each.configJson());
             spec.options().routes().stream()
-                    .filter(it -> it.isInMainTable() && it.device().orElse(main).equals(main))
+                    .filter(it -> it.isInMainTable()
+                            && Interfaces.isRoutable(it.destination().address())
+                            && it.device().orElse(main).equals(main))
                     .forEach(routes::add);
             if (spec.prefix() < Subnet.maxPrefix(spec.address())
                     && !spec.options().noPrefixRoute()
+                    && Interfaces.isRoutable(spec.address())
                     && subnets.stream().noneMatch(it -> it.prefix() == spec.prefix() && it.contains(spec.address()))) {
                 subnets.add(new Subnet(spec.address(), spec.prefix()));
             }

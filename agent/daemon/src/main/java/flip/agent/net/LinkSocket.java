@@ -35,11 +35,17 @@ public final class LinkSocket implements AutoCloseable {
      * Datagrams that have waited.
      *
      * @param complete false if others may have been dropped, here or in the kernel
+     * @param busy whether so many have come that the socket should be drained between two batches
      */
-    public record Batch(List<byte[]> datagrams, boolean complete) {}
+    public record Batch(List<byte[]> datagrams, boolean complete, boolean busy) {}
 
     /** Number of waiting datagrams from which the kernel may drop some. */
     private final int capacity;
+
+    // Since the last batch.
+    private List<byte[]> wanted = new ArrayList<>();
+    private boolean hasDropped;
+    private int reads;
 
     private final InetSocketAddress group;
     private final InetSocketAddress source;
@@ -93,23 +99,37 @@ public final class LinkSocket implements AutoCloseable {
     }
 
     /**
-     * Returns at most so many of the waiting datagrams that are wanted. Drops the rest, which would be stale later.
+     * Reads the waiting datagrams. Keeps at most so many of the wanted ones for the next batch.
      *
      * @param isWanted a quick test. Other clusters may probe on the same network
      */
-    public Batch receive(int limit, Predicate<byte[]> isWanted) throws IOException {
-        List<byte[]> wanted = new ArrayList<>();
-        int reads = 0;
+    public void drain(int limit, Predicate<byte[]> isWanted) throws IOException {
+        int count = 0;
         // The shortest datagrams take a third of the usual room.
-        while (reads < 3 * capacity && receiver.receive(buffer.clear()) != null) {
-            reads++;
+        while (count < 3 * capacity && receiver.receive(buffer.clear()) != null) {
+            count++;
             byte[] datagram = new byte[buffer.flip().remaining()];
             buffer.get(datagram);
-            if (isWanted.test(datagram)) {
+            if (!isWanted.test(datagram)) {
+                continue;
+            }
+            if (wanted.size() < limit) {
                 wanted.add(datagram);
+            } else {
+                hasDropped = true;
             }
         }
-        return new Batch(wanted.subList(0, Math.min(limit, wanted.size())), wanted.size() <= limit && reads < capacity);
+        hasDropped |= count >= capacity;
+        reads += count;
+    }
+
+    /** Returns what was kept since the last call. */
+    public Batch takeBatch() {
+        Batch batch = new Batch(wanted, !hasDropped, reads > capacity / 2);
+        wanted = new ArrayList<>();
+        hasDropped = false;
+        reads = 0;
+        return batch;
     }
 
     @Override

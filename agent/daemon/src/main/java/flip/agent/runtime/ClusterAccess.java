@@ -83,9 +83,7 @@ public interface ClusterAccess {
     /** Servers that hold data with other settings than those in force. */
     Set<ServerId> outdated();
 
-    /**
-     * Tries new checks of a configuration on this host, and returns those that fail. Blocks for a few seconds at most.
-     */
+    /** Tries new checks of a configuration on this host, and returns those that fail. Blocks for 10 s at most. */
     List<Message.FailedCheck> tryChecks(ClusterSpec next, List<NewCheck> checks);
 
     /** Sends a message about keys or validation, past the node. */

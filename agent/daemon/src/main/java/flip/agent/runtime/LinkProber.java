@@ -37,6 +37,9 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
     /** Datagrams that are opened in a round beyond one for each server. Bounds a flood. */
     private static final int MAX_EXTRA_DATAGRAMS = 64;
 
+    /** A busy socket is read so often in a round. The usual buffer of the kernel then has room for 900 servers. */
+    private static final int DRAINS_PER_ROUND = 5;
+
     private static final Logger log = LoggerFactory.getLogger(LinkProber.class);
 
     private record Binding(int interfaceIndex, InetAddress source, int port) {}
@@ -153,16 +156,17 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
         Set<String> payloads = new HashSet<>();
         boolean complete = true;
         for (LinkSocket socket : target.sockets()) {
-            try {
-                LinkSocket.Batch batch = socket.receive(servers.size() + MAX_EXTRA_DATAGRAMS, endpoint::mayOpen);
-                complete &= batch.complete();
-                for (byte[] datagram : batch.datagrams()) {
-                    endpoint.openDatagram(datagram)
-                            .ifPresent(it -> payloads.add(new String(it, StandardCharsets.UTF_8)));
-                }
-            } catch (IOException e) {
-                complete = false;
-                log.debug("link probes on {} are not read: {}", name, e.toString());
+            complete &= drain(socket);
+            LinkSocket.Batch batch = socket.takeBatch();
+            complete &= batch.complete();
+            for (byte[] datagram : batch.datagrams()) {
+                endpoint.openDatagram(datagram).ifPresent(it -> payloads.add(new String(it, StandardCharsets.UTF_8)));
+            }
+            for (int i = 1; batch.busy() && i < DRAINS_PER_ROUND; i++) {
+                Future<?> unused = loop.schedule(
+                        () -> node.execute(() -> drain(socket)),
+                        i * LinkProbe.PERIOD.toNanos() / DRAINS_PER_ROUND,
+                        TimeUnit.NANOSECONDS);
             }
         }
         List<ServerId> heard = servers.stream()
@@ -176,6 +180,17 @@ final class LinkProber implements NodeAdapter, AutoCloseable {
                 sentOn.contains(name),
                 ImmutableSortedSet.copyOf(heard),
                 complete);
+    }
+
+    /** Returns whether the socket could be read. */
+    private boolean drain(LinkSocket socket) {
+        try {
+            socket.drain(roster.servers().size() + MAX_EXTRA_DATAGRAMS, endpoint::mayOpen);
+            return true;
+        } catch (IOException e) {
+            log.debug("link probes are not read: {}", e.toString());
+            return false;
+        }
     }
 
     private void send(Target target) {

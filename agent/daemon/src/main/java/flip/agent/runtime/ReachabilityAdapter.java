@@ -2,7 +2,6 @@ package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSetMultimap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.os.Threads;
@@ -131,9 +130,13 @@ final class ReachabilityAdapter implements NodeAdapter {
 
     private void listAddresses(ClusterSpec spec) {
         addresses = new LinkedHashMap<>();
-        for (WatchedAddresses.Watched each : Iterables.limit(WatchedAddresses.all(spec, self), MAX_ADDRESSES)) {
-            addresses.put(each.name(), each.address());
-        }
+        WatchedAddresses.all(spec, self).stream()
+                .filter(it -> Objects.requireNonNull(
+                                spec.systems().get(it.name().system()))
+                        .supervision()
+                        .pingCheck())
+                .limit(MAX_ADDRESSES)
+                .forEach(it -> addresses.put(it.name(), it.address()));
     }
 
     private static AddressPings.Outcome ping(InetAddress address) {

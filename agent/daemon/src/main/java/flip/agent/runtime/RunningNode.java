@@ -165,7 +165,7 @@ public final class RunningNode implements AutoCloseable {
         return List.copyOf(addresses.lostPaths());
     }
 
-    /** What programs would get if that configuration were in force. */
+    /** Returns the context that programs would get under that configuration. */
     HookContext hookContext(ClusterSpec next) {
         Plan plan = new Plan(next, snapshot().view(), self);
         return new HookContext(self, node::execute, node::submit, () -> plan, programs, plugins);

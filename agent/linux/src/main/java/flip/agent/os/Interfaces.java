@@ -144,7 +144,11 @@ public final class Interfaces {
                 .order(ByteOrder.nativeOrder())
                 .putInt(Integer.parseUnsignedInt(words.get(1), 16))
                 .array();
-        InetAddress destination = InetAddresses.fromInteger(Ints.fromByteArray(bytes));
+        return isRoutable(InetAddresses.fromInteger(Ints.fromByteArray(bytes)));
+    }
+
+    /** Tells whether {@link #countRoutes} counts a route to that destination. */
+    public static boolean isRoutable(InetAddress destination) {
         return !destination.isLinkLocalAddress() && !destination.isMulticastAddress();
     }
 

@@ -159,15 +159,19 @@ final class DatagramRelay implements DemoNetwork {
     /** Passes long messages on. Each has a connection of its own, and no answer comes on that. */
     private void passConnections(ServerSocket listener) {
         while (!listener.isClosed()) {
-            try (Socket from = listener.accept();
-                    Socket to = new Socket(InetAddresses.forString(AGENTS), listener.getLocalPort())) {
-                from.setSoTimeout(READ_TIMEOUT_MILLIS);
-                if (!unplugged.contains(listener.getLocalPort())) {
-                    from.getInputStream().transferTo(to.getOutputStream());
-                }
-            } catch (IOException e) {
-                continue; // No agent listens there just now, so the message is lost. Or the demo is over.
+            passConnection(listener);
+        }
+    }
+
+    private void passConnection(ServerSocket listener) {
+        try (Socket from = listener.accept();
+                Socket to = new Socket(InetAddresses.forString(AGENTS), listener.getLocalPort())) {
+            from.setSoTimeout(READ_TIMEOUT_MILLIS);
+            if (!unplugged.contains(listener.getLocalPort())) {
+                from.getInputStream().transferTo(to.getOutputStream());
             }
+        } catch (IOException e) {
+            return; // No agent listens there just now, so the message is lost. Or the demo is over.
         }
     }
 

@@ -43,8 +43,8 @@ public final class ClusterValidator {
     /** Longest wait for the answers. A silent server must not block the change that would remove it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** The same if the servers try new health checks, which they do for up to 4 s. */
-    private static final Duration TIMEOUT_WITH_CHECKS = TIMEOUT.plusSeconds(4);
+    /** The same if the servers try new health checks, which they do for up to 10 s. */
+    private static final Duration TIMEOUT_WITH_CHECKS = TIMEOUT.plusSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 

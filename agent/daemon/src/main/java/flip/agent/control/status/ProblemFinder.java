@@ -542,8 +542,7 @@ final class ProblemFinder {
                 stale.hasQuorum()
                         ? problem
                         : problem.withRemedy(
-                                "Keep that data_dir for now, and start the other voters. If they cannot come back, see that no other machine runs as %s, and restart the agent on %s."
-                                        .formatted(stale.server(), stale.refusedBy())));
+                                "Keep that data_dir for now, and start the other voters. If they are lost for good, see `flip recover --help`."));
     }
 
     private void addDriver(String name, DriverReport driver) {

@@ -136,14 +136,17 @@ final class RootCauses {
         Condition hindered = new Condition(Kind.HINDERED, server, "");
         Condition noTool = new Condition(Kind.NO_TOOL, server, system);
         Condition failed = new Condition(Kind.FAILED, server, datum(problem));
-        Condition reason = new Condition(Kind.REASON, server, field(problem, "reason"));
+        // With thousands of systems, the view has no room for reasons.
+        Condition reason =
+                new Condition(Kind.REASON, field(problem, "reason").isEmpty() ? "" : server, field(problem, "reason"));
         return switch (problem.code()) {
             case NO_QUORUM, NO_CLUSTER, LINK_SILENT, PATH_LOST -> List.of(cutOff);
             case SERVER_DOWN, NOT_JOINED -> server.equals(self) ? List.of(cutOff, hindered) : List.of(hindered);
-            case SERVER_SUSPECTED, SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
+            case SERVER_SUSPECTED -> List.of(cutOff, hindered);
+            case SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
             case OUTAGE, NOT_HELD ->
                 List.of(cutOff, noQuorum, new Condition(Kind.ABSENT, server, ""), hindered, noTool, failed);
-            case OWNER_UNFIT, ADDRESS_UNROUTABLE -> List.of(new Condition(Kind.UNFIT, server, system));
+            case OWNER_UNFIT -> List.of(new Condition(Kind.UNFIT, server, system));
             // Data without a leader or primary have a remedy of their own.
             case NO_ELIGIBLE_SERVER ->
                 problem.remedy().equals(problem.code().remedy())

@@ -595,4 +595,12 @@ class StatusReportBuilderTest {
         assertThat(tree()).isEqualTo("data_dir_stale -server_down");
         assertThat(report().problems().get(0).remedy().contains("empty")).isEqualTo(hasQuorum);
     }
+
+    @Test
+    void aSilentServerIsNoEffectOfTheLostQuorum() {
+        reached = 1;
+        suspected = true;
+
+        assertThat(tree()).isEqualTo("no_quorum server_suspected");
+    }
 }
