@@ -11,6 +11,7 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
+import flip.systems.catalog.Verb;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -298,5 +299,31 @@ class MovesIntoFaultsTest {
             all.testNode(failing).step(new Event.Checked("ip", Fitness.FIT, ""));
             run(500);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AVOIDED", "UNFIT"})
+    void aNewCheckThatFailsEverywhereMovesNothing(Fitness failure) {
+        start(false);
+        check = new HealthCheck(HealthCheck.Kind.TCP, ImmutableList.of("x:2"), true, SECOND, SECOND, 2, 3, failure);
+        stopped.addAll(List.of("a", "b"));
+        ClusterSpec next = Given.clusterSpec(
+                1,
+                file.configuration().roster().servers(),
+                Given.ip(file).with(Supervision.of(ImmutableList.of(check), false, Duration.ZERO, Program.NONE)));
+        documents.put(next.configuration().text(), next);
+
+        all.testNode("a").proposes(next.configuration().text());
+        all.until(() -> all.testNode("a").node().plan().view().configVersion().version() == 1);
+        all.testNode("b").diskStalled = true;
+        all.testNode("a").step(new Event.Probed("ip", check.id(), Optional.of("refused")));
+        all.passes(Duration.ofMillis(100));
+        all.testNode("b").diskRecovers();
+        run(10_000);
+
+        assertThat(all.testNode("c").node().view().fitness(Given.id("a"), "ip")).isEqualTo(failure);
+        assertThat(all.testNode("a").runs)
+                .filteredOn(it -> it.verb() == Verb.DOWN)
+                .isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package flip.lab.e2e;
 
+import java.time.Duration;
 import static flip.lab.e2e.ClusterExtension.ALL_UP;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
@@ -109,7 +110,18 @@ class ClientViewTest {
         assertThat(fixture.lab().timeline().since(since)).isEmpty();
     }
 
-    /** A ping leaves an entry in the ARP cache of its sender, and the answer follows at once. */
+    @Test
+void anOwnerThatBlocksAllPingsIsNoAlarm() {
+fixture.documented(Timings.TOLERANT).driver("ip_driver");
+start();
+awaitPingsOfTheOthers();
+
+drop("flip1", "ip protocol icmp");
+
+await().during(Duration.ofSeconds(12)).atMost(Duration.ofSeconds(20)).until(() -> AgentStatus.ask(fixture.agents().socket("flip")).problems().stream().noneMatch(it -> it.contains("pings")));
+}
+
+/** A ping leaves an entry in the ARP cache of its sender, and the answer follows at once. */
     private void awaitPingsOfTheOthers() {
         for (String observer : List.of("flip", "flip2")) {
             await().atMost(TIMEOUT)

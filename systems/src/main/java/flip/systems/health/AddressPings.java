@@ -35,6 +35,9 @@ import java.util.stream.Stream;
  * and has stopped to. An observer tells all servers of that, and the other observer adds its own result. The address
  * has no answer if both have reported, and it answers neither.
  *
+ * <p>An observer that has just started takes over the past from the report of the other one. So a rolling restart does
+ * not end the alarm.
+ *
  * <p>An observer pings its addresses in turn. With thousands, a turn takes minutes. So those that have missed a ping
  * get every second one.
  */
@@ -68,7 +71,9 @@ public final class AddressPings {
     public enum Outcome {
         ANSWERED,
         MISSED,
-        /** There was no answer, but the address was not known to be held, or this server had no lease. */
+        /**
+         * There was no answer, but it was not known to be held, its owner answers no ping, or this server had no lease.
+         */
         EXCUSED,
         /** There was no answer, and this server's own network may be the cause. */
         UNSENT
@@ -91,6 +96,10 @@ public final class AddressPings {
         final Moment countsFrom;
         List<ServerId> observers = List.of();
         boolean hasAnswered;
+
+        /** Whether only the other observer has had an answer. */
+        boolean isInherited;
+
         int misses;
         Moment firstMissAt = Moment.NEVER;
         Moment lastMissAt = Moment.NEVER;
@@ -107,9 +116,10 @@ public final class AddressPings {
             if (!hasAnswered) {
                 return Verdict.UNKNOWN;
             }
-            return misses >= MIN_MISSES && lastMissAt.since(firstMissAt).compareTo(MIN_SILENCE) >= 0
-                    ? Verdict.SILENT
-                    : Verdict.ANSWERS;
+            if (misses >= MIN_MISSES && lastMissAt.since(firstMissAt).compareTo(MIN_SILENCE) >= 0) {
+                return Verdict.SILENT;
+            }
+            return isInherited ? Verdict.UNKNOWN : Verdict.ANSWERS;
         }
     }
 
@@ -157,7 +167,7 @@ public final class AddressPings {
             Target target = before != null && before.owner.equals(owner) && isStill && !before.observers.isEmpty()
                     ? before
                     : new Target(now, datum, owner);
-            target.hasAnswered = before != null && before.hasAnswered;
+            target.hasAnswered = before != null && before.hasAnswered && (target == before || !before.isInherited);
             target.observers = isStill
                     ? observers
                             .row(datum.system())
@@ -216,6 +226,7 @@ public final class AddressPings {
         if (target == null || !target.observers.contains(self)) {
             return;
         }
+        target.isInherited &= outcome != Outcome.ANSWERED;
         target.hasAnswered = outcome == Outcome.ANSWERED || (target.hasAnswered && outcome != Outcome.UNSENT);
         if (outcome != Outcome.MISSED || !target.hasAnswered || sentAt.isBefore(target.countsFrom)) {
             target.misses = 0;
@@ -234,6 +245,29 @@ public final class AddressPings {
         Map<Long, Verdict> verdicts = new LinkedHashMap<>();
         report.results().forEach(it -> verdicts.put(it.target(), it.verdict()));
         reports.put(from, new Received(verdicts, now.plus(REPORT_RETENTION)));
+        verdicts.forEach((digest, verdict) -> Optional.ofNullable(byDigest.get(digest))
+                .filter(it -> it.observers.contains(self))
+                .ifPresent(it -> inherit(it, verdict)));
+    }
+
+    private void inherit(Target target, Verdict ofOther) {
+        if (ofOther == Verdict.SILENT && !target.hasAnswered) {
+            target.hasAnswered = true;
+            target.isInherited = true;
+        } else if (ofOther == Verdict.ANSWERS && target.isInherited) {
+            // This server may just be unable to ping the address.
+            target.hasAnswered = false;
+            target.isInherited = false;
+            target.misses = 0;
+            suspects.remove(target);
+        }
+    }
+
+    /** Returns the owner of an address whose silence would count. */
+    public Optional<ServerId> ownerIfAnswered(DatumName datum) {
+        return Optional.ofNullable(targets.get(datum))
+                .filter(it -> it.hasAnswered)
+                .map(it -> it.owner);
     }
 
     /** Returns the report to send to all servers now. There is none while all addresses answer. */

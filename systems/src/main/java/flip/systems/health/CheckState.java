@@ -21,6 +21,11 @@ final class CheckState {
     /** Longest wait for such a server while it cannot serve. */
     private static final Duration MAX_UNSERVED_WAIT = Duration.ofSeconds(2);
 
+    /**
+     * Whether a first failure does not decide alone. The other servers must first report that they try the check, too.
+     */
+    private boolean repeatsFirstFailure;
+
     private boolean tried;
     private boolean passing;
 
@@ -47,8 +52,13 @@ final class CheckState {
     private HealthCondition condition;
     private final HealthCheck check;
 
-    /** Makes the state of a check that has this fitness until its first result. */
-    CheckState(HealthCheck check, Fitness initial) {
+    /**
+     * Makes the state of a check that has this fitness until its first result.
+     *
+     * @param isAdded whether a new configuration has brought the check to a server that works
+     */
+    CheckState(HealthCheck check, Fitness initial, boolean isAdded) {
+        repeatsFirstFailure = isAdded && !check.role();
         this.check = check;
         condition = new HealthCondition(initial, check + ": not checked yet", false);
     }
@@ -90,8 +100,13 @@ final class CheckState {
         return recoveredEverywhereAt;
     }
 
-    /** Takes the result of a try. The first one decides alone. */
+    /** Takes the result of a try. The first one decides alone, unless an added check fails it. */
     void tried(Moment now, Optional<String> failure) {
+        boolean isRepeated = repeatsFirstFailure && failure.isPresent();
+        repeatsFirstFailure = false;
+        if (isRepeated) {
+            return;
+        }
         firstPassAt = passes == 0 ? now : firstPassAt;
         passes = failure.isEmpty() ? Math.min(check.rise(), passes + 1) : 0;
         boolean wasFailing = isFailing();

@@ -45,7 +45,7 @@ public final class HoldDown {
 
     /** Sentence for people. */
     public static String sentence(ServerId owner, String system) {
-        return "%s stays on %s for %d s, whatever its checks say: it has moved %d times in %d minutes for a failed check"
+        return "%s stays on %s for up to %d s, whatever its checks say: it has moved %d times in %d minutes for a failed check"
                 .formatted(system, owner, LENGTH.toSeconds(), MAX_MOVES, WINDOW.toMinutes());
     }
 

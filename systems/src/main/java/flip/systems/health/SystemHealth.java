@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * its role.
  */
 public final class SystemHealth {
+    /** Start of the reason of a server that flap damping keeps away. */
+    public static final String HELD_BACK = "it failed again, and is held back for ";
+
     /** State of each configured check, by {@link HealthCheck#id}. */
     private final Map<Long, CheckState> checks = new LinkedHashMap<>();
 
@@ -54,7 +57,7 @@ public final class SystemHealth {
         checks.keySet().retainAll(configured.stream().map(HealthCheck::id).toList());
         for (HealthCheck check : configured) {
             Fitness initial = unproven && check.failure() == Fitness.UNFIT ? Fitness.RISING : Fitness.FALLING;
-            checks.computeIfAbsent(check.id(), id -> new CheckState(check, initial));
+            checks.computeIfAbsent(check.id(), id -> new CheckState(check, initial, !unproven));
         }
         if (isStarting) {
             role = ServiceRole.STANDBY;
@@ -187,7 +190,7 @@ public final class SystemHealth {
             Duration length = damping.recovered(now);
             if (!length.isZero() && !isOwner.getAsBoolean()) {
                 // With a lower penalty, the data would return from another avoided server at once.
-                String reason = "it failed again, and is held back for " + length.toSeconds() + " s";
+                String reason = HELD_BACK + length.toSeconds() + " s";
                 pause = new HealthCondition(Fitness.AVOIDED, reason, false).withPenalty(failure.penalty());
                 pauseEndsAt = now.plus(length);
             }

@@ -130,9 +130,9 @@ public final class Placement {
                         ? Optional.of("excluded after a failure")
                         : Optional.of("a standby").filter(it -> view.isStandby(server, spec.name()));
             case FALLING ->
-                Optional.of("excluded after a failure")
-                        .filter(it -> view.isExcluded(server, spec.name(), group.name())
-                                || view.isStandby(server, spec.name()));
+                view.isExcluded(server, spec.name(), group.name())
+                        ? Optional.of("excluded after a failure")
+                        : Optional.of("not known to be fit").filter(it -> view.isStandby(server, spec.name()));
         };
     }
 

@@ -32,7 +32,8 @@ class AddressPingsTest {
 
     private record Ping(Moment sentAt, AddressPings by, DatumName datum, Outcome outcome) {}
 
-    private final Map<String, AddressPings> servers = Maps.toMap(IDS, it -> new AddressPings(Given.id(it)));
+    private final Map<String, AddressPings> servers =
+            new TreeMap<>(Maps.toMap(IDS, it -> new AddressPings(Given.id(it))));
     private final Map<String, Moment> dueAt = new TreeMap<>();
     private final Multiset<String> sent = TreeMultiset.create();
     private final List<Ping> open = new ArrayList<>();
@@ -123,8 +124,13 @@ class AddressPingsTest {
 
         network = (observer, address) -> Outcome.MISSED;
         run(10);
-
         assertAllFindSilent(1);
+
+        run(10);
+        network = (observer, address) -> observer.equals("b") ? Outcome.ANSWERED : Outcome.MISSED;
+        run(5);
+        plan("a", "c", "d");
+        assertNoAlarmFor(20);
     }
 
     @Test
@@ -173,5 +179,20 @@ class AddressPingsTest {
         network = (observer, address) -> address.equals("x300") ? Outcome.MISSED : Outcome.ANSWERED;
         run(35);
         assertAllFindSilent(1);
+    }
+
+    @Test
+    void aRollingRestartOfTheObserversKeepsTheAlarm() {
+        configure(1);
+        run(5);
+        network = (observer, address) -> Outcome.MISSED;
+        run(10);
+
+        for (String observer : List.of("b", "c")) {
+            servers.put(observer, new AddressPings(Given.id(observer)));
+            plan("a", "b", "c", "d");
+            run(12);
+            assertAllFindSilent(1);
+        }
     }
 }

@@ -118,7 +118,7 @@ public final class NodeLoop {
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
-        reachability = new ReachabilityAdapter(self, node, input, loop, clock);
+        reachability = new ReachabilityAdapter(self, node, input, loop, clock, addresses::of);
         adapters = List.of(
                 drivers,
                 watch,

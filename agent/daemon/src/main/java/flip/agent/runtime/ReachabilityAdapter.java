@@ -18,6 +18,7 @@ import flip.systems.placement.Plan;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,7 @@ final class ReachabilityAdapter implements NodeAdapter {
     private final NodeInput input;
     private final EventLoop loop;
     private final AgentClock clock;
+    private final Function<ServerId, List<InetSocketAddress>> servers;
     private final AddressPings pings;
     private final PathTests paths;
 
@@ -54,7 +57,14 @@ final class ReachabilityAdapter implements NodeAdapter {
     private Plan plan;
     private boolean stopped;
 
-    ReachabilityAdapter(ServerId self, Node node, NodeInput input, EventLoop loop, AgentClock clock) {
+    ReachabilityAdapter(
+            ServerId self,
+            Node node,
+            NodeInput input,
+            EventLoop loop,
+            AgentClock clock,
+            Function<ServerId, List<InetSocketAddress>> servers) {
+        this.servers = servers;
         this.self = self;
         this.node = node;
         this.input = input;
@@ -122,8 +132,11 @@ final class ReachabilityAdapter implements NodeAdapter {
                 .ifPresent(report -> input.submit(new Event.SendReport(ImmutableList.copyOf(running()), report)));
         pings.nextPing(now).ifPresent(datum -> {
             InetAddress address = Objects.requireNonNull(addresses.get(datum));
+            Optional<InetAddress> owner = pings.ownerIfAnswered(datum)
+                    .flatMap(it -> servers.apply(it).stream().findFirst())
+                    .map(InetSocketAddress::getAddress);
             // Without a thread there is no result, and the last one stands.
-            Future<?> unused = Threads.supplyAsync(() -> ping(address))
+            Future<?> unused = Threads.supplyAsync(() -> ping(address, owner))
                     .thenAccept(outcome -> input.execute(() -> pings.pinged(now, datum, weigh(datum, outcome))));
         });
     }
@@ -137,6 +150,16 @@ final class ReachabilityAdapter implements NodeAdapter {
                         .pingCheck())
                 .limit(MAX_ADDRESSES)
                 .forEach(it -> addresses.put(it.name(), it.address()));
+    }
+
+    /** A server that answers no ping at its own address blocks them all, and may well serve its clients. */
+    private static AddressPings.Outcome ping(InetAddress address, Optional<InetAddress> owner) {
+        AddressPings.Outcome outcome = ping(address);
+        return outcome == AddressPings.Outcome.MISSED
+                        && owner.filter(it -> ping(it) != AddressPings.Outcome.ANSWERED)
+                                .isPresent()
+                ? AddressPings.Outcome.EXCUSED
+                : outcome;
     }
 
     private static AddressPings.Outcome ping(InetAddress address) {

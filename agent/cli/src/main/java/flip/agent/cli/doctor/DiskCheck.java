@@ -43,6 +43,12 @@ final class DiskCheck {
         try {
             return told(longest());
         } catch (IOException e) {
+            if (Files.isWritable(dataDir) && dataDir.toFile().getUsableSpace() < (long) TRIALS * TRIAL_BYTES) {
+                return Finding.fail(
+                        "data_dir",
+                        "the disk of " + dataDir + " is full",
+                        "free some space. Until then, the agent has only the room that it has reserved for its state");
+            }
             return Finding.fail(
                     "data_dir",
                     "cannot write in " + dataDir + ": " + e,

@@ -79,6 +79,10 @@ final class MembersCheck {
                         ? Finding.fail("path", problem.message(), problem.remedy())
                         : Finding.warn("path", problem.message(), "check its cables, switch and firewall"))
                 .forEach(findings::add);
+        agent.stream()
+                .flatMap(report -> report.problems().stream())
+                .filter(problem -> problem.code() == ProblemCode.NO_ANSWER)
+                .forEach(problem -> findings.add(Finding.fail("pings", problem.message(), problem.remedy())));
         agent.flatMap(this::missingVoters).ifPresent(findings::add);
         return findings;
     }

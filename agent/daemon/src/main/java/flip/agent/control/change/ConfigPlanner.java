@@ -80,7 +80,7 @@ public final class ConfigPlanner {
         if (fatal.isPresent() && trigger != Trigger.FORCE) {
             throw new RefusedChangeException(name + " " + clause(fatal.get())
                     + ". Correct the check, or start the service. To put it in force anyway, "
-                    + (trigger == Trigger.APPLY ? "add --force" : "run `flip apply`"));
+                    + (trigger == Trigger.APPLY ? "add --force" : "run `flip apply --force`"));
         }
         List<String> warnings = Stream.concat(
                         clauses(risks).stream(), checked.failedChecks().stream().map(ConfigPlanner::clause))

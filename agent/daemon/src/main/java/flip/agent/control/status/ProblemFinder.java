@@ -29,7 +29,9 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.AddressPings;
 import flip.systems.health.HoldDown;
+import flip.systems.health.SystemHealth;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
@@ -54,6 +56,9 @@ final class ProblemFinder {
 
     private static final String OTHER_KEY_REMEDY =
             "On a server with the right key, run `flip config --save`. Copy its file and any key_file to the other one, and restart that agent. If it was left out of a `flip key use`, also copy `keys` in data_dir.";
+
+    private static final String NO_ROUTE_REMEDY =
+            "Give the interface of the address its own address or route again, on that server.";
 
     private final NodeStatus status;
     private final ServerId self;
@@ -194,7 +199,9 @@ final class ProblemFinder {
                     .with("server", id)
                     .with("cause", "key"));
         } else if (!server.state().equals("up")) {
-            add(ProblemCode.SERVER_DOWN, id, absence(server));
+            boolean isRefused = agent.probes().staleStates().stream()
+                    .anyMatch(it -> it.server().equals(id));
+            add(ProblemCode.SERVER_DOWN, id, isRefused ? "is down" : absence(server));
         } else if (server.suspected()) {
             add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
         } else {
@@ -287,16 +294,23 @@ final class ProblemFinder {
             add(problem(ProblemCode.OWNER_UNFIT, name, "is not served: it is on " + holder + ", which is unfit")
                     .with("server", holder));
         } else {
-            faults.silence(name, group)
-                    .ifPresent(it -> add(problem(
-                                    ProblemCode.NO_ANSWER,
-                                    name,
-                                    "is on %s, but no longer answers the pings of %s"
-                                            .formatted(
-                                                    it.owner(),
-                                                    Joiner.on(" and ").join(it.observers())))
-                            .with("server", it.owner())));
+            faults.silence(name, group).ifPresent(this::addSilence);
         }
+    }
+
+    private void addSilence(AddressPings.Silence silence) {
+        ServerId owner = silence.owner();
+        String predicate = "is on %s, but no longer answers the pings of %s"
+                .formatted(owner, Joiner.on(" and ").join(silence.observers()));
+        add((status.view().health(owner, silence.datum().system()).has(HealthCondition.Flag.NO_ROUTE)
+                        ? problem(
+                                        ProblemCode.NO_ANSWER,
+                                        silence.datum(),
+                                        predicate + ": " + owner + " has no route to its network")
+                                .withRemedy(NO_ROUTE_REMEDY)
+                                .with("cause", RootCauses.NO_ROUTE)
+                        : problem(ProblemCode.NO_ANSWER, silence.datum(), predicate))
+                .with("server", owner));
     }
 
     private void addPrimaries(SystemSpec spec) {
@@ -475,10 +489,21 @@ final class ProblemFinder {
         }
         ProblemCode code = health.fitness() == Fitness.WAITING ? ProblemCode.FAILBACK_WAITING : ProblemCode.UNFIT;
         add(Problem.of(code, health.sentence(server, system))
+                .withRemedy(remedy(code, health))
                 .with("server", server)
                 .with("system", system)
                 .with("fitness", health.fitness().word())
                 .with("reason", health.reasonOf(server)));
+    }
+
+    private static String remedy(ProblemCode code, HealthCondition health) {
+        if (health.fitness() != Fitness.AVOIDED || health.has(HealthCondition.Flag.CHECK_FAILS)) {
+            return code.remedy();
+        }
+        if (health.reason().startsWith(SystemHealth.HELD_BACK)) {
+            return "That ends by itself. `flip failback` ends it now.";
+        }
+        return health.has(HealthCondition.Flag.NO_ROUTE) ? NO_ROUTE_REMEDY : code.remedy();
     }
 
     /** The view has only the worst check of a system, and only with a quorum. */
@@ -519,7 +544,7 @@ final class ProblemFinder {
                                 "long messages from %s do not reach %s, though short ones do"
                                         .formatted(Joiner.on(", ").join(from), to))
                         .withRemedy(
-                                "Open its port for TCP as for UDP, and check the MTU of the path with `ping -M do -s 1472`. A large configuration or failover needs that path.")
+                                "Open its port for TCP as for UDP, and check the MTU of the path with `ping -M do -s 1472 SERVER`. A large configuration or failover needs that path.")
                         .with("server", to)
                         .with("cause", RootCauses.LONG_MESSAGES)));
         // Each other server may refuse this one. One that has a quorum knows the remedy.

@@ -2,6 +2,7 @@ package flip.agent.control.status;
 
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
@@ -57,7 +58,9 @@ public final class Redundancy {
                 && !server.suspected()
                 && !server.problems().contains(Header.Problem.DISK)
                 && fitness != Fitness.UNFIT
-                && fitness != Fitness.RISING;
+                && fitness != Fitness.RISING
+                && !(fitness == Fitness.AVOIDED
+                        && status.view().health(id, spec.name()).has(HealthCondition.Flag.NO_ROUTE));
     }
 
     /** Returns a warning for each kind of failure that a new configuration no longer tolerates. */

@@ -20,6 +20,9 @@ final class RootCauses {
     /** Field {@code cause} of a path that carries only short messages. */
     static final String LONG_MESSAGES = "long_messages";
 
+    /** Field {@code cause} of an address whose owner has no route for it. */
+    static final String NO_ROUTE = "no_route";
+
     private enum Kind {
         /** This server cannot talk to any other. */
         CUT_OFF,
@@ -30,6 +33,8 @@ final class RootCauses {
         HINDERED,
         /** A server is unfit for a system. Without a server: any is. */
         UNFIT,
+        /** A card of a server has no carrier. */
+        NO_CARRIER,
         /** A server has some reason not to be fit. */
         REASON,
         /** A server cannot run the driver or the scripts of a system. */
@@ -117,7 +122,9 @@ final class RootCauses {
                 List.of(
                         new Condition(Kind.UNFIT, server, system),
                         new Condition(Kind.UNFIT, "", system),
-                        new Condition(Kind.REASON, server, field(problem, "reason")));
+                        new Condition(Kind.REASON, server, field(problem, "reason")),
+                        new Condition(
+                                Kind.NO_CARRIER, field(problem, "reason").contains(" no carrier ") ? server : "", ""));
             case PROGRAM_MISSING, PRIVILEGE_MISSING -> List.of(new Condition(Kind.NO_TOOL, server, system));
             case DRIVER_NOT_READY ->
                 Maps.filterValues(layers, it -> it.driver().equals(field(problem, "driver"))).keySet().stream()
@@ -140,13 +147,18 @@ final class RootCauses {
         Condition reason =
                 new Condition(Kind.REASON, field(problem, "reason").isEmpty() ? "" : server, field(problem, "reason"));
         return switch (problem.code()) {
-            case NO_QUORUM, NO_CLUSTER, LINK_SILENT, PATH_LOST -> List.of(cutOff);
+            case NO_QUORUM, NO_CLUSTER, PATH_LOST -> List.of(cutOff);
+            case LINK_SILENT -> List.of(cutOff, new Condition(Kind.NO_CARRIER, server, ""));
             case SERVER_DOWN, NOT_JOINED -> server.equals(self) ? List.of(cutOff, hindered) : List.of(hindered);
             case SERVER_SUSPECTED -> List.of(cutOff, hindered);
             case SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
             case OUTAGE, NOT_HELD ->
                 List.of(cutOff, noQuorum, new Condition(Kind.ABSENT, server, ""), hindered, noTool, failed);
             case OWNER_UNFIT -> List.of(new Condition(Kind.UNFIT, server, system));
+            case NO_ANSWER ->
+                field(problem, "cause").equals(NO_ROUTE)
+                        ? List.of(new Condition(Kind.UNFIT, server, system))
+                        : List.of();
             // Data without a leader or primary have a remedy of their own.
             case NO_ELIGIBLE_SERVER ->
                 problem.remedy().equals(problem.code().remedy())

@@ -603,4 +603,26 @@ class StatusReportBuilderTest {
 
         assertThat(tree()).isEqualTo("no_quorum server_suspected");
     }
+
+    @Test
+    void aPortWithoutACarrierIsSilentForThatReason() {
+        becomes(SELF, Fitness.UNFIT, "mail");
+        ownProblems = List.of(Problem.of(ProblemCode.LINK_SILENT, "nobody hears this host"));
+
+        assertThat(tree()).isEqualTo("unfit -link_silent");
+    }
+
+    @Test
+    void anOwnerWithoutARouteIsSilentForThatReason() {
+        HealthCondition condition = new HealthCondition(Fitness.AVOIDED, "no route", false)
+                .withFlags(List.of(HealthCondition.Flag.NO_ROUTE));
+        conditions.put(
+                SELF,
+                new ServerConditions(
+                        ImmutableSortedMap.of("ip", condition), ImmutableSortedSet.of(), ImmutableSortedSet.of()));
+        silences = List.of(new AddressPings.Silence(new DatumName("ip", "10.0.0.1"), SELF, ImmutableList.of(OTHER)));
+
+        assertThat(tree()).isEqualTo("unfit -no_answer");
+        assertThat(report().problems()).allMatch(it -> it.remedy().contains("address or route"));
+    }
 }
