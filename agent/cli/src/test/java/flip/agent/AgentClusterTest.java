@@ -92,7 +92,7 @@ class AgentClusterTest {
         stop("flip2");
         Path promise = folder.resolve("flip2/data/promise");
         byte[] bytes = Files.readAllBytes(promise);
-        bytes[bytes.length / 2] ^= 1;
+        bytes[100] ^= 1; // The end of the file is only reserved room.
         Files.write(promise, bytes);
 
         start("flip2");

@@ -1,6 +1,5 @@
 package flip.lab.e2e;
 
-import java.time.Duration;
 import static flip.lab.e2e.ClusterExtension.ALL_UP;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
@@ -11,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -111,17 +111,20 @@ class ClientViewTest {
     }
 
     @Test
-void anOwnerThatBlocksAllPingsIsNoAlarm() {
-fixture.documented(Timings.TOLERANT).driver("ip_driver");
-start();
-awaitPingsOfTheOthers();
+    void anOwnerThatBlocksAllPingsIsNoAlarm() {
+        fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        start();
+        awaitPingsOfTheOthers();
 
-drop("flip1", "ip protocol icmp");
+        drop("flip1", "ip protocol icmp");
 
-await().during(Duration.ofSeconds(12)).atMost(Duration.ofSeconds(20)).until(() -> AgentStatus.ask(fixture.agents().socket("flip")).problems().stream().noneMatch(it -> it.contains("pings")));
-}
+        await().during(Duration.ofSeconds(12))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> AgentStatus.ask(fixture.agents().socket("flip")).problems().stream()
+                        .noneMatch(it -> it.contains("pings")));
+    }
 
-/** A ping leaves an entry in the ARP cache of its sender, and the answer follows at once. */
+    /** A ping leaves an entry in the ARP cache of its sender, and the answer follows at once. */
     private void awaitPingsOfTheOthers() {
         for (String observer : List.of("flip", "flip2")) {
             await().atMost(TIMEOUT)

@@ -166,6 +166,7 @@ class MissingCardTest {
         servers.forEach(this::addCard);
         Netns owner = fixture.host("flip1").namespace();
         owner.ip("address", "add", "198.51.100.1/24", "dev", CARD);
+        fixture.host("flip").namespace().ip("address", "add", "198.51.100.2/24", "dev", CARD);
         fixture.agents().startAll();
         awaitAlive("flip1", ClusterFile.SYSTEM, FIRST);
 
