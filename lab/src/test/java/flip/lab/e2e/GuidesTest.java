@@ -89,6 +89,11 @@ class GuidesTest {
         guide.follow("Set it up");
         awaitBalancer("web1");
         awaitHealthy();
+        for (int reloads = 0; reloads < 3; reloads++) {
+            first.run("systemctl reload haproxy");
+            awaitHealthy();
+        }
+        assertThat(first.run("flip events")).doesNotContain("is unfit");
         guide.follow("Try a failover");
         awaitBalancer("web2");
         guide.follow("Return to web1");

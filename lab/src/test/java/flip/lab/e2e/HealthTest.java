@@ -1,9 +1,13 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonArray;
 import flip.lab.e2e.WebServers.Trouble;
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -191,5 +196,38 @@ class HealthTest {
         assertThat(fit.awaitLine(Pattern.compile("free_space: 192.168.0.1 is here"), ClusterExtension.TIMEOUT))
                 .isTrue();
         assertThat(fit.lines()).anyMatch(it -> it.matches("free_space: 192.168.0.1 goes from .* to .flip."));
+    }
+
+    @Test
+    void aThousandChecksShareFewThreadsAndOneThatHangsDelaysNoOther() throws IOException {
+        ClusterFile file = fixture.cluster(
+                List.of("one"), List.of(ClusterExtension.FIRST), hosts -> ClusterFile.bare(Timings.TOLERANT));
+        Path flag = fixture.agents().folder().resolve("maintenance");
+        JsonArray systems = new JsonArray();
+        for (int i = 0; i < 1000; i++) {
+            String check = i == 0
+                    ? "{http: 'http://127.0.0.1:81/', timeout: '1 h'}"
+                    : "{file: '%s', exists: false}".formatted(i == 999 ? flag : "/none");
+            file.system("s" + i, "/bin/true", "/bin/true");
+            file.with("s" + i, "{health: [" + check + "]}");
+            systems.add("s" + i);
+        }
+        file.server(fixture.host("one"), false).add("systems", systems);
+        try (ServerSocket deaf = fixture.host("one").namespace().call(() -> new ServerSocket(81))) {
+            Path threads =
+                    Path.of("/proc", Long.toString(fixture.agents().start("one").pid()), "task");
+            deaf.setSoTimeout((int) ClusterExtension.TIMEOUT.toMillis());
+            try (Socket hung = deaf.accept()) {
+                fixture.awaitStatus("one", status -> status.stateOf("one").equals("up"));
+
+                Files.createFile(flag);
+
+                fixture.awaitProblem("one", "one is unfit for s999");
+                assertThat(hung.getInputStream().read()).isEqualTo('G');
+                // The threads of a burst, as on a busy machine, end after a minute.
+                await().atMost(Duration.ofMinutes(2))
+                        .until(() -> Objects.requireNonNull(threads.toFile().list()).length < 150);
+            }
+        }
     }
 }

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param words what is checked: one word, or a program with its arguments
  * @param exists whether a file must be there, or must not
- * @param interval time from the start of one try to the start of the next
+ * @param interval time from the start of one try to the start of the next; longer if the try takes longer
  * @param timeout time after which a try has failed
  * @param rise successes in a row after which the check passes
  * @param fall failures in a row after which the check fails

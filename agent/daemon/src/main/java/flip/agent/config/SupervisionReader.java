@@ -178,12 +178,6 @@ final class SupervisionReader {
         Kind kind = kinds.get(0);
         Duration interval = check.duration("interval", MIN_DURATION).orElse(Duration.ofSeconds(1));
         Duration timeout = check.duration("timeout", MIN_DURATION).orElse(interval);
-        if (timeout.compareTo(interval) > 0) {
-            check.refuse(
-                    "timeout",
-                    "the timeout of a check is longer than its interval, " + Durations.spelled(interval),
-                    "Shorten it, or write a longer \"interval\".");
-        }
         if (check.has("exists") && kind != Kind.FILE) {
             check.refuse("exists", "\"exists\" is for a \"file\" only", "Remove it.");
         }

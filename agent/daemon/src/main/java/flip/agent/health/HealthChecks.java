@@ -1,9 +1,7 @@
 package flip.agent.health;
 
-import com.google.common.util.concurrent.Futures;
 import flip.agent.helper.https.HttpGet;
 import flip.agent.hooks.HookContext;
-import flip.agent.os.Threads;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Message;
 import flip.systems.Event;
@@ -21,9 +19,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -34,9 +34,12 @@ public final class HealthChecks {
     /** Longest time for {@link #tryOnce}. An operator waits. */
     private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Time between the first tries of two checks. Tries that began together would each need a thread. */
+    private static final Duration STAGGER = Duration.ofMillis(1);
+
     private record Key(String system, HealthCheck check) {}
 
-    private final Map<Key, Future<?>> running = new HashMap<>();
+    private final Map<Key, RunningCheck> running = new HashMap<>();
 
     /** Present while there is an https check. */
     private Optional<HttpsChecks> https = Optional.empty();
@@ -56,24 +59,30 @@ public final class HealthChecks {
         }
         inUse = version;
         Set<Key> ended = new HashSet<>(running.keySet());
+        Duration delay = Duration.ZERO;
         for (String system : plan.systemNames()) {
             for (HealthCheck check : plan.healthChecks(system, node.self())) {
                 Key key = new Key(system, check);
                 ended.remove(key);
-                running.computeIfAbsent(key, this::start);
+                if (!running.containsKey(key)) {
+                    running.put(key, start(key, delay));
+                    delay = delay.plus(STAGGER);
+                }
             }
         }
         for (Key key : ended) {
-            Objects.requireNonNull(running.remove(key)).cancel(true);
+            Objects.requireNonNull(running.remove(key)).stop();
         }
         if (running.keySet().stream().noneMatch(HealthChecks::isHttps)) {
             stopHttps();
         }
     }
 
-    private Future<?> start(Key key) {
+    private RunningCheck start(Key key, Duration delay) {
         long id = key.check().id();
-        return prepare(key).begin(failure -> node.submit(new Event.Probed(key.system(), id, failure)));
+        RunningCheck check = prepare(key);
+        check.start(delay, failure -> node.submit(new Event.Probed(key.system(), id, failure)));
+        return check;
     }
 
     private RunningCheck prepare(Key key) {
@@ -89,23 +98,34 @@ public final class HealthChecks {
     public static List<Message.FailedCheck> tryOnce(HookContext context, List<NewCheck> checks)
             throws InterruptedException {
         HealthChecks trial = new HealthChecks(context);
+        List<RunningCheck> tries = checks.stream()
+                .map(it -> trial.prepare(new Key(it.spec().name(), it.check())))
+                .toList();
         try {
-            List<Callable<Optional<String>>> tries = new ArrayList<>();
-            checks.forEach(it -> tries.add(trial.prepare(new Key(it.spec().name(), it.check()))::failure));
-            List<Future<Optional<String>>> results =
-                    Threads.POOL.invokeAll(tries, TRIAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            List<CompletableFuture<Optional<String>>> results =
+                    tries.stream().map(RunningCheck::tryOnce).toList();
+            long endNanos = System.nanoTime() + TRIAL_TIMEOUT.toNanos();
             List<Message.FailedCheck> failed = new ArrayList<>();
             for (int at = 0; at < checks.size(); at++) {
                 NewCheck check = checks.get(at);
-                Optional<String> failure = results.get(at).isCancelled()
-                        ? Optional.of("no answer within the " + TRIAL_TIMEOUT.toSeconds() + " s of this trial")
-                        : Objects.requireNonNull(Futures.getUnchecked(results.get(at)));
-                failure.ifPresent(
-                        why -> failed.add(new Message.FailedCheck(check.spec().name(), check.index(), why)));
+                await(results.get(at), endNanos)
+                        .ifPresent(why ->
+                                failed.add(new Message.FailedCheck(check.spec().name(), check.index(), why)));
             }
             return failed;
         } finally {
+            tries.forEach(RunningCheck::stop);
             trial.stop();
+        }
+    }
+
+    private static Optional<String> await(Future<Optional<String>> result, long endNanos) throws InterruptedException {
+        try {
+            return result.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return Optional.of("no answer within the " + TRIAL_TIMEOUT.toSeconds() + " s of this trial");
+        } catch (ExecutionException e) {
+            throw new AssertionError("a try has a reason for each failure", e);
         }
     }
 
@@ -142,7 +162,7 @@ public final class HealthChecks {
 
     /** Ends all checks. */
     public void stop() {
-        running.values().forEach(it -> it.cancel(true));
+        running.values().forEach(RunningCheck::stop);
         running.clear();
         stopHttps();
     }

@@ -3,24 +3,32 @@ package flip.agent.health;
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.systems.catalog.HealthCheck;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One health check, which tries again and again on a thread of its own. */
+/**
+ * One health check, which tries again and again. A try begins only when the one before has its result.
+ *
+ * <p>A check has a thread only during a try. So thousands of quick checks share a few threads, and one that hangs
+ * delays no other.
+ */
 final class RunningCheck {
-    /** Most tries that have not ended. A try may hang for ever, on a disk. */
+    /** Most tries whose threads have not ended. One that has timed out may hang for ever, on a disk. */
     private static final int MAX_OPEN = 8;
 
     private final Semaphore open = new Semaphore(MAX_OPEN);
     private final HealthCheck check;
     private final Supplier<Optional<String>> preparation;
     private final Supplier<Optional<String>> attempt;
+
+    private volatile boolean stopped;
+    private volatile Future<?> latest = CompletableFuture.completedFuture(true);
 
     /**
      * A check that has not begun. Both tasks return why they fail.
@@ -33,54 +41,114 @@ final class RunningCheck {
         this.attempt = attempt;
     }
 
-    /** Begins the tries. They end when the result is cancelled. */
-    Future<?> begin(Consumer<Optional<String>> results) {
-        return Threads.POOL.submit(() -> repeat(results));
+    /** Begins the tries after a delay. The consumer gets each result, and must not block. */
+    void start(Duration delay, Consumer<Optional<String>> results) {
+        schedule(System.nanoTime() + delay.toNanos(), results);
     }
 
-    private void repeat(Consumer<Optional<String>> results) {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                long startNanos = System.nanoTime();
-                long nextNanos = startNanos + check.interval().toNanos();
-                results.accept(failure());
-                Latency.CHECK.recordSince(startNanos);
-                TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** Ends the tries. Does not block. */
+    void stop() {
+        stopped = true;
+        interrupt(latest);
+    }
+
+    private void schedule(long dueNanos, Consumer<Optional<String>> results) {
+        Future<?> unused =
+                Threads.schedule(Duration.ofNanos(dueNanos - System.nanoTime()), () -> repeat(dueNanos, results));
+    }
+
+    private void repeat(long dueNanos, Consumer<Optional<String>> results) {
+        if (stopped) {
+            return;
         }
-    }
-
-    /** Tries once. */
-    Optional<String> failure() throws InterruptedException {
-        try {
-            Optional<String> unprepared = preparation.get();
-            if (unprepared.isPresent()) {
-                return unprepared;
+        long startNanos = System.nanoTime();
+        Threads.reportIfFails(tryOnce().thenAccept(failure -> {
+            try {
+                if (!stopped) {
+                    results.accept(failure);
+                    Latency.CHECK.recordSince(startNanos);
+                }
+            } finally {
+                schedule(nextDue(dueNanos, startNanos, failure.isPresent()), results);
             }
-            // Plugins enforces the timeout itself, and starts no call beside one that hangs.
-            return check.kind() == HealthCheck.Kind.PLUGIN
-                    ? attempt.get()
-                    : Threads.callWithTimeout(check.timeout(), this::tryOnce);
-        } catch (TimeoutException e) {
-            return Optional.of("no answer within " + check.timeout().toMillis() + " ms");
-        } catch (ExecutionException | OutOfMemoryError e) { // Also when the host is out of threads.
-            return Optional.of("it cannot run: " + e.getMessage());
-        } catch (RuntimeException | Error e) { // Without further tries, the last result would stand for ever.
-            Threads.report(e);
-            return Optional.of("it cannot run: " + e);
-        }
+        }));
     }
 
-    private Optional<String> tryOnce() {
+    /**
+     * A check that passes keeps its phase, so that a pause of this process does not bunch all checks. A failed try is
+     * never repeated early: {@code fall} tries would then cover less time.
+     */
+    private long nextDue(long dueNanos, long startNanos, boolean failed) {
+        long interval = check.interval().toNanos();
+        return startNanos + interval - (failed ? 0 : (startNanos - dueNanos) % interval);
+    }
+
+    /** Begins a try. The result is why it has failed; empty if it has passed. */
+    CompletableFuture<Optional<String>> tryOnce() {
         if (!open.tryAcquire()) {
-            return Optional.of(MAX_OPEN + " earlier tries still hang");
+            return CompletableFuture.completedFuture(Optional.of(MAX_OPEN + " earlier tries still hang"));
         }
+        Try next = new Try();
+        latest = next.task;
         try {
-            return attempt.get();
-        } finally {
+            Threads.POOL.execute(next::runAndClose);
+        } catch (OutOfMemoryError noThread) {
             open.release();
+            next.fail("it cannot run: " + noThread.getMessage());
+        }
+        return next.result;
+    }
+
+    /** On a thread of its own, because the interrupt of a read waits for the disk. */
+    private static void interrupt(Future<?> task) {
+        if (!task.isDone()) {
+            Threads.reportIfFails(Threads.supplyAsync(() -> task.cancel(true)));
+        }
+    }
+
+    private final class Try {
+        final CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+        final FutureTask<Boolean> task = new FutureTask<>(this::run, true);
+
+        void runAndClose() {
+            try {
+                task.run();
+            } finally {
+                open.release();
+            }
+        }
+
+        private void run() {
+            try {
+                result.complete(preparation.get().or(this::attemptInTime));
+            } catch (RuntimeException | Error e) { // Without a result, the last one would stand for ever.
+                Threads.report(e);
+                fail("it cannot run: " + e);
+            }
+        }
+
+        private Optional<String> attemptInTime() {
+            // Plugins enforces the timeout itself, and starts no call beside one that hangs.
+            if (check.kind() == HealthCheck.Kind.PLUGIN) {
+                return attempt.get();
+            }
+            Future<?> timer = Threads.schedule(check.timeout(), this::timedOut);
+            try {
+                return attempt.get();
+            } catch (RuntimeException | OutOfMemoryError e) { // Also when the host is out of threads.
+                return Optional.of("it cannot run: " + e);
+            } finally {
+                timer.cancel(false);
+            }
+        }
+
+        private void timedOut() {
+            fail("no answer within " + check.timeout().toMillis() + " ms");
+            interrupt(task);
+        }
+
+        void fail(String reason) {
+            result.complete(Optional.of(reason));
         }
     }
 }

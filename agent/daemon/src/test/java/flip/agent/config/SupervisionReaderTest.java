@@ -37,7 +37,6 @@ class SupervisionReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '#', quoteCharacter = '~', textBlock = """
-        'health': [{'tcp': 'x:1', 'timeout': 2000}] # longer than its interval
         'health': [{'tcp': 'x:1', 'ping': 'x'}]     # exactly one kind
         'health': [{'tcp': 'x:70000'}]              # Write a host and a port
         'health': [{'http': 'ftp://x'}]             # Write a URL

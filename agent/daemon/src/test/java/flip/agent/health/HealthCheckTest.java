@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -96,14 +95,14 @@ class HealthCheckTest {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         Queue<Optional<String>> results = new ConcurrentLinkedQueue<>();
 
-        Future<?> running = new RunningCheck(
-                        check(Kind.FILE, "/x", Duration.ofMillis(20)), Optional::empty, answer::join)
-                .begin(results::add);
+        RunningCheck running =
+                new RunningCheck(check(Kind.FILE, "/x", Duration.ofMillis(20)), Optional::empty, answer::join);
+        running.start(Duration.ZERO, results::add);
         await().until(() -> results.contains(Optional.of("8 earlier tries still hang")));
         answer.complete(Optional.empty());
 
         await().until(() -> results.contains(Optional.<String>empty()));
-        running.cancel(true);
+        running.stop();
         assertThat(results.remove()).contains("no answer within 20 ms");
     }
 
@@ -118,12 +117,33 @@ class HealthCheckTest {
             return Optional.empty();
         };
 
-        Future<?> running = new RunningCheck(
-                        check(Kind.FILE, "/x", Duration.ofMillis(20)), preparation, Optional::empty)
-                .begin(results::add);
+        RunningCheck running =
+                new RunningCheck(check(Kind.FILE, "/x", Duration.ofMillis(20)), preparation, Optional::empty);
+        running.start(Duration.ZERO, results::add);
 
         await().until(() -> results.contains(Optional.<String>empty()));
-        running.cancel(true);
+        running.stop();
         assertThat(results.remove().orElseThrow()).contains("a bug");
+    }
+
+    @Test
+    void aSlowTryPassesWithinItsTimeoutAndTheNextOneWaitsForIt() {
+        HealthCheck frequent = new HealthCheck(
+                Kind.FILE, ImmutableList.of("/x"), false, Duration.ofMillis(10), LONG, 2, 3, Fitness.UNFIT);
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        AtomicInteger tries = new AtomicInteger();
+        Queue<Optional<String>> results = new ConcurrentLinkedQueue<>();
+        RunningCheck running = new RunningCheck(frequent, Optional::empty, () -> {
+            tries.incrementAndGet();
+            return answer.join();
+        });
+
+        running.start(Duration.ZERO, results::add);
+
+        await().during(frequent.interval().multipliedBy(30)).until(() -> tries.get() == 1);
+        answer.complete(Optional.empty());
+        await().until(() -> results.size() > 2);
+        running.stop();
+        assertThat(results).containsOnly(Optional.empty());
     }
 }

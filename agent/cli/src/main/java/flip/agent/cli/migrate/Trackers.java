@@ -195,10 +195,7 @@ final class Trackers {
                 .map(Directive::millis)
                 .filter(it -> it > 0)
                 .orElse(interval);
-        if (timeout > interval) {
-            to.note(Rank.CHANGED, script, "its interval is now as long as its timeout; shorten both if you can");
-        }
-        keys.put("interval", Math.max(interval, timeout));
+        keys.put("interval", interval);
         keys.put("timeout", timeout);
         keys.put(
                 weight.reverse() ? "fall" : "rise",
