@@ -4,11 +4,14 @@ import static java.util.Comparator.comparingLong;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
+import com.google.common.primitives.Longs;
+import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
@@ -20,9 +23,10 @@ import flip.membership.wire.Wire;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
-import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,11 +46,25 @@ public final class Placement {
     private final ImmutableMap<ServerId, HealthCondition> health;
     private final ImmutableList<ServerId> up;
 
+    /** Groups from which a server is excluded. */
+    private final ImmutableSet<String> excludedGroups;
+
+    /** Eligible servers of each group without an order or an exclusion of its own. */
+    private final ImmutableList<ServerId> usuallyEligible;
+
+    /** Results of {@link #fittest}. A drain is an order for each of thousands of groups. */
+    private final Map<ImmutableList<ServerId>, ImmutableList<ServerId>> fittestAmong = new LinkedHashMap<>();
+
     Placement(SystemSpec spec, View view) {
         this.spec = spec;
         this.view = view;
         health = Maps.toMap(spec.servers(), server -> view.health(server, spec.name()));
         up = only(spec.servers(), server -> view.isAvailable(server) && !mustRelease(server));
+        excludedGroups = view.exclusions().stream()
+                .filter(it -> it.system().equals(spec.name()))
+                .map(Exclusion::group)
+                .collect(ImmutableSet.toImmutableSet());
+        usuallyEligible = eligible(up, "");
     }
 
     private boolean mustRelease(ServerId server) {
@@ -70,16 +88,26 @@ public final class Placement {
 
     /** All servers of the system, in the order in which they get the group. */
     public static ImmutableList<ServerId> candidates(SystemSpec spec, DataGroup group) {
-        // Beyond the stand-ins, a hash spreads the groups (Thaler and Ravishankar, 1998).
-        Comparator<ServerId> rest = spec.kind() == SystemSpec.Kind.SHARD
-                ? comparingLong(it -> Wire.digest(spec.name() + "/" + group.name() + " " + it))
-                : comparingLong(spec.servers()::indexOf);
+        Map<ServerId, Long> ranks = Maps.toMap(spec.servers(), server -> rank(spec, group, server));
         return Streams.concat(
                         group.movedTo().stream(),
                         group.preferenceList().stream(),
-                        spec.servers().stream().sorted(rest))
+                        spec.servers().stream().sorted(comparingLong(it -> Objects.requireNonNull(ranks.get(it)))))
                 .distinct()
                 .collect(ImmutableList.toImmutableList());
+    }
+
+    /**
+     * Beyond the stand-ins, a hash spreads the groups (Thaler and Ravishankar, 1998). Servers of equal rank keep their
+     * order.
+     */
+    private static long rank(SystemSpec spec, DataGroup group, ServerId server) {
+        return spec.kind() == SystemSpec.Kind.SHARD ? Wire.digest(spec.name() + "/" + group.name() + " " + server) : 0;
+    }
+
+    private ServerId lowestRank(DataGroup group, List<ServerId> servers) {
+        long[] ranks = servers.stream().mapToLong(it -> rank(spec, group, it)).toArray();
+        return servers.get(Longs.indexOf(ranks, Longs.min(ranks)));
     }
 
     /** Handover of a group from its owner to the next server that is as fit; empty if there is none. */
@@ -141,15 +169,20 @@ public final class Placement {
      * none, exclusions do not count. Orders always do.
      */
     ImmutableList<ServerId> eligible(DataGroup group) {
-        ImmutableList<ServerId> allowed = group.constraints().isEmpty()
-                ? up
-                : only(up, server -> group.blockingConstraint(server).isEmpty());
-        if (view.exclusions().isEmpty() && view.conditions().isEmpty()) {
-            return allowed;
+        if (group.constraints().isEmpty() && !excludedGroups.contains(group.name())) {
+            return usuallyEligible;
         }
-        ImmutableList<ServerId> able = only(allowed, server -> !view.isExcluded(server, spec.name(), group.name()));
-        if (able.isEmpty()) {
-            return allowed;
+        return eligible(only(up, server -> group.blockingConstraint(server).isEmpty()), group.name());
+    }
+
+    private ImmutableList<ServerId> eligible(ImmutableList<ServerId> allowed, String group) {
+        ImmutableList<ServerId> able = only(allowed, server -> !view.isExcluded(server, spec.name(), group));
+        return able.isEmpty() ? allowed : fittestAmong.computeIfAbsent(able, this::fittest);
+    }
+
+    private ImmutableList<ServerId> fittest(ImmutableList<ServerId> able) {
+        if (view.conditions().isEmpty()) {
+            return able;
         }
         if (able.stream().anyMatch(server -> health(server).has(Flag.HOLD_DOWN_OWNER))) {
             return only(able, server -> keepsInHoldDown(health(server)));
@@ -214,8 +247,7 @@ public final class Placement {
         return ImmutableList.of(group.movedTo()
                 .filter(eligible::contains)
                 .or(() -> first(group.preferenceList(), eligible))
-                .or(() -> first(candidates(spec, group), eligible))
-                .orElseThrow());
+                .orElseGet(() -> lowestRank(group, eligible)));
     }
 
     private static Optional<ServerId> first(List<ServerId> servers, List<ServerId> among) {
