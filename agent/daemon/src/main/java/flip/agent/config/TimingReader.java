@@ -6,7 +6,6 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Reads the timings of the protocol: a profile, and single values that replace parts of it. */
 final class TimingReader {
@@ -15,7 +14,7 @@ final class TimingReader {
     private static final Duration MIN_INTERVAL = Duration.ofMillis(10);
     private static final int PING_PER_INTERVAL = 3;
 
-    private static final Timing LAN = profile(1000, 1500, 375);
+    private static final Timing LAN = profile(250, 1000, 375);
 
     private static final ImmutableMap<String, Timing> PROFILES = ImmutableMap.of(
             "lan", LAN,
@@ -27,11 +26,15 @@ final class TimingReader {
     /** Reads the timings. Empty, with a problem, when they are unsafe or useless. */
     static Optional<Timing> read(JsonFields file) {
         Timing profile = file.choice("profile", PROFILES).orElse(LAN);
-        Optional<Duration> timeout = file.duration("ping_timeout", Duration.ZERO);
-        Duration guard = file.duration("guard", Duration.ZERO)
-                .orElseGet(() -> timeout.map(it -> Comparators.max(it.dividedBy(4), MIN_GUARD))
-                        .orElse(profile.guard()));
         Duration interval = file.duration("gossip_interval", Duration.ZERO).orElse(profile.gossipInterval());
+        // A lease must outlast the pause between two pings, and a late answer.
+        Optional<Duration> timeout = file.duration("ping_timeout", Duration.ZERO)
+                .or(() -> Optional.of(interval.plus(interval.dividedBy(2)))
+                        .filter(it -> it.compareTo(profile.pingTimeout()) > 0));
+        Duration shortestGuard = file.has("ping_timeout") ? MIN_GUARD : profile.guard();
+        Duration guard = file.duration("guard", Duration.ZERO)
+                .orElseGet(() -> timeout.map(it -> Comparators.max(it.dividedBy(4), shortestGuard))
+                        .orElse(profile.guard()));
         Duration mature = file.duration("mature", Duration.ZERO).orElse(profile.mature());
         int pings = file.whole("ping_per_interval", 0, Roster.MAX_SERVERS)
                 .orElse((long) profile.pingPerInterval())
@@ -58,16 +61,7 @@ final class TimingReader {
     /** Reports an error. Each of these sentences begins with the key that it is about. */
     private static void report(String sentence, JsonFields file) {
         String key = sentence.substring(0, Math.max(0, sentence.indexOf(' ')));
-        if (file.has(key)) {
-            file.refuse(key, sentence, key.equals("guard") ? "Leave it out for a quarter of ping_timeout." : "");
-            return;
-        }
-        // Another key makes the default value unfit.
-        String cause = Stream.of("gossip_interval", "ping_timeout", "profile")
-                .filter(file::has)
-                .findFirst()
-                .orElse(key);
-        file.refuse(cause, sentence, key + " is not in the file, so its default applies: set it, too.");
+        file.refuse(key, sentence, key.equals("guard") ? "Leave it out for a quarter of ping_timeout." : "");
     }
 
     private static Timing profile(long interval, long timeout, long guard) {

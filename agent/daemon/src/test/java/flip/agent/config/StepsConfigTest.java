@@ -71,6 +71,6 @@ class StepsConfigTest {
                         "a down longer than the guard of 375 ms overlaps",
                         "Job: it is killed",
                         "No last will",
-                        "at most 1.875 s");
+                        "at most 1.375 s");
     }
 }

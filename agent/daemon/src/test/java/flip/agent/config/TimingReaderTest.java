@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 class TimingReaderTest {
     @Test
     void theDefaultTimingsSuitALan() {
-        assertThat(timing("")).isEqualTo(timing(1000, 1500, 375));
+        assertThat(timing("")).isEqualTo(timing(250, 1000, 375));
     }
 
     @Test
     void aProfileSetsAllTimings() {
-        assertThat(timing("'profile': 'lan'")).isEqualTo(timing(1000, 1500, 375));
+        assertThat(timing("'profile': 'lan'")).isEqualTo(timing(250, 1000, 375));
         assertThat(timing("'profile': 'fast'")).isEqualTo(timing(100, 250, 60));
         assertThat(timing("'profile': 'wan'")).isEqualTo(timing(5000, 15000, 3000));
     }
@@ -27,8 +27,16 @@ class TimingReaderTest {
 
     @Test
     void theDefaultGuardIsAQuarterOfTheTimeoutAndNotTooShort() {
-        assertThat(timing("'ping_timeout': '10s'")).isEqualTo(timing(1000, 10000, 2500));
+        assertThat(timing("'ping_timeout': '10s'")).isEqualTo(timing(250, 10000, 2500));
         assertThat(timing("'gossip_interval': 100, 'ping_timeout': 150")).isEqualTo(timing(100, 150, 50));
+    }
+
+    @Test
+    void theDefaultTimeoutOutlastsAWrittenInterval() {
+        assertThat(timing("'gossip_interval': 500")).isEqualTo(timing(500, 1000, 375));
+        assertThat(timing("'gossip_interval': 700")).isEqualTo(timing(700, 1050, 375));
+        assertThat(timing("'gossip_interval': 1000")).isEqualTo(timing(1000, 1500, 375));
+        assertThat(timing("'gossip_interval': 4000")).isEqualTo(timing(4000, 6000, 1500));
     }
 
     @Test
