@@ -39,9 +39,19 @@ final class LocalIncarnation {
     private long settled = -1;
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private Moment releaseSlowAt = Moment.FOREVER;
-    private boolean releaseSlow;
+
+    /** Whether this incarnation asks for {@link Change.Leaving}. */
+    private boolean asksToLeave;
+
+    /** End of the time in which a server that stops still serves; {@link Moment#NEVER} outside that time. */
+    private Moment handoverUntil = Moment.NEVER;
+
     private boolean mature;
     private boolean needed;
+
+    /** Until this moment, the server could not take data over quickly. */
+    private Moment readyAt = Moment.NEVER;
+
     private boolean leaving;
     private Moment departBy = Moment.FOREVER;
 
@@ -123,7 +133,14 @@ final class LocalIncarnation {
 
     private Moment matureAt() {
         Duration wait = needed ? Duration.ZERO : self.timing().mature();
-        return Moment.later(startedAt.plus(Comparators.max(wait, foreignClusterWait)), exclusionsKnownAt);
+        Moment aged = startedAt.plus(Comparators.max(wait, foreignClusterWait));
+        // The servers of a new cluster come up together, and take nothing from each other.
+        Moment ready = needed || !self.knownView().isFormed() ? Moment.NEVER : readyAt;
+        return Moment.later(Moment.later(aged, ready), exclusionsKnownAt);
+    }
+
+    void setReadyAt(Moment moment) {
+        readyAt = moment;
     }
 
     /** Notes that nobody else can have some data, so that {@code mature} does not count. */
@@ -147,8 +164,29 @@ final class LocalIncarnation {
         exclusionsKnownAt = Moment.NEVER;
     }
 
-    void leave() {
+    /**
+     * Begins a graceful stop. A server with data first asks for a view in which it is leaving, and goes on serving for
+     * L at most. So its clients do not wait for the vote.
+     */
+    void leave(Moment now, boolean hasData, Effects effects) {
         leaving = true;
+        if (hasData && isLiving() && self.reachesQuorum(now)) {
+            asksToLeave = true;
+            handoverUntil = now.plus(self.pingTimeout());
+        } else {
+            releaseAll(effects);
+        }
+    }
+
+    /** Returns whether this server stops, and waits for the plan to take its data away. */
+    boolean isHandingOver() {
+        return !handoverUntil.equals(Moment.NEVER);
+    }
+
+    /** Begins the full release of a server that stops. */
+    void releaseAll(Effects effects) {
+        beginRelease();
+        effects.add(new Effect.ReleaseAll());
     }
 
     void settled(long epoch) {
@@ -166,22 +204,22 @@ final class LocalIncarnation {
 
     /** Returns whether the full release of this incarnation has just turned slow. It is called after every event. */
     boolean detectSlowRelease(Moment now) {
-        if (!isReleasing() || releaseSlow || !self.knownView().isUp(self.id(), incarnation())) {
+        if (!isReleasing() || asksToLeave || !self.knownView().isUp(self.id(), incarnation())) {
             return false;
         }
         releaseSlowAt = Moment.earlier(releaseSlowAt, now.plus(SLOW_RELEASE));
-        releaseSlow = !now.isBefore(releaseSlowAt);
-        return releaseSlow;
+        asksToLeave = !now.isBefore(releaseSlowAt);
+        return asksToLeave;
     }
 
-    boolean isReleaseSlow() {
-        return releaseSlow;
+    boolean asksToLeave() {
+        return asksToLeave;
     }
 
     /** Returns whether an incarnation, of this server too, asks for {@link Change.Leaving}. */
     boolean isLeaving(ServerId server, Incarnation incarnation) {
         boolean asks = server.equals(self.id())
-                ? releaseSlow
+                ? asksToLeave
                 : self.members()
                         .identity(server, incarnation.identity())
                         .problems()
@@ -190,8 +228,13 @@ final class LocalIncarnation {
     }
 
     /** Ends this incarnation if there is a reason. It is called after every event. */
-    void update(Effects effects) {
-        if (isLiving() && !leaving) {
+    void update(Moment now, Effects effects) {
+        if (isHandingOver()) {
+            if (!Moment.earlier(handoverUntil, leaseUntil()).isAfter(now)
+                    || endReason().isPresent()) {
+                releaseAll(effects);
+            }
+        } else if (isLiving() && !leaving) {
             endReason().ifPresent(why -> end(why, effects));
         }
     }
@@ -241,6 +284,7 @@ final class LocalIncarnation {
      */
     void beginRelease() {
         phase = Phase.RELEASING;
+        handoverUntil = Moment.NEVER;
         if (number > 0) {
             reserve();
         }
@@ -263,6 +307,9 @@ final class LocalIncarnation {
     /** Moment at which this server departs or becomes mature, if it is still ahead. */
     Moment wakeAt(Moment now) {
         Moment departure = departBy.isAfter(now) ? departBy : Moment.FOREVER;
+        if (handoverUntil.isAfter(now)) {
+            departure = Moment.earlier(departure, handoverUntil);
+        }
         if (releaseSlowAt.isAfter(now)) {
             departure = Moment.earlier(departure, releaseSlowAt);
         }
@@ -320,7 +367,7 @@ final class LocalIncarnation {
         leaseHolder.begin();
         settled = installedEpoch;
         releaseProgress = ReleaseProgress.NONE;
-        releaseSlow = false;
+        asksToLeave = false;
         releaseSlowAt = Moment.FOREVER;
         if (!self.exclusionRequests().isEmpty(self.id())) {
             mature = false;

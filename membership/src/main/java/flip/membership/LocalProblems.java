@@ -48,7 +48,7 @@ final class LocalProblems {
     ImmutableSet<Header.Problem> latest() {
         ImmutableSet<Header.Problem> all = dataMissing ? with(Header.Problem.DATA_MISSING, others) : others;
         all = outdatedSettings ? with(Header.Problem.OUTDATED_SETTINGS, all) : all;
-        return local.isReleaseSlow() ? with(Header.Problem.LEAVING, all) : all;
+        return local.asksToLeave() ? with(Header.Problem.LEAVING, all) : all;
     }
 
     private static ImmutableSet<Header.Problem> with(Header.Problem one, ImmutableSet<Header.Problem> rest) {

@@ -190,11 +190,17 @@ public final class Membership {
     /**
      * Notes that nothing is held outside the plan of that epoch.
      *
-     * @param isNews whether another server may wait for that
+     * @param isNews whether any other server may wait for that. Otherwise only those are told that may lack data
      */
     public List<Effect> settled(Moment now, long epoch, boolean isNews) {
         local.settled(epoch);
-        return isNews ? step(now, effects -> prober.tellAll(now, effects)) : List.of();
+        return step(now, effects -> {
+            if (isNews) {
+                prober.tellAll(now, effects);
+            } else {
+                prober.tellWaiting(now, effects);
+            }
+        });
     }
 
     /** Tells the others which groups this server has released, while it has not settled. */
@@ -234,20 +240,38 @@ public final class Membership {
         return step(now, effects -> markMature(now, effects));
     }
 
+    /** Keeps this server from asking for data until {@link #ready}, or until that moment. */
+    public void awaitReadiness(Moment atMost) {
+        local.setReadyAt(atMost);
+    }
+
+    /** Notes that this server could take data over at once. */
+    public List<Effect> ready(Moment now) {
+        local.setReadyAt(Moment.NEVER);
+        return step(now, effects -> markMature(now, effects));
+    }
+
     private void markMature(Moment now, Effects effects) {
         if (local.isMature(now) && local.markMature()) {
             prober.announce(now, effects);
         }
     }
 
-    /** Begins a graceful stop, which ends with {@link Effect.Depart}. */
-    public List<Effect> leave(Moment now) {
+    /**
+     * Begins a graceful stop, which ends with {@link Effect.Depart}.
+     *
+     * @param hasData whether a view can take data from this server. Then {@link #handedOver} should follow
+     */
+    public List<Effect> leave(Moment now, boolean hasData) {
         Effects effects = begin(now);
-        local.leave();
-        local.beginRelease();
-        effects.add(new Effect.ReleaseAll());
+        local.leave(now, hasData, effects);
         prober.announce(now, effects); // The pings tell that this server is about to leave.
         return finish(now, effects);
+    }
+
+    /** Notes that a server which stops holds nothing any more. */
+    public List<Effect> handedOver(Moment now) {
+        return local.isHandingOver() ? step(now, local::releaseAll) : List.of();
     }
 
     /** Makes the last will (R16). Empty while no incarnation is reserved, or nobody needs it. */
@@ -369,7 +393,7 @@ public final class Membership {
 
     private List<Effect> finish(Moment now, Effects effects) {
         pauseDetector.checkQuorum(now);
-        local.update(effects);
+        local.update(now, effects);
         if (local.detectSlowRelease(now)) {
             prober.announce(now, effects);
         }

@@ -9,6 +9,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,9 @@ final class MessageReceiver {
     /** Multiple of L for which a refusal is shown. Each period brings a new one. */
     private static final int REFUSAL_RETENTION = 3;
 
+    /** Most members that are asked for a view in one round trip. Hundreds may know it, and each answer is long. */
+    private static final int MAX_VIEW_REQUESTS = 3;
+
     private record Refusal(StaleState state, Moment until) {}
 
     /** Latest refusal between this server and each other one, in either direction. */
@@ -31,6 +35,7 @@ final class MessageReceiver {
     private final LocalServer self;
     private final MessageBuilder messageBuilder;
     private final ForeignViews foreignViews;
+    private final RateLimit viewRequests = new RateLimit(Duration.ZERO, MAX_VIEW_REQUESTS);
     private final RateLimit namesakeWarnings = Effects.warningLimit();
     private final RateLimit strangerWarnings = Effects.warningLimit();
     private final RateLimit clusterWarnings = Effects.warningLimit();
@@ -238,7 +243,9 @@ final class MessageReceiver {
 
     /** Asks the sender for a newer view, and for a configuration that this server lacks. */
     private void requestNews(Moment now, Member member, Header header, Effects effects) {
-        if (foreignViews.isNews(header) && member.viewRequests().tryAcquire(now, self.roundTripBound())) {
+        if (foreignViews.isNews(header)
+                && member.viewRequests().tryAcquire(now, self.roundTripBound())
+                && viewRequests.tryAcquire(now, self.roundTripBound().dividedBy(MAX_VIEW_REQUESTS))) {
             effects.send(member.id(), new Message.ViewWanted());
         }
         missingConfig(now, member, header)

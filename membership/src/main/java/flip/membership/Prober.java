@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Roster;
@@ -154,6 +155,21 @@ final class Prober {
     /** Pings all voters, and all other members that are up. */
     void tellAll(Moment now, Effects effects) {
         announce(now, this::isVoterOrUp, effects);
+    }
+
+    /**
+     * Pings the members that may wait for this server: those that lack data, and those that it has not heard since they
+     * came up. Behind a cut link, such a member gets no answer before it has heard this server.
+     */
+    void tellWaiting(Moment now, Effects effects) {
+        announce(now, this::mayWait, effects);
+    }
+
+    private boolean mayWait(ServerId id) {
+        View known = self.knownView();
+        MemberIdentity member = self.members().current(id);
+        return known.isUp(id)
+                && (!known.isUp(id, member.incarnation()) || member.problems().contains(Header.Problem.DATA_MISSING));
     }
 
     /** Pings these servers until they have heard what changed. */

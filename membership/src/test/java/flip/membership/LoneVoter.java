@@ -96,7 +96,7 @@ final class LoneVoter {
 
     /** Leaves, with nothing held. */
     void leaves() {
-        perform(membership.leave(now));
+        perform(membership.leave(now, false));
         perform(membership.released(now));
     }
 

@@ -235,7 +235,7 @@ final class MembershipCluster {
     }
 
     void leave(String process) {
-        perform(process, get(process).leave(now));
+        perform(process, get(process).leave(now, false));
     }
 
     /** Keeps a process from finishing its release until {@code letGo}. */

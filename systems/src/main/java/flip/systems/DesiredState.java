@@ -41,11 +41,12 @@ final class DesiredState {
     List<Action> planned(Plan next) {
         Plan before = plan;
         plan = next;
-        // A server that was given nothing has nothing to release. For a datum that is new in the
+        // Only a server that loses a group has something to release. For a datum that is new in the
         // configuration, its owner waits for all the same (R11).
-        news |= !before.ours().isEmpty()
-                || !next.ours().isEmpty()
-                || !before.view().configVersion().equals(next.view().configVersion());
+        news |= !before.view().configVersion().equals(next.view().configVersion())
+                || before.ours().stream()
+                        .anyMatch(placed ->
+                                !isGivenHere(placed.configuredData().get(0).name()));
         history.add(plan);
         return AssignmentChanges.between(before, plan);
     }

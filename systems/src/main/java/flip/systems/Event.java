@@ -98,6 +98,9 @@ public sealed interface Event {
      */
     record Contested(String system, String datum, String rival) implements Report {}
 
+    /** A process of the driver takes requests. */
+    record DriverStarted(String driver) implements Event {}
+
     /** A process of the driver is ready, and can keep a last will. */
     record DriverReady(String driver) implements Event {}
 
@@ -124,4 +127,7 @@ public sealed interface Event {
 
     /** An operator wants this server to hand everything over, and to leave. */
     record Leave() implements Event {}
+
+    /** The agent is about to fail. It releases everything before the vote, and leaves. */
+    record LeaveAtOnce() implements Event {}
 }

@@ -53,12 +53,13 @@ record MembershipSnapshot(
                 && rights.incarnation().equals(incarnation);
     }
 
-    /** Latest statement of a member about its releases. */
-    record Release(Incarnation incarnation, long settled, ReleaseProgress progress) {}
+    /** Latest statement of a member about its releases, and about being ready to take over. */
+    record Release(Incarnation incarnation, long settled, ReleaseProgress progress, boolean leased) {}
 
     ImmutableList<Release> releases() {
         return members.get().values().stream()
-                .map(member -> new Release(member.incarnation(), member.settled(), member.releaseProgress()))
+                .map(member ->
+                        new Release(member.incarnation(), member.settled(), member.releaseProgress(), member.leased()))
                 .collect(ImmutableList.toImmutableList());
     }
 

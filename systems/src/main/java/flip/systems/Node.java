@@ -25,11 +25,13 @@ import flip.systems.catalog.Verb;
 import flip.systems.election.NodeState;
 import flip.systems.health.LinkProbe;
 import flip.systems.placement.Plan;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -43,6 +45,9 @@ public final class Node {
     /** Most effects of one event. More would mean that two parts answer each other without end. */
     private static final int MAX_EFFECTS = 100_000;
 
+    /** Longest time for which a server that starts waits for its drivers, before it asks for data. */
+    private static final Duration DRIVER_START_TIMEOUT = Duration.ofSeconds(5);
+
     private final ServerId self;
     private final ClusterSpecCache catalogCache;
     private final Membership membership;
@@ -51,6 +56,9 @@ public final class Node {
     private final Outbox outbox = new Outbox();
     private final NodeStatusBuilder report;
     private final Queue<Effect> effects = new ArrayDeque<>();
+
+    /** Drivers of this server that have not started yet. */
+    private final Set<String> startingDrivers = new TreeSet<>();
 
     private Moment lastStep;
 
@@ -103,6 +111,10 @@ public final class Node {
                 now,
                 rules);
         report = new NodeStatusBuilder(self, file.configuration(), membership, reconciler, now);
+        startingDrivers.addAll(file.driversOf(self));
+        if (!startingDrivers.isEmpty()) {
+            membership.awaitReadiness(now.plus(DRIVER_START_TIMEOUT));
+        }
     }
 
     /** Takes one event. A broken invariant throws an AssertionError, and the process must stop. */
@@ -147,6 +159,10 @@ public final class Node {
             linksProbed(now, probed.results());
         } else if (event instanceof Event.Contested contested) {
             reconciler.contested(now, contested, snapshot(now));
+        } else if (event instanceof Event.DriverStarted started) {
+            if (startingDrivers.remove(started.driver()) && startingDrivers.isEmpty()) {
+                effects.addAll(membership.ready(now));
+            }
         } else if (event instanceof Event.DriverReady ready) {
             reconciler.lastWill().ready(ready.driver());
         } else if (event instanceof Event.DriverEnded gone && reconciler.driverEnded(gone.driver())) {
@@ -161,8 +177,8 @@ public final class Node {
             read(order.text(), world).ifPresent(next -> effects.addAll(membership.propose(now, next, order.base())));
         } else if (event instanceof Event.Recover recover) {
             effects.addAll(membership.recover(now, recover.lost(), recover.above()));
-        } else if (event instanceof Event.Leave) {
-            leave(now);
+        } else if (event instanceof Event.Leave || event instanceof Event.LeaveAtOnce) {
+            leave(now, event instanceof Event.Leave);
         } else {
             reconciler.reported(now, event);
         }
@@ -198,11 +214,14 @@ public final class Node {
         }
     }
 
-    private void leave(Moment now) {
+    private void leave(Moment now, boolean mayWait) {
         if (!leaving) {
             leaving = true;
             reconciler.leave();
-            effects.addAll(membership.leave(now));
+            boolean hasData = mayWait
+                    && reconciler.isAnythingHeld()
+                    && !reconciler.desiredState().isPaused();
+            effects.addAll(membership.leave(now, hasData));
         }
     }
 
@@ -312,6 +331,9 @@ public final class Node {
         membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
         membership.dataMissing(reconciler.isDataMissing(), reconciler.overdueGroups(now));
         updateLastWill(now, world);
+        if (leaving && !reconciler.isAnythingHeld()) {
+            effects.addAll(membership.handedOver(now));
+        }
     }
 
     /** Hands the last will to the driver that may have it, or asks for it back. */
@@ -382,6 +404,24 @@ public final class Node {
         return reconciler.isAnythingHeld() && leaseUntil().isAfter(lastStep)
                 ? Moment.earlier(wake, leaseUntil())
                 : wake;
+    }
+
+    /** Returns whether this server was asked to leave. */
+    public boolean isStopping() {
+        return leaving;
+    }
+
+    /** Returns whether this incarnation is up in the view that this node acts on. */
+    public boolean isUp() {
+        return view().isUp(self, membership.incarnation());
+    }
+
+    /**
+     * Returns whether the connections of a datum may outlive its release. That is so after a lost lease, until the
+     * incarnation ends or a plan takes the datum away. Nobody else can have had it before that (R11, I10).
+     */
+    public boolean isSuspended(DatumName name) {
+        return reconciler.isSuspended(name);
     }
 
     /** Returns whether this server holds data, or may hold some. */

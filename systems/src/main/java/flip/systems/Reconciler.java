@@ -142,6 +142,8 @@ final class Reconciler {
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
         rollbacks.planned(before, plan);
+        releaser.planned(before, plan);
+        tellFormerOwners();
         trigger.change();
     }
 
@@ -154,6 +156,7 @@ final class Reconciler {
     void releaseAll(long incarnation) {
         releasingAll = true;
         rollbacks.clear();
+        releaser.endSuspensions();
         endedIncarnation = Math.max(endedIncarnation, incarnation);
         trigger.change();
     }
@@ -245,6 +248,11 @@ final class Reconciler {
         return lastWill.ended(driver);
     }
 
+    /** Has the awaited servers pinged again: they keep their data until they hear that this server is ready. */
+    private void tellFormerOwners() {
+        actions.add(new Action.Await(ImmutableSet.of()));
+    }
+
     private void publish(Notice notice) {
         actions.add(new Action.Publish(notice));
     }
@@ -277,6 +285,7 @@ final class Reconciler {
             }
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
+            wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
             wakeAt = Moment.earlier(wakeAt, settlement.wakeAt());
             wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
@@ -301,6 +310,7 @@ final class Reconciler {
             releaser.hurry(now);
         } else if (!trigger.wasLeased() && snapshot.isLeased(now)) {
             pendingGroups.restartWaiting(now);
+            tellFormerOwners();
         }
         acquirer.repair(now, snapshot, isLiving(snapshot));
         releaser.start(now, snapshot, releasingAll, leaving);
@@ -316,7 +326,7 @@ final class Reconciler {
     }
 
     private boolean isLiving(MembershipSnapshot snapshot) {
-        return swept && !releasingAll && snapshot.incarnation().number() > endedIncarnation;
+        return swept && !releasingAll && !leaving && snapshot.incarnation().number() > endedIncarnation;
     }
 
     /** Forgets a datum that is not held, unless this server will try it again. */
@@ -440,6 +450,10 @@ final class Reconciler {
 
     ConflictResolver conflictResolver() {
         return conflictResolver;
+    }
+
+    boolean isSuspended(DatumName name) {
+        return releaser.isSuspended(name);
     }
 
     boolean isSwept() {

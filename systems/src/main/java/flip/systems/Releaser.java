@@ -1,8 +1,11 @@
 package flip.systems;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
+import flip.membership.MemberStatus;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -14,10 +17,14 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Releases data that this server holds and must not hold. {@code down} runs until it succeeds.
@@ -32,6 +39,10 @@ final class Releaser {
     private final Rollbacks rollbacks;
     private final ActiveRuns runs;
     private final List<Action> actions;
+    private final SuccessorGate successors;
+
+    /** Data that were released for a lost lease, and that no plan has taken from this incarnation since. */
+    private final Set<DatumName> suspended = new TreeSet<>();
 
     Releaser(
             ServerId self,
@@ -46,13 +57,21 @@ final class Releaser {
         this.rollbacks = rollbacks;
         this.runs = runs;
         this.actions = actions;
+        successors = new SuccessorGate(desiredState);
     }
 
     /** Marks all data for release that must not be held now. */
     void release(Moment now, MembershipSnapshot snapshot, boolean all) {
         boolean leased = snapshot.isLeased(now);
+        Supplier<ImmutableSortedMap<ServerId, MemberStatus>> members = Suppliers.memoize(snapshot.members()::get);
+        if (!desiredState.isPlanMissing()) {
+            successors.begin();
+        }
         for (Holding holding : holdings.all()) {
-            if (holding.isAliveOrStarting() && (all || mustRelease(holding, snapshot, leased))) {
+            if (holding.isAliveOrStarting()
+                    && (all
+                            || (mustRelease(holding, snapshot, leased)
+                                    && !(leased && snapshot.isUp(self) && waitsForSuccessor(now, holding, members))))) {
                 release(now, holding);
                 if (!leased) {
                     // A group that was incomplete when the lease ended is not kept by half.
@@ -78,6 +97,23 @@ final class Releaser {
         return !desiredState.isGivenHere(holding.name())
                 || (leased && isOutdated(holding) && rollbacks.mayUpdate(holding.name()))
                 || desiredState.isRegrouped(holding);
+    }
+
+    private boolean waitsForSuccessor(
+            Moment now, Holding holding, Supplier<ImmutableSortedMap<ServerId, MemberStatus>> members) {
+        return holding.state() == HoldingState.ALIVE
+                && !desiredState.isGivenHere(holding.name())
+                && !desiredState.isRegrouped(holding)
+                && desiredState
+                        .plan()
+                        .find(holding.name())
+                        .filter(placed -> successors.mustWait(now, placed, members.get()))
+                        .isPresent();
+    }
+
+    /** Moment at which {@link #release} is due again. */
+    Moment wakeAt(Moment now) {
+        return successors.wakeAt().isAfter(now) ? successors.wakeAt() : Moment.FOREVER;
     }
 
     private boolean isOutdated(Holding holding) {
@@ -140,6 +176,7 @@ final class Releaser {
             return; // I3: nobody takes over while this server has a lease, and has not settled.
         }
 
+        endWaitsOfBrokenGroups(now);
         List<Holding> due = holdings.toBeReleased();
         Map<DataGroupName, Step> lastSteps = entitled && (leaving || !all) ? lastSteps(due) : ImmutableMap.of();
         for (Holding holding : due) {
@@ -152,9 +189,26 @@ final class Releaser {
             ConfiguredDatum datum = holding.configuredDatum();
             if (urgent || runs.isRoomFor(Verb.DOWN, datum.spec(), holding.position())) {
                 ReleaseReason reason = reason(holding, entitled && !all, leaving);
+                if (holding.step() == Step.DRIVER) {
+                    suspend(holding, reason == ReleaseReason.CUT_OFF && snapshot.isUp(self) && !all);
+                }
                 holdings.startDown(holding, runs.startDown(holding, reason, urgent, actions));
             }
         }
+    }
+
+    /** I17: a group that has lost a step serves nobody, and its later steps must end first. */
+    private void endWaitsOfBrokenGroups(Moment now) {
+        if (successors.wakeAt().equals(Moment.FOREVER)) {
+            return;
+        }
+        Map<DataGroupName, PlacedGroup> broken = new TreeMap<>();
+        for (Holding holding : holdings.toBeReleased()) {
+            if (holding.isAcquiredHere() && !desiredState.isGivenHere(holding.name())) {
+                desiredState.plan().find(holding.name()).ifPresent(placed -> broken.put(placed.name(), placed));
+            }
+        }
+        broken.values().forEach(placed -> release(now, placed));
     }
 
     /**
@@ -216,5 +270,30 @@ final class Releaser {
         return !leased
                 && holding.state() != HoldingState.UNKNOWN
                 && desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP;
+    }
+
+    private void suspend(Holding holding, boolean lacksOnlyLease) {
+        if (lacksOnlyLease && desiredState.isGivenHere(holding.name()) && !isOutdated(holding)) {
+            suspended.add(holding.name());
+        } else {
+            suspended.remove(holding.name());
+        }
+    }
+
+    /** Takes the plan that has just come into force. A plan in between may have given any datum away. */
+    void planned(Plan before, Plan plan) {
+        if (plan.epoch() != before.epoch() + 1
+                || !plan.view().configVersion().equals(before.view().configVersion())) {
+            endSuspensions();
+        }
+        suspended.removeIf(name -> !desiredState.isGivenHere(name));
+    }
+
+    void endSuspensions() {
+        suspended.clear();
+    }
+
+    boolean isSuspended(DatumName name) {
+        return suspended.contains(name);
     }
 }

@@ -275,6 +275,8 @@ class FailureTest {
         ClusterSpec moved = clusterSpec(1, SERVERS, Given.parallel(spec(List.of("b", "a"), "0", "1", "3"), 1));
         stage.installs(view(2, moved, "a", "b", "c"), moved);
 
+        stage.says("b", 2);
+
         // The new plan gives 0 and 3 to a: 3 still hangs, and 1 moves away.
         assertThat(stage.reconcile()).containsExactly("down 1");
         assertThat(stage.releases("1")).containsExactly("settle 2");

@@ -301,4 +301,8 @@ final class NodeCluster {
         }
         throw new AssertionError("time stands still at " + now);
     }
+
+    Moment now() {
+        return now;
+    }
 }

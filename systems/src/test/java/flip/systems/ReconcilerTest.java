@@ -162,6 +162,8 @@ class ReconcilerTest {
         // itself.
         ClusterSpec moved = clusterSpec(1, SERVERS, spec(List.of("b"), "1", "2"));
         stage.installs(view(2, moved, "a", "b", "c"), moved);
+        assertThat(stage.reconcile()).as("before b is ready").isEmpty();
+        stage.says("b", 2);
 
         assertThat(stage.reconcile()).containsExactly("down 1");
         assertThat(stage.reconcile()).isEmpty();

@@ -37,6 +37,7 @@ class ReconfigurationTest {
         View view = view(2, moved, "a", "b", "c");
 
         stage.installs(view);
+        stage.says("b", 2);
         assertThat(stage.reconcile()).isEmpty();
         assertThat(stage.state("1")).isEqualTo(HoldingState.ALIVE);
 

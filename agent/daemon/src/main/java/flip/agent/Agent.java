@@ -317,6 +317,11 @@ final class Agent {
         agentShutdown.asked();
     }
 
+    /** Like {@link #leave}, but releases everything before the vote. */
+    void leaveAtOnce() {
+        agentShutdown.askedUrgently();
+    }
+
     /** Reads the configuration file again. Any thread may call this. */
     void reload() {
         configReloader.run();

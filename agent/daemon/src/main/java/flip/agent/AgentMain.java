@@ -59,6 +59,6 @@ public final class AgentMain {
                         config.toString(),
                         "-n",
                         settings.self().value()),
-                agent::leave);
+                agent::leaveAtOnce);
     }
 }

@@ -33,7 +33,9 @@ final class AgentShutdown {
     private final CompletableFuture<Boolean> atOnce = new CompletableFuture<>();
 
     /** Made at the start: at the time of the stop, the jar may have been overwritten. */
-    private final Event leave = new Event.Leave();
+    private Event leave = new Event.Leave();
+
+    private final Event leaveAtOnce = new Event.LeaveAtOnce();
 
     /** Has its thread from the start: at the time of the stop, there may be none left to start. */
     private final ScheduledThreadPoolExecutor timer = Threads.scheduler("flip-shutdown");
@@ -44,7 +46,7 @@ final class AgentShutdown {
     private long askedAt;
 
     AgentShutdown(ServerId self, ClusterSpec file) {
-        this(self, SLACK.plus(longestRelease(self, file)), System::nanoTime);
+        this(self, longestStop(self, file), System::nanoTime);
     }
 
     AgentShutdown(ServerId self, Duration limit, LongSupplier nanoTime) {
@@ -59,7 +61,7 @@ final class AgentShutdown {
      * the same reason. The limit never gets shorter, because data of an older cluster spec may still be held.
      */
     synchronized void uses(ClusterSpec clusterSpec) {
-        Duration needed = SLACK.plus(longestRelease(self, clusterSpec));
+        Duration needed = longestStop(self, clusterSpec);
         if (!asked && needed.compareTo(limit) > 0) {
             limit = needed;
         }
@@ -109,6 +111,12 @@ final class AgentShutdown {
         notifyNode();
     }
 
+    /** The same for an agent that may not live until its successors are ready. */
+    synchronized void askedUrgently() {
+        leave = leaveAtOnce;
+        asked();
+    }
+
     private void askedAgain() {
         if (nanoTime.getAsLong() - askedAt >= SIGNAL_DEBOUNCE.toNanos()) {
             Events.of(EventCode.AGENT_ABORTED).publish("asked again to leave: the agent ends at once, and {}", HELD);
@@ -152,5 +160,10 @@ final class AgentShutdown {
             longest = longest.plus(turn.multipliedBy(turns));
         }
         return longest;
+    }
+
+    /** A server that stops may first wait L for its successors. */
+    private static Duration longestStop(ServerId self, ClusterSpec clusterSpec) {
+        return SLACK.plus(clusterSpec.configuration().timing().pingTimeout()).plus(longestRelease(self, clusterSpec));
     }
 }

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AgentShutdownTest {
-    /** Time limit without the scripts. */
-    private static final Duration SLACK = Duration.ofSeconds(10);
+    /** Time limit without the scripts, with one ping_timeout for the successors. */
+    private static final Duration SLACK = Duration.ofSeconds(11);
 
     /** Eight scripts at a time, with ten seconds each, and three for those that do not end. */
     private static final Duration TURN = Duration.ofSeconds(13);

@@ -237,6 +237,7 @@ final class Driver {
 
     private void ready() {
         process.enters(SimDriverPhase.READY);
+        agent.deliver(new Event.DriverStarted(name));
         agent.deliver(new Event.DriverReady(name));
         if (!paused) {
             beginWhatWaits();

@@ -3,10 +3,14 @@ package flip.lab.e2e;
 import static flip.lab.e2e.DriverFixture.ADDRESS;
 import static flip.lab.e2e.DriverFixture.GUARDED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,7 +171,7 @@ class KernelLeaseTest {
     private DriverSession withFault(String name, int argument) {
         DriverSession driver =
                 fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$" + name, "" + argument));
-        assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
+        assertThat(driver.next()).isEqualTo("hello 1 will suspend kernel_lease=nftables");
         return driver;
     }
 
@@ -335,7 +339,7 @@ class KernelLeaseTest {
     @Test
     void aStandbyNeedsNoNftForATakeover() throws IOException {
         DriverSession driver = fixture.start(fixture.withNftThatMayHang());
-        assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
+        assertThat(driver.next()).isEqualTo("hello 1 will suspend kernel_lease=nftables");
         assertThat(fixture.rules()).contains("_leases").doesNotContain("elements");
         Files.createFile(folder.resolve("hang"));
         long unused = driver.renew("ip", LONG);
@@ -387,7 +391,7 @@ class KernelLeaseTest {
         Path hang = Files.createFile(folder.resolve("hang"));
 
         DriverSession driver = fixture.start(environment);
-        assertThat(driver.next()).isEqualTo("hello 1 will kernel_lease=nftables");
+        assertThat(driver.next()).isEqualTo("hello 1 will suspend kernel_lease=nftables");
         long unused = driver.renew("ip", LONG);
         assertThat(driver.ask(ALIVE)).startsWith("failed no kernel lease: ");
         assertThat(fixture.addresses()).isEmpty();
@@ -395,5 +399,35 @@ class KernelLeaseTest {
         // On a machine that is busy the one that was killed is not gone at once.
         await().atMost(DriverSession.TIMEOUT).until(() -> driver.ask(ALIVE).equals("ok"));
         fixture.awaitAnswer();
+    }
+
+    /** An IPv6 socket goes on sending from an address that is gone. Another address of the system has a lease. */
+    @Test
+    void aSuspendedAddressIsSilentAndLosesItsConnectionsAfterTenSeconds() throws IOException {
+        String address = "fd00:90::1";
+        fixture.lab().hosts().client().namespace().ip("addr", "add", "fd00:90::99/64", "dev", "eth0", "nodad");
+        fixture.host().namespace().ip("addr", "add", "fd00:90::98/64", "dev", "eth0", "nodad");
+        DriverSession driver = fixture.driver();
+        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        assertThat(driver.ask("alive ip %s %s".formatted(address, DriverFixture.GUARDED)))
+                .isEqualTo("ok");
+        try (ServerSocket listener = fixture.host().namespace().call(() -> new ServerSocket(7000));
+                Socket client = fixture.lab().hosts().client().namespace().call(() -> new Socket(address, 7000));
+                Socket server = listener.accept()) {
+            long end = driver.renew("ip", Duration.ofMillis(500));
+            assertThat(driver.next()).isEqualTo("released ip");
+            assertThat(driver.ask("suspend ip %s %s".formatted(address, DriverFixture.GUARDED)))
+                    .isEqualTo("ok");
+            unused = driver.renew("ip", Duration.ofMinutes(1));
+            assertThat(driver.ask("alive ip 192.168.0.1 " + DriverFixture.GUARDED))
+                    .isEqualTo("ok");
+
+            server.getOutputStream().write(1);
+
+            server.setSoTimeout((int) ClusterExtension.TIMEOUT.toMillis());
+            assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketException.class);
+            assertThat(Duration.ofNanos(System.nanoTime() - end)).isGreaterThan(Duration.ofSeconds(9));
+            assertThat(client.getInputStream().available()).isZero();
+        }
     }
 }

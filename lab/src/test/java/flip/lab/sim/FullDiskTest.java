@@ -14,12 +14,12 @@ class FullDiskTest {
 
     private final SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"), Rules.ALL);
 
-    /** It once kept its place, and nobody had its data, until systemd killed it. */
+    /** It cannot write the view in which it is leaving. It once kept its place until systemd killed it. */
     @Test
-    void itHandsOverAtOnce() {
+    void itHandsOverAfterOneLease() {
         stage.host("b").disk().stall(Duration.ofHours(1).toNanos());
 
-        assertThat(stop()).isLessThan(TIMING.pingTimeout().toMillis());
+        assertThat(stop()).isLessThan(TIMING.longestBinding().toMillis());
     }
 
     @Test

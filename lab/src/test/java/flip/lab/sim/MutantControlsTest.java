@@ -78,7 +78,7 @@ class MutantControlsTest {
                                     Reason.REACHED);
                                 """),
                         RandomControlsTest::halfHeard,
-                        93),
+                        20),
                 of(
                         "R7: an incarnation that ended comes up again",
                         Mutant.of(
@@ -98,7 +98,7 @@ class MutantControlsTest {
                                     && isAsked(other, serverState)
                                 """),
                         () -> SMALL.always(RECONFIGURE, LEAVE),
-                        4),
+                        9),
                 of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(
@@ -174,7 +174,7 @@ class MutantControlsTest {
                         "a report that omits a pending group",
                         Mutant.of("flip.membership.protocol.ReleaseProgress", "!pending.contains(group)", "true"),
                         () -> SMALL,
-                        2),
+                        3),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
                         "a constraint that expires only by the time of day",
@@ -190,7 +190,7 @@ class MutantControlsTest {
                         "a plan that does not compare the fitness of servers",
                         Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
                         () -> SMALL.always(Fault.UNFIT),
-                        7),
+                        15),
                 of(
                         "a persistent state that is written only once",
                         Mutant.of("flip.systems.Node", "            persist(persist, world);", """
@@ -209,7 +209,7 @@ class MutantControlsTest {
                         Mutant.of("flip.systems.Node", "if (!outbox.canSend(say))", "if (false)"),
                         () -> SMALL,
                         1),
-                of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 1),
+                of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 2),
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "a server that settles before down has ended",
@@ -231,7 +231,7 @@ class MutantControlsTest {
                                 "if (persistentState.knownView().isUp(",
                                 "if (false && persistentState.knownView().isUp("),
                         () -> SMALL,
-                        30),
+                        20),
                 of(
                         "a lease that counts from the ack instead of the ping",
                         Mutant.of(
@@ -244,9 +244,9 @@ class MutantControlsTest {
                         "a quorum that lacks one voter",
                         QUORUM_LACKS_ONE,
                         () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
-                        5,
+                        9,
                         true),
-                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 2, true));
+                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 5, true));
     }
 
     private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed) {

@@ -53,7 +53,7 @@ class RandomControlsTest {
 
     static Stream<Control> controls() {
         return Stream.of(
-                of(Rule.LOOK_AGAIN_AT_ACCEPT, SMALL.always(CRASH, LOSS), 22),
+                of(Rule.LOOK_AGAIN_AT_ACCEPT, SMALL.always(CRASH, LOSS), 15),
                 of(Rule.WAIT_AFTER_RESTART, LONG_GUARD.only(CRASH, MASS_CRASH, PARTITION), 2),
                 of(Rule.GRANT_NEEDS_ECHO, SMALL.only(ISOLATION, ONE_WAY), 4),
                 of(Rule.LEASE_OUTWEIGHS_RIVAL, SMALL.always(FORGERY), 2),
@@ -67,7 +67,7 @@ class RandomControlsTest {
                         Rule.WAIT_AFTER_GENERATION,
                         LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
                         3),
-                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 149),
+                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 13),
                 of(
                         Rule.CHANGE_ONLY_ON_CHOSEN,
                         SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
@@ -82,7 +82,7 @@ class RandomControlsTest {
     /** Rules whose absence does visible harm soon, even if nobody counts votes. */
     static Stream<Control> harms() {
         return Stream.of(of(
-                Rule.CHANGE_ONLY_ON_CHOSEN, SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK), 7));
+                Rule.CHANGE_ONLY_ON_CHOSEN, SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK), 1));
     }
 
     static Swarm halfHeard() {

@@ -53,7 +53,7 @@ public record Header(
         DISK,
         /** Its disk is slow, so agreements that need its vote take longer. */
         SLOW_DISK,
-        /** Its incarnation ends, but a release takes long. It asks for {@link Change.Leaving}. */
+        /** It stops, or its incarnation ends and a release takes long. It asks for {@link Change.Leaving}. */
         LEAVING,
         /** It holds data with other settings than those in force. */
         OUTDATED_SETTINGS

@@ -240,7 +240,7 @@ public record Message(Header header, Body body) {
     /**
      * The former owner of a system's data tells how long they have not been served.
      *
-     * @param ago time since its last good try
+     * @param ago time since its last good try, or since the start of a planned release
      */
     public record LastServed(String system, Duration ago) implements Report {}
 

@@ -1,8 +1,10 @@
 package flip.systems.catalog;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
+import java.util.Objects;
 
 /**
  * All systems of one configuration, or of one agreed {@link Document}.
@@ -24,5 +26,43 @@ public record ClusterSpec(
 
     public int weight(ServerId server) {
         return weights.getOrDefault(server, 1);
+    }
+
+    /** Names of the drivers that the systems of a server need. */
+    public ImmutableSortedSet<String> driversOf(ServerId server) {
+        return systems.values().stream()
+                .filter(spec -> spec.servers().contains(server))
+                .flatMap(spec -> spec.driverNames().stream())
+                .collect(ImmutableSortedSet.toImmutableSortedSet(String::compareTo));
+    }
+
+    /** All data of all systems. */
+    public ImmutableSortedMap<DatumName, Datum> data() {
+        ImmutableSortedMap.Builder<DatumName, Datum> all = ImmutableSortedMap.naturalOrder();
+        for (SystemSpec spec : systems.values()) {
+            spec.groups()
+                    .forEach(group -> group.data().forEach(it -> all.put(new DatumName(spec.name(), it.id()), it)));
+        }
+        return all.buildOrThrow();
+    }
+
+    /** Data that their owner must release and acquire again, to get the settings of the next configuration. */
+    public ImmutableSortedSet<DatumName> restartedBy(ClusterSpec next) {
+        ImmutableSortedMap<DatumName, Datum> nextData = next.data();
+        ImmutableSortedSet.Builder<DatumName> restarted = ImmutableSortedSet.naturalOrder();
+        data().forEach((name, datum) -> {
+            if (nextData.containsKey(name)) {
+                ConfiguredDatum held = configured(name, datum);
+                ConfiguredDatum wanted = next.configured(name, Objects.requireNonNull(nextData.get(name)));
+                if (!held.worksLike(wanted) || !held.runsLike(wanted)) {
+                    restarted.add(name);
+                }
+            }
+        });
+        return restarted.build();
+    }
+
+    private ConfiguredDatum configured(DatumName name, Datum datum) {
+        return new ConfiguredDatum(configuration.text(), Objects.requireNonNull(systems.get(name.system())), datum);
     }
 }

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One driver: its requests, leases, last will, and what it holds. When its process is gone, each request fails, and
@@ -23,13 +25,18 @@ import java.util.function.Consumer;
 final class Driver implements ResidentProgram {
 
     /**
-     * Longest pause before the next question for the clock, while something is held. With the standard timing, a lease
-     * comes before that, every second. The timer then also serves the first look for the answer.
+     * Longest pause before the next question for the clock, while something is held. With pings every second, a lease
+     * comes before that. The timer then also serves the first look for the answer.
      */
     private static final Duration CLOCK_PAUSE = Duration.ofMillis(1040);
 
     /** Pause while nothing is held. */
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(5);
+
+    /** A request, and the word in {@code hello} by which a driver offers it. */
+    private static final String SUSPEND = "suspend";
+
+    private static final Logger log = LoggerFactory.getLogger("flip.drivers");
 
     private final String name;
     private final Duration replyTimeout;
@@ -50,6 +57,9 @@ final class Driver implements ResidentProgram {
 
     /** End of the lease that was renewed last. */
     private long leaseEndNanos = System.nanoTime();
+
+    /** Whether the present process can release a datum and keep its connections. */
+    private boolean offersSuspend;
 
     private boolean closed;
     private boolean outputClosed;
@@ -79,6 +89,9 @@ final class Driver implements ResidentProgram {
     /** Names who gets the events of this driver. */
     void node(Consumer<Event> told) {
         node = told;
+        if (ready) {
+            node.accept(new Event.DriverStarted(name));
+        }
         will.node(told);
     }
 
@@ -100,7 +113,32 @@ final class Driver implements ResidentProgram {
 
     /** Requests a run, as {@link DriverRegistry#run} says. */
     void run(Run run, Consumer<RunOutcome> ended, Consumer<String> lost, long nowNanos) {
-        DriverRequest request = DriverRequest.of(run, answer -> {
+        request(run.verb().word(), run, ended, lost, nowNanos);
+    }
+
+    /** Requests a {@code down} that may keep the connections of its datum. */
+    void suspend(Run down, Consumer<RunOutcome> ended, long nowNanos) {
+        request(ready && offersSuspend ? SUSPEND : down.verb().word(), down, ended, reason -> {}, nowNanos);
+    }
+
+    /** Ends the connections that {@link #suspend} has kept. A new process has ended them before its hello. */
+    void endSuspension(Run down, long nowNanos) {
+        if (ready && offersSuspend) {
+            DriverRequest request =
+                    DriverRequest.of(DriverRequest.text(down.verb().word(), down), answer -> {
+                        if (!answer.ok()) {
+                            log.warn(
+                                    "connections of {} may still be open: {}",
+                                    down.datum(),
+                                    DriverMessage.shown(answer.rest()));
+                        }
+                    });
+            sendLine(requests.send(request, nowNanos));
+        }
+    }
+
+    private void request(String verb, Run run, Consumer<RunOutcome> ended, Consumer<String> lost, long nowNanos) {
+        DriverRequest request = DriverRequest.of(verb, run, answer -> {
             if (answer.ok()) {
                 fallback.onSucceeded(run);
             }
@@ -166,6 +204,7 @@ final class Driver implements ResidentProgram {
         outputClosed = false;
         leases.begin();
         will.begins(words);
+        offersSuspend = List.of(words.split(" ", -1)).contains(SUSPEND);
         askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
 
@@ -198,6 +237,7 @@ final class Driver implements ResidentProgram {
             orders.add(new Directive.Ready());
             guardLine.ifPresent(this::sendLine);
             leases.all(now).forEach(this::sendLine); // A renewal comes before the alive that needs it.
+            node.accept(new Event.DriverStarted(name));
             will.ready();
         }
     }

@@ -91,6 +91,19 @@ public final class DriverRegistry implements AutoCloseable {
         named(run.script()).update(driver -> driver.run(run, ended, lost, System.nanoTime()));
     }
 
+    /**
+     * Like {@link #run} for a {@code down}, but the datum may keep its connections. The next {@code alive} resumes
+     * them, unless {@link #endSuspension} comes before.
+     */
+    public synchronized void suspend(Run down, Consumer<RunOutcome> ended) {
+        named(down.script()).update(driver -> driver.suspend(down, ended, System.nanoTime()));
+    }
+
+    /** Ends the connections that {@link #suspend} has kept. */
+    public synchronized void endSuspension(Run down) {
+        named(down.script()).update(driver -> driver.endSuspension(down, System.nanoTime()));
+    }
+
     /** Ends a run early, after the grace period. Returns whether there was such a run. */
     public synchronized boolean cancel(long run, Duration grace) {
         return drivers.values().stream()

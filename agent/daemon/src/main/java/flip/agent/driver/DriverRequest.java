@@ -6,7 +6,6 @@ import flip.systems.catalog.Verb;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -31,16 +30,21 @@ final class DriverRequest {
     /**
      * Request for a run.
      *
+     * @param verb that of the run, or one that can take its place
      * @param answered called once, with the answer or the reason why there is none
      */
-    static DriverRequest of(Run run, Consumer<DriverMessage.Answer> answered) {
-        String text = "%s %s %s %s"
+    static DriverRequest of(String verb, Run run, Consumer<DriverMessage.Answer> answered) {
+        return new DriverRequest(Optional.of(run), text(verb, run), answered);
+    }
+
+    /** Returns the line of a request about the datum of a run, without its number. */
+    static String text(String verb, Run run) {
+        return "%s %s %s %s"
                 .formatted(
-                        run.verb().name().toLowerCase(Locale.ROOT),
+                        verb,
                         PercentEncoding.encode(run.system()),
                         PercentEncoding.encode(run.datum()),
                         run.configJson());
-        return new DriverRequest(Optional.of(run), text, answered);
     }
 
     /** Request for something else than a run. */

@@ -15,6 +15,7 @@ import flip.systems.LastWillMessages;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
@@ -24,12 +25,13 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -49,7 +51,11 @@ final class DriverAdapter implements NodeAdapter {
     private final ServerId self;
     private final AgentClock clock;
     private final Supplier<Moment> quorumLease;
+    private final Predicate<DatumName> isSuspended;
     private final Consumer<Event> events;
+
+    /** The {@code down} of each datum whose connections a driver may have kept. */
+    private final Map<DatumName, Run> suspensions = new TreeMap<>();
 
     /** For each step, the driver that acquired its data here last, and the end of its lease. */
     private final Map<SystemStep, Held> acquired = new LinkedHashMap<>();
@@ -74,6 +80,7 @@ final class DriverAdapter implements NodeAdapter {
      *
      * @param settings with the cluster spec of the file, until {@link #use} names the one in force
      * @param quorumLease end of the lease that the quorum has granted
+     * @param isSuspended tells whether the connections of a datum may outlive its release
      * @param events gets the news of drivers, on any thread
      */
     DriverAdapter(
@@ -81,7 +88,9 @@ final class DriverAdapter implements NodeAdapter {
             Settings settings,
             AgentClock clock,
             Supplier<Moment> quorumLease,
+            Predicate<DatumName> isSuspended,
             Consumer<Event> events) {
+        this.isSuspended = isSuspended;
         this.events = events;
         this.drivers = drivers;
         this.self = settings.self();
@@ -94,13 +103,7 @@ final class DriverAdapter implements NodeAdapter {
     @Override
     public void use(ClusterSpec inForce) {
         clusterSpec = inForce;
-        Set<String> named = new TreeSet<>();
-        for (SystemSpec spec : clusterSpec.systems().values()) {
-            if (spec.servers().contains(self)) {
-                named.addAll(spec.driverNames());
-            }
-        }
-        drivers.use(named, answerLimit());
+        drivers.use(clusterSpec.driversOf(self), answerLimit());
         drivers.setJobGuard(clusterSpec.configuration().timing().guard());
     }
 
@@ -113,6 +116,10 @@ final class DriverAdapter implements NodeAdapter {
     public void stepped(Event event) {
         if (event instanceof Event.DriverEnded ended) {
             drivers.acknowledgeExit(ended.driver());
+        }
+        // Thousands of these may come in a row.
+        if (!suspensions.isEmpty() && !(event instanceof Event.RunEnded || event instanceof Event.Lost)) {
+            List.copyOf(suspensions.keySet()).forEach(this::checkSuspension);
         }
         renew();
     }
@@ -131,6 +138,16 @@ final class DriverAdapter implements NodeAdapter {
     /** Has a driver carry out a run, after it got a lease. The outcome, and a later loss, go to the callbacks. */
     void run(Run run, BiConsumer<Long, RunOutcome> ended, Consumer<Event> lost) {
         log.debug("{} {}: driver {} gets the request {}", run.system(), run.datum(), run.script(), run.verb());
+        if (run.step() == Step.DRIVER) {
+            DatumName name = new DatumName(run.system(), run.datum());
+            checkSuspension(name);
+            if (run.verb() == Verb.DOWN && isSuspended.test(name)) {
+                suspensions.put(name, run);
+                drivers.suspend(run, outcome -> ended.accept(run.id(), outcome));
+                return;
+            }
+            suspensions.remove(name); // This run resumes or ends them.
+        }
         if (run.verb() == Verb.ALIVE) {
             Moment now = clock.now();
             SystemStep step = new SystemStep(run.system(), run.step());
@@ -145,6 +162,12 @@ final class DriverAdapter implements NodeAdapter {
                 run,
                 runOutcome -> ended.accept(run.id(), runOutcome),
                 reason -> lost.accept(new Event.Lost(run.system(), run.datum(), run.step(), reason)));
+    }
+
+    private void checkSuspension(DatumName name) {
+        if (!isSuspended.test(name)) {
+            Optional.ofNullable(suspensions.remove(name)).ifPresent(drivers::endSuspension);
+        }
     }
 
     /**

@@ -29,6 +29,9 @@ final class FailoverTimeline {
     /** Start of the gap by the figure of the new owner. */
     private Optional<Moment> reportedStart = Optional.empty();
 
+    /** End of the service of a former owner that has waited for its successor. */
+    private Optional<Moment> servedUntil = Optional.empty();
+
     /** Time of day of the agreement. All others derive from it, so a clock that is set changes no gap. */
     private final Instant agreedAt;
 
@@ -42,6 +45,7 @@ final class FailoverTimeline {
         FailoverTimeline copy = new FailoverTimeline(agreed, agreedAt);
         copy.marks.clear();
         copy.marks.putAll(marks);
+        copy.servedUntil = servedUntil;
         return copy;
     }
 
@@ -56,6 +60,13 @@ final class FailoverTimeline {
                 new Mark(Moment.earlier(at, Moment.later(start, it.at())), it.server(), it.estimated()));
         mark(Stage.ACQUIRED, at, owner, false);
         reportedStart = Optional.of(start);
+    }
+
+    /** Notes that the former owner went on serving after the agreement. The first such moment counts. */
+    void servedUntil(Moment at) {
+        if (servedUntil.isEmpty() && at.isAfter(agreed) && !has(Stage.RELEASED)) {
+            servedUntil = Optional.of(at);
+        }
     }
 
     /** Drops the time of the agreement, of which this server has learned late. */
@@ -87,16 +98,16 @@ final class FailoverTimeline {
         return at(Stage.ACQUIRED).since(start());
     }
 
-    /** Returns whether the start or the end of the gap happened on another server. */
+    /** Returns whether the start or the end of the gap is only inferred. */
     boolean isEstimated() {
-        return !start().equals(agreed) || !isMeasured(Stage.ACQUIRED);
+        return !start().equals(servedUntil.orElse(agreed)) || !isMeasured(Stage.ACQUIRED);
     }
 
     /** Names the setting behind the longest wait of a failover that has ended; empty if there is none. */
     String advice(Cause cause, SystemSpec spec, Timing timing) {
         Moment free = Moment.later(agreed, at(Stage.RELEASED));
         Duration detection = agreed.since(start());
-        Duration release = free.since(agreed);
+        Duration release = free.since(Moment.later(agreed, start()));
         // The report of another server waits for the next ping.
         Duration acquisition = at(Stage.ACQUIRED)
                 .since(free)
@@ -138,8 +149,9 @@ final class FailoverTimeline {
     }
 
     private Moment start() {
-        return reportedStart.orElseGet(
-                () -> marks.values().stream().map(Mark::at).reduce(agreed, Moment::earlier));
+        return reportedStart
+                .or(() -> servedUntil)
+                .orElseGet(() -> marks.values().stream().map(Mark::at).reduce(agreed, Moment::earlier));
     }
 
     private Failover.Step step(Stage stage, Mark mark) {

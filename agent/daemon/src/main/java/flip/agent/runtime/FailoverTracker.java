@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A failover opens with {@link Notice.Assigned}: all groups of a system that move in the same way share one. If they
  * get another target before they have arrived, the failover goes on, so that its gap is the whole outage.
  *
- * <p>No server sees everything. An unfit owner tells the others when it last served. The new owner sees the end, and
+ * <p>No server sees everything. The former owner tells the others when it last served. The new owner sees the end, and
  * tells them its figure of the gap, so that all show the same. Where that is lost, they hear of the end with the next
  * ping. A server that was not up meanwhile learns only the result, and reports no gap.
  */
@@ -384,6 +384,9 @@ final class FailoverTracker {
         /** Last good try of an unfit former owner, once it is known. */
         private Optional<Moment> lastServed = Optional.empty();
 
+        /** Whether this server is the former owner, and has kept the data after the agreement. */
+        private boolean waitsForSuccessor;
+
         private boolean stalled;
         private boolean changed;
 
@@ -509,6 +512,10 @@ final class FailoverTracker {
 
         /** Looks for progress, and tells the listener. Returns whether the failover is over. */
         boolean advance(Moment now, Map<ServerId, MemberStatus> members) {
+            markEndOfWait(now);
+            if (id == 0 && from.equals(self) && node.isStopping()) {
+                return !waitsForSuccessor; // This agent will be gone before the end.
+            }
             markLastServed();
             if (id == 0
                     && !timeline.has(Stage.RELEASED)
@@ -542,15 +549,31 @@ final class FailoverTracker {
             return false;
         }
 
+        /** The gap of a planned move begins when the former owner ends its wait. */
+        private void markEndOfWait(Moment now) {
+            boolean isServing = from.equals(self)
+                    && !cause.isFailure()
+                    && !data.isEmpty()
+                    && node.stateOf(data.get(0)) == HoldingState.ALIVE;
+            if (waitsForSuccessor && !isServing) {
+                timeline.servedUntil(now);
+                tellAll(now, new Message.LastServed(spec.name(), Duration.ZERO));
+            }
+            waitsForSuccessor = isServing;
+        }
+
         private void markLastServed() {
             for (Heard each : reports) {
-                if (cause == Cause.UNHEALTHY
-                        && lastServed.isEmpty()
-                        && each.from().equals(from)
+                if (each.from().equals(from)
                         && each.report() instanceof Message.LastServed served
                         && served.system().equals(spec.name())) {
-                    lastServed = Optional.of(each.at().minus(served.ago()));
-                    changed = true;
+                    Moment at = each.at().minus(served.ago());
+                    if (!cause.isFailure()) {
+                        timeline.servedUntil(at);
+                    } else if (cause == Cause.UNHEALTHY && lastServed.isEmpty()) {
+                        lastServed = Optional.of(at);
+                        changed = true;
+                    }
                 }
             }
             lastServed.ifPresent(at -> timeline.mark(Stage.LAST_SERVED, at, from, !from.equals(self)));

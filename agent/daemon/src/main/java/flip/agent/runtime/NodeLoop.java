@@ -112,7 +112,8 @@ public final class NodeLoop {
         notices = new NoticeQueue(self, node, clock, services.journal(), input::submit);
         controlMessages = services.controlMessages(self, this::clusterSpec, this::transmit);
 
-        DriverAdapter drivers = new DriverAdapter(services.drivers(), settings, clock, node::leaseUntil, input::submit);
+        DriverAdapter drivers = new DriverAdapter(
+                services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, input::submit);
         WatchAdapter watch = new WatchAdapter(services.watch(), settings, clock, node::leaseUntil, input::submit);
         RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
@@ -364,16 +365,25 @@ public final class NodeLoop {
         node.step(now, event, world);
         lease.refresh();
         refreshClusterSpec();
-        // After the write of the state has begun. To seal and send takes a good part of its time.
-        unsent.forEach(Runnable::run);
-        unsent.clear();
+        if (view().epoch() == epoch || over) {
+            // After the write of the state has begun. To seal and send takes a good part of its time.
+            sendUnsent();
+        }
         services.stepRecorder().stepEnded();
         snapshots.stepped(node.reconciliations() != reconciliations);
         if (view().epoch() != epoch) {
             for (NodeAdapter adapter : adapters) {
                 adapter.viewChanged();
             }
+            // These messages make a former owner release. So they wait until this loop has logged and published the
+            // view.
+            execute(this::sendUnsent);
         }
+    }
+
+    private void sendUnsent() {
+        unsent.forEach(Runnable::run);
+        unsent.clear();
     }
 
     private void wake() {

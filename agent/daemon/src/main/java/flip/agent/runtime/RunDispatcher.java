@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Passes each run to its script or driver. Some first wait for an answer: whether an address is free, or where the
@@ -34,6 +35,7 @@ final class RunDispatcher implements NodeAdapter {
     private final WatchAdapter watch;
     private final LeaseTracker lease;
     private final DuplicateAddressDetector duplicateDetector;
+    private final BooleanSupplier isUp;
 
     RunDispatcher(
             Node node,
@@ -47,6 +49,7 @@ final class RunDispatcher implements NodeAdapter {
         this.drivers = drivers;
         this.watch = watch;
         this.lease = lease;
+        this.isUp = node::isUp;
         this.duplicateDetector = new DuplicateAddressDetector(services.watch(), node::held);
     }
 
@@ -58,6 +61,14 @@ final class RunDispatcher implements NodeAdapter {
     @Override
     public void timerFired() {
         duplicateDetector.refresh();
+    }
+
+    @Override
+    public void stepped(Event event) {
+        // A server that returns may be given its data before the next timer.
+        if (!isUp.getAsBoolean()) {
+            duplicateDetector.refresh();
+        }
     }
 
     void run(Run run) {

@@ -42,7 +42,11 @@ class DriverLastWillTest {
     void make() throws IOException {
         fake = new FakeDriver(folder, new DriverTimeouts(TIMEOUT, REPLY_TIMEOUT, FakeDriver.EXIT_TIMEOUT))
                 .with("words", "will");
-        fake.drivers.setListener(events::add);
+        fake.drivers.setListener(event -> {
+            if (!(event instanceof Event.DriverStarted)) {
+                events.add(event);
+            }
+        });
         fake.lease("ip", Duration.ofHours(1));
     }
 
@@ -228,6 +232,6 @@ class DriverLastWillTest {
 
         fake.drivers.setListener(others::add);
 
-        assertThat(others).containsExactly(READY);
+        assertThat(others).containsExactly(new Event.DriverStarted(NAME), READY);
     }
 }

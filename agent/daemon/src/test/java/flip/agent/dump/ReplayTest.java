@@ -240,6 +240,8 @@ class ReplayTest {
                 new Event.Checked(text, Fitness.UNFIT, "no carrier"),
                 new Event.Checked(text, Fitness.FIT, ""),
                 new Event.Contested("a system", "a datum", text),
+                new Event.LeaveAtOnce(),
+                new Event.DriverStarted(text),
                 new Event.DriverReady(text),
                 new Event.DriverEnded(text),
                 new Event.WillTakenBack(text),

@@ -58,6 +58,7 @@ class DriverAdapterTest {
                 settings(policy, self),
                 new AgentClock(() -> nanos, () -> nanos, Path.of("/dev/null")),
                 () -> lease,
+                name -> false,
                 event -> {});
     }
 
@@ -67,7 +68,7 @@ class DriverAdapterTest {
 
     private Settings settings(String policy, String self) {
         String text = """
-                {"id": "a", "key": "a key of sixteen or more",
+                {"id": "a", "key": "a key of sixteen or more", "gossip_interval": 1000,
                  "servers": {
                   "a": {"ip": "10.0.0.1", "port": 1, "systems": ["ip"]},
                   "b": {"ip": "10.0.0.2", "port": 1},

@@ -252,4 +252,15 @@ class FailoverTrackerTest {
         cluster.runFor(10);
         return cut;
     }
+
+    @Test
+    void theWaitForASlowSuccessorIsNoPartOfTheGap() {
+        standby.writeTime = Duration.ofMillis(200);
+
+        cluster.order(Constraint.Kind.DRAIN, "a");
+
+        for (TrackedCluster.Server server : List.of(owner, standby, arbiter)) {
+            assertThat(server.only().gapMs()).isBetween(55L, 70L);
+        }
+    }
 }

@@ -131,6 +131,7 @@ final class TrackedCluster {
         boolean isCutOff;
         Duration aliveTime = SCRIPT_TIME;
         Duration downTime = SCRIPT_TIME;
+        Duration writeTime = Duration.ZERO;
         Moment acquiredAt = Moment.NEVER;
 
         private final Node node;
@@ -206,7 +207,7 @@ final class TrackedCluster {
 
         @Override
         public void persist(PersistentState state, long number) {
-            after(Duration.ZERO, () -> step(new Event.Persisted(number)));
+            after(writeTime, () -> step(new Event.Persisted(number)));
         }
 
         @Override

@@ -82,7 +82,7 @@ public final class AddressDriver {
             Optional<String> noLeases = holdings.prepare();
             noLeases.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
             rehearse();
-            agent.send("hello 1 will", noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
+            agent.send("hello 1 will suspend", noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
             try {
                 serve(changes);
             } catch (IOException | RuntimeException | Error e) {
@@ -107,6 +107,7 @@ public final class AddressDriver {
             Moment heard = kernel.now(); // Before the reading: a pause of this process is no silence of
             // the agent.
             List<String> lines = agent.receive();
+            holdings.endSuspensions(kernel.now()); // First: an alive must not resume what is too old.
             for (List<Command> batch : Command.batches(lines)) {
                 execute(batch);
             }
@@ -132,6 +133,7 @@ public final class AddressDriver {
     private Moment nextDue() {
         Moment due = Moment.earlier(
                 willDue, Moment.earlier(auditDue, holdings.announcements().nextDue()));
+        due = Moment.earlier(due, holdings.suspensionDue());
         for (String system : holdings.held().systems()) {
             due = Moment.earlier(due, releaseDue(system));
         }
@@ -146,7 +148,7 @@ public final class AddressDriver {
     private void execute(List<Command> batch) {
         Command.Verb verb = batch.get(0).verb();
         switch (verb) {
-            case ALIVE, DOWN -> change(verb, batch);
+            case ALIVE, DOWN, SUSPEND -> change(verb, batch);
             case RENEW -> renew(batch);
             case CLOCK ->
                 batch.forEach(it -> reply(
@@ -161,8 +163,8 @@ public final class AddressDriver {
         }
         agent.flush();
         holdings.finish();
-        if (verb == Command.Verb.DOWN) { // The agent's core lives. On a busy host, its nowill may take
-            // longer than the timeout.
+        if (verb == Command.Verb.DOWN || verb == Command.Verb.SUSPEND) {
+            // The agent's core lives. On a busy host, its nowill may take longer than the timeout.
             willDue = Moment.FOREVER;
         } else if (verb != Command.Verb.CLOCK
                 && willDue.isBefore(Moment.FOREVER)) { // An agent whose core hangs still asks for the clock.
@@ -207,7 +209,11 @@ public final class AddressDriver {
 
     private List<Reply> apply(Command.Verb verb, List<Request> requests) {
         try {
-            return verb == Command.Verb.ALIVE ? holdings.acquire(requests) : holdings.release(requests);
+            return switch (verb) {
+                case ALIVE -> holdings.acquire(requests);
+                case SUSPEND -> holdings.suspend(requests);
+                default -> holdings.release(requests);
+            };
         } catch (RuntimeException e) {
             return Collections.nCopies(requests.size(), Reply.failed(e));
         }
@@ -259,7 +265,7 @@ public final class AddressDriver {
         if (systems.isEmpty()) {
             return;
         }
-        Map<AddressKey, String> failures = holdings.remove(leaving);
+        Map<AddressKey, String> failures = holdings.remove(leaving, true);
         for (VirtualAddress address : leaving) {
             String failure = failures.get(address.key());
             if (failure != null) {
@@ -300,10 +306,10 @@ public final class AddressDriver {
 
     /** Returns whether nothing is held any more. */
     private boolean releaseAll() throws ErrnoException {
-        Map<AddressKey, String> failures = holdings.remove(holdings.held().all());
+        Map<AddressKey, String> failures = holdings.remove(holdings.held().all(), false);
         for (int attempt = 1; attempt < MAX_FINAL_ATTEMPTS && !failures.isEmpty(); attempt++) {
             kernel.sleep(FINAL_RETRY_DELAY);
-            failures = holdings.remove(holdings.held().all());
+            failures = holdings.remove(holdings.held().all(), false);
         }
         for (String reason : failures.values()) {
             log.warn(reason);

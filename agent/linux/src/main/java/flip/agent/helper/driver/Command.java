@@ -19,6 +19,7 @@ record Command(Verb verb, String id, String arguments) {
     enum Verb {
         ALIVE,
         DOWN,
+        SUSPEND,
         CLOCK,
         RENEW,
         WILL,
@@ -41,6 +42,7 @@ record Command(Verb verb, String id, String arguments) {
         Verb verb = switch (words.length < 2 ? "" : words[1]) {
             case "alive" -> Verb.ALIVE;
             case "down" -> Verb.DOWN;
+            case "suspend" -> Verb.SUSPEND;
             case "clock" -> Verb.CLOCK;
             case "will" -> Verb.WILL;
             case "nowill" -> Verb.NOWILL;

@@ -1,5 +1,7 @@
 package flip.agent.helper.driver;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import flip.agent.address.AddressSpec;
 import flip.agent.helper.io.DriverLock;
@@ -19,6 +21,7 @@ import flip.membership.protocol.Moment;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -37,9 +40,15 @@ import java.util.Set;
  * <p>An address counts as held from before the kernel is asked to add it, because the answer may be lost. Only a list
  * of the kernel without the address ends that. Its kernel lease covers all of this time (I3).
  *
+ * <p>An address whose kernel lease has ended may be <em>suspended</em>: it is removed, but keeps its TCP connections.
+ * The kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost nothing.
+ *
  * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has died. Not thread-safe.
  */
 public final class Holdings implements AutoCloseable {
+    /** Longest time for which a suspended address keeps its connections. */
+    private static final Duration MAX_SUSPENSION = Duration.ofSeconds(10);
+
     private final Kernel kernel;
     private final Log log;
     private final Rtnetlink rtnetlink;
@@ -55,6 +64,11 @@ public final class Holdings implements AutoCloseable {
 
     /** Held addresses that somebody else removed. */
     private final Set<AddressKey> lost = new HashSet<>();
+
+    private final AddressTable suspended = new AddressTable();
+
+    /** End of each suspension, the earliest first. */
+    private final Map<AddressKey, Moment> suspensionEnds = new LinkedHashMap<>();
 
     // Work for finish().
     private final List<VirtualAddress> acquired = new ArrayList<>();
@@ -185,6 +199,7 @@ public final class Holdings implements AutoCloseable {
         batch.keySet().removeAll(failures.keySet());
         acquired.addAll(batch.values());
         lost.removeAll(batch.keySet());
+        batch.keySet().forEach(this::forgetSuspension);
         arrived.addAll(addressesOf(batch.keySet()));
         fresh.removeAll(batch.keySet());
         forgetAbsent(fresh);
@@ -218,7 +233,8 @@ public final class Holdings implements AutoCloseable {
                             other.get().datum()));
         }
         if (former.isPresent()) {
-            String failure = remove(List.of(former.get())).get(former.get().key());
+            String failure =
+                    remove(List.of(former.get()), false).get(former.get().key());
             finish();
             if (failure != null) {
                 throw new IOException(failure);
@@ -287,6 +303,18 @@ public final class Holdings implements AutoCloseable {
      * follow.
      */
     public List<Reply> release(List<Request> requests) {
+        for (Request request : requests) {
+            suspended.get(request.system(), request.datum()).ifPresent(it -> endSuspension(it.key()));
+        }
+        return release(requests, false);
+    }
+
+    /** Like {@link #release}, but an address whose kernel lease has ended keeps its connections. */
+    List<Reply> suspend(List<Request> requests) {
+        return release(requests, true);
+    }
+
+    private List<Reply> release(List<Request> requests, boolean maySuspend) {
         Reply[] replies = new Reply[requests.size()];
         Arrays.fill(replies, Reply.OK);
         Map<Integer, VirtualAddress> found = new LinkedHashMap<>();
@@ -309,7 +337,7 @@ public final class Holdings implements AutoCloseable {
                 replies[at] = Reply.failed(e);
             }
         }
-        Map<AddressKey, String> failures = remove(found.values());
+        Map<AddressKey, String> failures = remove(found.values(), maySuspend);
         for (Map.Entry<Integer, VirtualAddress> each : found.entrySet()) {
             String failure = failures.get(each.getValue().key());
             if (failure != null) {
@@ -346,17 +374,25 @@ public final class Holdings implements AutoCloseable {
     /**
      * Drops packets, resets connections, and removes the addresses. Returns the failures. {@link #finish} must follow.
      */
-    Map<AddressKey, String> remove(Collection<VirtualAddress> leaving) {
+    Map<AddressKey, String> remove(Collection<VirtualAddress> leaving, boolean maySuspend) {
         if (leaving.isEmpty()) {
             return Map.of();
         }
         Set<AddressKey> keys = new LinkedHashSet<>();
         Set<AddressKey> leased = new HashSet<>();
+        Set<AddressKey> ending = new HashSet<>();
         Moment now = kernel.now();
         for (VirtualAddress address : leaving) {
             keys.add(address.key());
             if (leaseEnd(address.system()).isAfter(now)) {
                 leased.add(address.key());
+            }
+            if (maySuspend && !leased.contains(address.key()) && filter.isGuarded(address.key())) {
+                suspended.put(address);
+                suspensionEnds.putIfAbsent(address.key(), now.plus(MAX_SUSPENSION));
+            } else {
+                forgetSuspension(address.key());
+                ending.add(address.key());
             }
         }
         announcements.stop(leaving);
@@ -366,9 +402,8 @@ public final class Holdings implements AutoCloseable {
             dropping = true;
             filter.dropIncoming(leased);
         }
-        Set<InetAddress> local = addressesOf(keys);
-        if (connections.reset(local)) {
-            stillConnected.addAll(local);
+        if (connections.reset(addressesOf(ending))) {
+            stillConnected.addAll(addressesOf(ending));
         }
         Map<AddressKey, String> failures = new HashMap<>();
         try {
@@ -376,10 +411,39 @@ public final class Holdings implements AutoCloseable {
         } catch (IOException e) {
             keys.forEach(key -> failures.put(key, Reply.reason(e)));
         }
-        connections.endTranslated(local);
+        connections.endTranslated(addressesOf(keys)); // No kernel lease covers these without their address.
         keys.removeAll(failures.keySet());
         keys.forEach(this::forget);
         return failures;
+    }
+
+    /** Moment at which the first suspension ends. */
+    Moment suspensionDue() {
+        return suspensionEnds.isEmpty()
+                ? Moment.FOREVER
+                : suspensionEnds.values().iterator().next();
+    }
+
+    /** Ends the connections of the addresses whose suspension ends by that moment. */
+    void endSuspensions(Moment until) {
+        if (suspensionEnds.isEmpty() || suspensionDue().isAfter(until)) {
+            return;
+        }
+        List.copyOf(Maps.filterValues(suspensionEnds, end -> !end.isAfter(until))
+                        .keySet())
+                .forEach(this::endSuspension);
+        finish();
+    }
+
+    private void endSuspension(AddressKey key) {
+        forgetSuspension(key);
+        stillConnected.add(key.address());
+        removed.add(key);
+    }
+
+    private void forgetSuspension(AddressKey key) {
+        suspended.remove(key);
+        suspensionEnds.remove(key);
     }
 
     private void forget(AddressKey key) {
@@ -405,6 +469,8 @@ public final class Holdings implements AutoCloseable {
             filter.liftDrop();
         }
         removed.removeAll(held.keys());
+        filter.silence(Sets.intersection(removed, suspended.keys()));
+        removed.removeAll(suspended.keys());
         if (!removed.isEmpty()) {
             filter.unguard(drain(removed));
         }
@@ -531,6 +597,7 @@ public final class Holdings implements AutoCloseable {
     /** Closes the sockets. Addresses that are still held stay under their kernel lease. */
     @Override
     public void close() {
+        endSuspensions(Moment.FOREVER);
         finish();
         filter.close();
         announcements.close();

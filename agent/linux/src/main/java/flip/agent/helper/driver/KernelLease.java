@@ -67,8 +67,8 @@ final class KernelLease {
     /** The system of each address that the kernel may be guarding for this driver. */
     private final Map<AddressKey, String> systems = new HashMap<>();
 
-    /** Addresses of a former driver that could not be removed. They are guarded without a lease. */
-    private final Set<AddressKey> inherited = new HashSet<>();
+    /** Addresses that are guarded without a lease: suspended ones, and those that a former driver could not remove. */
+    private final Set<AddressKey> unleased = new HashSet<>();
 
     private LeaseTables tables;
     private LeaseTables spare;
@@ -100,7 +100,7 @@ final class KernelLease {
 
     /** Keeps addresses of a former driver silent when its tables are replaced. */
     void inherit(Collection<AddressKey> keys) {
-        inherited.addAll(keys);
+        unleased.addAll(keys);
     }
 
     /**
@@ -127,7 +127,7 @@ final class KernelLease {
     Map<String, Refusal> renew(Map<String, Moment> leaseEnds, Map<AddressKey, String> added) {
         // Noted before the kernel is asked: whatever it may guard has to be unguarded later.
         systems.putAll(added);
-        inherited.removeAll(added.keySet());
+        unleased.removeAll(added.keySet());
         Map<String, Refusal> refusals = new HashMap<>();
         if (systems.isEmpty()) {
             return refusals;
@@ -244,8 +244,8 @@ final class KernelLease {
      * another driver, so it only loses these addresses.
      */
     void clearCopies(Collection<AddressKey> held) throws IOException {
-        if (!inherited.isEmpty()) {
-            unguard(held.stream().filter(inherited::contains).toList());
+        if (!unleased.isEmpty()) {
+            unguard(held.stream().filter(unleased::contains).toList());
         }
         for (Table table : nftables.tables()) {
             if (isBuilt() && table.name().equals(spare.name())) {
@@ -272,11 +272,25 @@ final class KernelLease {
         }
     }
 
+    /** Returns whether the kernel drops the packets of an address when its lease is over. */
+    boolean isGuarded(AddressKey key) {
+        return isBuilt() && systems.containsKey(key);
+    }
+
+    /** Leaves addresses out of all renewals, until they are added again. They stay guarded. */
+    void silence(Collection<AddressKey> keys) {
+        for (AddressKey key : keys) {
+            if (systems.remove(key) != null) {
+                unleased.add(key);
+            }
+        }
+    }
+
     /** Stops guarding addresses that were removed. After a failure, the next renewal does that. */
     void unguard(Collection<AddressKey> keys) throws IOException {
         List<AddressKey> removed = new ArrayList<>();
         for (AddressKey key : keys) {
-            if (systems.remove(key) != null || inherited.remove(key)) {
+            if (systems.remove(key) != null || unleased.remove(key)) {
                 removed.add(key);
             }
         }
@@ -311,12 +325,12 @@ final class KernelLease {
     }
 
     private boolean isIdle() {
-        return systems.isEmpty() && inherited.isEmpty();
+        return systems.isEmpty() && unleased.isEmpty();
     }
 
     private List<AddressKey> guarded() {
         List<AddressKey> keys = new ArrayList<>(systems.keySet());
-        keys.addAll(inherited);
+        keys.addAll(unleased);
         return keys;
     }
 

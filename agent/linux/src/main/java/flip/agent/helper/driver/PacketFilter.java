@@ -176,6 +176,18 @@ public final class PacketFilter implements AutoCloseable {
         }
     }
 
+    /** Returns whether an address is under a kernel lease. */
+    boolean isGuarded(AddressKey key) {
+        return lease.isGuarded(key);
+    }
+
+    /**
+     * Keeps removed addresses silent, whatever lease their systems get. {@link #renew} or {@link #unguard} ends that.
+     */
+    void silence(Collection<AddressKey> keys) {
+        lease.silence(keys);
+    }
+
     /** Stops guarding addresses that are no longer on the host. Ignores unguarded ones. */
     public void unguard(Collection<AddressKey> keys) {
         try {
