@@ -26,6 +26,7 @@ public final class Sniffer implements AutoCloseable {
     private static final int ARP = 0x0806;
     private static final int REQUEST = 1;
     private static final int UDP = 17;
+    private static final int VRRP = 112;
     private static final int ICMPV6 = 58;
     private static final int ADVERTISEMENT = 136;
 
@@ -54,6 +55,19 @@ public final class Sniffer implements AutoCloseable {
                     && unsignedShort(12) == ARP
                     && hex(22, 6, ":").equals(hardware)
                     && dotted(28).equals(address);
+        }
+
+        /** Whether the frame is IPv4 from that address, or ARP from it. */
+        boolean isFromAddress(String address) {
+            return bytes.length >= ETHERNET_BYTES + 28
+                    && ((unsignedShort(12) == IPV4 && source().equals(address))
+                            || (unsignedShort(12) == ARP && dotted(28).equals(address)));
+        }
+
+        private boolean isVrrp() {
+            return bytes.length >= ETHERNET_BYTES + 20
+                    && unsignedShort(12) == IPV4
+                    && Byte.toUnsignedInt(bytes[ETHERNET_BYTES + 9]) == VRRP;
         }
 
         boolean isUdp() {
@@ -144,7 +158,7 @@ public final class Sniffer implements AutoCloseable {
     }
 
     /** Listens only to what a host sends. */
-    static Sniffer from(Hosts hosts, Host host) {
+    public static Sniffer from(Hosts hosts, Host host) {
         return hosts.segment().namespace().call(() -> open(Segment.port(host.name()), true));
     }
 
@@ -172,6 +186,11 @@ public final class Sniffer implements AutoCloseable {
     /** Waits for a datagram as wanted; empty when none passed within the limit. */
     public Optional<Frame> await(Predicate<Frame> wanted, Duration limit) {
         return awaitFrame(frame -> frame.isUdp() && wanted.test(frame), limit);
+    }
+
+    /** Waits for a datagram to that port, or for an advertisement of VRRP. */
+    public Optional<Frame> awaitHeartbeat(int port, Duration limit) {
+        return awaitFrame(frame -> frame.isVrrp() || (frame.isUdp() && frame.targetPort() == port), limit);
     }
 
     /** Waits for an announcement of that kind. */

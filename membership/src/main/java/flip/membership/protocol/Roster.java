@@ -74,4 +74,12 @@ public final class Roster {
     public String toString() {
         return servers.toString();
     }
+
+    /**
+     * Number of voters for a cluster of so many servers. Each voter pings all servers, so a large cluster has only
+     * five. They tolerate two failures.
+     */
+    public static int advisedVoters(int servers) {
+        return servers > 7 ? 5 : servers;
+    }
 }

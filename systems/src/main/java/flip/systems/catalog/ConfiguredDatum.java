@@ -25,7 +25,7 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
         return spec.steps().equals(other.spec.steps())
                 && (spec.steps().size() > 1 || runsLike(other))
                 && hasUserOf(other)
-                && datum.equals(other.datum);
+                && datum.worksLike(other.datum);
     }
 
     /** Returns whether both start the same job, or none. */
@@ -45,7 +45,7 @@ public record ConfiguredDatum(String configurationText, SystemSpec spec, Datum d
                 && IntStream.range(0, others.size())
                         .allMatch(at -> spec.steps().get(at).releasesLike(others.get(at)))
                 && hasUserOf(other)
-                && datum.equals(other.datum);
+                && datum.worksLike(other.datum);
     }
 
     private boolean hasUserOf(ConfiguredDatum other) {

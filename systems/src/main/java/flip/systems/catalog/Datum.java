@@ -8,9 +8,21 @@ import com.google.common.collect.ImmutableSortedMap;
  * @param id id, and first argument of the scripts
  * @param configJson merged configuration of this datum on this server, as JSON; second argument of the scripts
  * @param environment a variable FLIP_CONFIG_... for each scalar key of that configuration
+ * @param fixedConfigJson that configuration without the keys that can change while the datum is held
  */
-public record Datum(String id, String configJson, ImmutableSortedMap<String, String> environment)
+public record Datum(
+        String id, String configJson, ImmutableSortedMap<String, String> environment, String fixedConfigJson)
         implements Comparable<Datum> {
+    /** Makes a datum none of whose settings can change in place. */
+    public Datum(String id, String configJson, ImmutableSortedMap<String, String> environment) {
+        this(id, configJson, environment, configJson);
+    }
+
+    /** Returns whether one can become the other while it is held. */
+    public boolean worksLike(Datum other) {
+        return id.equals(other.id) && fixedConfigJson.equals(other.fixedConfigJson);
+    }
+
     @Override
     public int compareTo(Datum other) {
         return id.compareTo(other.id);

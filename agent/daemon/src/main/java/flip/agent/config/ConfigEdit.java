@@ -10,9 +10,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import flip.membership.protocol.Roster;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.RefusedChangeException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -56,6 +58,16 @@ public final class ConfigEdit {
                 .filter(id -> servers().getAsJsonObject(id).get("config") instanceof JsonObject config
                         && config.asMap().values().stream()
                                 .anyMatch(it -> it instanceof JsonObject ofSystem && ofSystem.has(key)))
+                .toList();
+    }
+
+    /** Servers of both configurations whose own {@code config} differs. */
+    public List<String> serversWithOtherConfigIn(ConfigEdit other) {
+        return servers().keySet().stream()
+                .filter(other.servers()::has)
+                .filter(id -> !Objects.equals(
+                        servers().getAsJsonObject(id).get("config"),
+                        other.servers().getAsJsonObject(id).get("config")))
                 .toList();
     }
 
@@ -167,13 +179,21 @@ public final class ConfigEdit {
 
     /** A {@code quorum} that only spells the majority out stays a majority. */
     private void followMajority() {
-        JsonPrimitive no = new JsonPrimitive(false);
-        long voters = servers().asMap().values().stream()
-                .filter(it -> !no.equals(it.getAsJsonObject().get("voter")))
-                .count();
-        if (root.has("quorum") && root.get("quorum").getAsLong() == voters / 2 + 1) {
+        if (root.has("quorum") && root.get("quorum").getAsLong() == countVoters() / 2 + 1) {
             root.remove("quorum");
         }
+    }
+
+    private long countVoters() {
+        JsonPrimitive no = new JsonPrimitive(false);
+        return servers().asMap().values().stream()
+                .filter(it -> !no.equals(it.getAsJsonObject().get("voter")))
+                .count();
+    }
+
+    /** Returns whether one more server should vote. */
+    public boolean hasRoomForVoter() {
+        return countVoters() < Roster.advisedVoters(servers().size() + 1);
     }
 
     public ConfigEdit addData(String system, List<String> ids) {

@@ -219,7 +219,7 @@ final class DataReader {
                     "The first one is in line " + first.line() + ". Keep one of them.");
             return Optional.empty();
         }
-        return Optional.of(new Datum(id, handed.json(), handed.environment()));
+        return Optional.of(new Datum(id, handed.json(), handed.environment(), handed.fixedJson()));
     }
 
     private boolean isName(String name, SourcePosition position) {

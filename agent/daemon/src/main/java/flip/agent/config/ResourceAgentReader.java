@@ -51,6 +51,16 @@ public final class ResourceAgentReader {
                 .isPresent();
     }
 
+    /** Keys of a config that can change while its datum is held. They only concern the watch and the next takeover. */
+    Set<String> changeableKeys() {
+        boolean isAddress = fields.object()
+                .find(isDriver() ? DRIVER : "alive")
+                .flatMap(Json::scalar)
+                .filter(AddressSystems::isTool)
+                .isPresent();
+        return isAddress ? ImmutableSet.of("announce", "connections") : ImmutableSet.of();
+    }
+
     /** Adds the default of {@code kernel_lease} to the merged config of a datum. A loopback can have none. */
     Json.ObjectNode withDefaults(Json.ObjectNode config) {
         boolean written = fields.has(KERNEL_LEASE) || config.find(KERNEL_LEASE).isPresent();

@@ -1,11 +1,13 @@
 package flip.agent.config;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
 import flip.agent.config.json.Problems;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -40,12 +42,14 @@ final class ScriptConfigs {
      * @param merged all that is written
      * @param json the same with its defaults, as text
      * @param environment a variable for each member, except objects, lists and nulls
+     * @param fixedJson the text without the keys that can change in place
      */
-    record ScriptConfig(Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment) {}
+    record ScriptConfig(
+            Json.ObjectNode merged, String json, ImmutableSortedMap<String, String> environment, String fixedJson) {}
 
-    ScriptConfig of(Json.ObjectNode merged, UnaryOperator<Json.ObjectNode> defaults) {
+    ScriptConfig of(Json.ObjectNode merged, UnaryOperator<Json.ObjectNode> defaults, Set<String> changeable) {
         if (characters > MAX_CHARACTERS) { // The problem was reported before.
-            return new ScriptConfig(merged, "{}", ImmutableSortedMap.of());
+            return new ScriptConfig(merged, "{}", ImmutableSortedMap.of(), "{}");
         }
         Json.ObjectNode complete = defaults.apply(merged);
         String json = CanonicalJson.of(complete);
@@ -61,7 +65,16 @@ final class ScriptConfigs {
                     "with this one, all merged configs together have more than " + MAX_CHARACTERS + " characters",
                     "Each includes the configs above it: put long values into a file.");
         }
-        return new ScriptConfig(merged, json, environment(complete));
+        ImmutableList<Json.Member> fixed = complete.members().stream()
+                .filter(it -> !changeable.contains(it.key()))
+                .collect(ImmutableList.toImmutableList());
+        return new ScriptConfig(
+                merged,
+                json,
+                environment(complete),
+                fixed.size() == complete.members().size()
+                        ? json
+                        : CanonicalJson.of(new Json.ObjectNode(complete.position(), fixed)));
     }
 
     private ImmutableSortedMap<String, String> environment(Json.ObjectNode merged) {

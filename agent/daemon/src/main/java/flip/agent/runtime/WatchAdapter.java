@@ -9,6 +9,7 @@ import flip.systems.Event;
 import flip.systems.Run;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -39,6 +40,9 @@ final class WatchAdapter implements NodeAdapter {
     /** Addresses from the end of {@code alive} to the begin of {@code down}, with the step that holds each. */
     private final Map<DatumName, Step> held = new TreeMap<>();
 
+    /** Config of each address that is held or being acquired. Some of its keys can change meanwhile. */
+    private final Map<DatumName, String> configs = new TreeMap<>();
+
     private ClusterSpec clusterSpec;
     private Moment announceUntil = Moment.NEVER;
 
@@ -66,9 +70,26 @@ final class WatchAdapter implements NodeAdapter {
 
     @Override
     public void use(ClusterSpec inForce) {
+        if (!configs.isEmpty()) {
+            updateInPlace(inForce);
+        }
         clusterSpec = inForce;
         watch.setWanted(WatchedAddresses.isAnyOf(clusterSpec, self));
         watch.shareNeighbours(WatchedAddresses.withSharedNeighbours(clusterSpec));
+    }
+
+    private void updateInPlace(ClusterSpec next) {
+        Map<DatumName, Datum> before = clusterSpec.data();
+        next.data().forEach((name, datum) -> {
+            Datum former = before.get(name);
+            if (former != null
+                    && !former.equals(datum)
+                    && former.worksLike(datum)
+                    && configs.replace(name, former.configJson(), datum.configJson())
+                    && held.containsKey(name)) {
+                watch.watch(name.system(), name.datum(), datum.configJson());
+            }
+        });
     }
 
     @Override
@@ -77,10 +98,12 @@ final class WatchAdapter implements NodeAdapter {
             DatumName name = new DatumName(run.system(), run.datum());
             held.remove(name, run.step());
             if (!held.containsKey(name)) {
+                configs.remove(name);
                 watch.unwatch(run.system(), run.datum());
             }
         } else if (isWatched(run)) {
             alives.put(run.id(), run);
+            configs.putIfAbsent(new DatumName(run.system(), run.datum()), run.configJson());
         }
     }
 
@@ -101,7 +124,8 @@ final class WatchAdapter implements NodeAdapter {
 
     private String configOf(Run run) {
         SystemSpec spec = clusterSpec.systems().get(run.system());
-        return spec == null ? run.configJson() : WatchedAddresses.configForWatch(spec, run.configJson());
+        String config = configs.getOrDefault(new DatumName(run.system(), run.datum()), run.configJson());
+        return spec == null ? config : WatchedAddresses.configForWatch(spec, config);
     }
 
     private boolean isWatched(Run run) {
@@ -131,6 +155,10 @@ final class WatchAdapter implements NodeAdapter {
             watch.watch(run.system(), run.datum(), configOf(run));
         } else if (run != null) {
             watch.cancelExpected(run.system(), run.datum());
+            DatumName name = new DatumName(run.system(), run.datum());
+            if (!held.containsKey(name)) {
+                configs.remove(name);
+            }
         }
     }
 

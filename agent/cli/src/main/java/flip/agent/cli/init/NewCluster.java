@@ -9,6 +9,7 @@ import com.google.gson.JsonPrimitive;
 import flip.agent.config.HttpSettings;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.IpAddress;
+import flip.membership.protocol.Roster;
 import java.util.List;
 
 /**
@@ -50,8 +51,18 @@ public record NewCluster(
 
     /** Sentences for the operator: who holds what, and how many servers may fail. */
     String summary() {
-        int spare = (servers.size() - 1) / 2;
-        return "%s Any %s may fail.".formatted(roles(), spare == 1 ? "one server" : spare + " servers");
+        int spare = (voters().size() - 1) / 2;
+        String votes = voters().size() < servers.size() ? " The voters are " + ProblemText.list(voters()) + "." : "";
+        return "%s%s Any %s may fail.".formatted(roles(), votes, spare == 1 ? "one server" : spare + " servers");
+    }
+
+    /** The first servers vote, and the last one, which may be the arbiter. */
+    private ImmutableList<String> voters() {
+        ImmutableList<String> all = servers.keySet().asList();
+        return ImmutableList.<String>builder()
+                .addAll(all.subList(0, Roster.advisedVoters(all.size()) - 1))
+                .add(all.get(all.size() - 1))
+                .build();
     }
 
     private String roles() {
@@ -110,12 +121,13 @@ public record NewCluster(
 
     private String server(String id) {
         String hosts = hosts(id).stream().map(NewCluster::quoted).collect(joining(", "));
-        return "    %s: {\"ip\": %s, \"port\": %d%s}"
+        return "    %s: {\"ip\": %s, \"port\": %d%s%s}"
                 .formatted(
                         quoted(id),
                         hosts(id).size() == 1 ? hosts : "[" + hosts + "]",
                         port,
-                        holders().contains(id) ? ", \"systems\": [\"ip\"]" : "");
+                        holders().contains(id) ? ", \"systems\": [\"ip\"]" : "",
+                        voters().contains(id) ? "" : ", \"voter\": false");
     }
 
     private static String quoted(String text) {

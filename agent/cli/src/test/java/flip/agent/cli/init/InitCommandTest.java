@@ -19,6 +19,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -274,5 +276,19 @@ class InitCommandTest {
                         .code())
                 .isZero();
         assertThat(written()).contains("\"health\": [{\"http\": \"http://127.0.0.1:8404/health\"}],");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 0, 3", "8, 3, 2"})
+    void aLargeClusterHasFiveVoters(int servers, int withoutVote, int spare) throws IOException {
+        Ended ended = init(IntStream.rangeClosed(1, servers)
+                        .mapToObj(it -> "s" + it + "=10.0.0." + it)
+                        .collect(Collectors.joining(" "))
+                + REST);
+
+        assertThat(written().lines().filter(it -> it.contains("\"voter\": false")))
+                .hasSize(withoutVote)
+                .allMatch(it -> it.contains("systems"));
+        assertThat(ended.out().replace('\n', ' ')).contains("Any " + spare + " servers may fail");
     }
 }

@@ -3,6 +3,7 @@ package flip.agent.control.change;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Streams;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
@@ -10,6 +11,7 @@ import flip.agent.control.change.ClusterValidator.FailedCheck;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.ConfigPolicy;
@@ -22,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Plans each change of the configuration: that of {@code flip apply}, of a short cut such as {@code flip data add}, of
@@ -82,8 +83,10 @@ public final class ConfigPlanner {
                     + ". Correct the check, or start the service. To put it in force anyway, "
                     + (trigger == Trigger.APPLY ? "add --force" : "run `flip apply --force`"));
         }
-        List<String> warnings = Stream.concat(
-                        clauses(risks).stream(), checked.failedChecks().stream().map(ConfigPlanner::clause))
+        List<String> warnings = Streams.concat(
+                        clauses(risks).stream(),
+                        checked.failedChecks().stream().map(ConfigPlanner::clause),
+                        restarts(inForce, wanted).stream())
                 .map(it -> "this change " + it)
                 .toList();
         return new PlannedChange(draft.configure(next), "", "", "", differences, warnings, checked.silent());
@@ -123,6 +126,22 @@ public final class ConfigPlanner {
                     reader.read(next.configuration().text())));
         }
         return risks;
+    }
+
+    /** A clause about the data that cannot get their new settings in place, on any server. */
+    private static Optional<String> restarts(ClusterSpec inForce, ClusterSpec next) {
+        String before = inForce.configuration().text();
+        String after = next.configuration().text();
+        Set<DatumName> names = new TreeSet<>(inForce.restartedBy(next));
+        for (String server : new ConfigEdit(before).serversWithOtherConfigIn(new ConfigEdit(after))) {
+            AgreedSpecReader reader = new AgreedSpecReader(new ServerId(server));
+            names.addAll(reader.read(before).restartedBy(reader.read(after)));
+        }
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of("restarts %s with the new settings: open connections will end"
+                        .formatted(ConfigDifferences.sentence(
+                                names.stream().map(DatumName::datum).toList())));
     }
 
     /** One clause for each kind of risk, such as "removes 10.0.0.50". */

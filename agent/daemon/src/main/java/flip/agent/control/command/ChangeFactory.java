@@ -174,16 +174,17 @@ final class ChangeFactory {
                 () -> command.systems().stream()
                         .map(it -> Selection.system(agreed.clusterSpec(), it).name())
                         .toList());
-        boolean votes = !command.noVote();
-        if (command.arbiter() && !(named.isEmpty() && votes)) {
+        if (command.arbiter() && (!named.isEmpty() || command.noVote())) {
             throw new BadRequestException("arbiter", "an arbiter votes, and carries no system");
         }
+        boolean votes = command.arbiter() || (!command.noVote() && edit().hasRoomForVoter());
         List<String> systems = named.isEmpty() && !command.arbiter()
                 ? agreed.clusterSpec().systems().keySet().asList()
                 : named;
         return configure(inField("address", () -> edit().addServer(id, command.address(), systems, votes)), Set.of())
                 .described(
-                        id + " is added",
+                        id + " is added"
+                                + (votes || command.noVote() ? "" : ", without a vote: the cluster has enough voters"),
                         flip(SERVER, "remove", id),
                         "It joins when its agent runs: `flip config --save`, then copy this server's file and any key_file to it, without an `id` or a `bind`");
     }

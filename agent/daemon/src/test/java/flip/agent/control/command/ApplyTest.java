@@ -11,7 +11,9 @@ import flip.systems.placement.DocumentDraft;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,5 +173,34 @@ class ApplyTest {
         assertThat(apply(withCheck("").replace("'driver'", "'follow': '/db', 'driver'"), false)
                         .outcome())
                 .isEqualTo(CommandResponse.DONE);
+    }
+
+    @Test
+    void anEighthServerGetsNoVoteBesideFiveVoters() {
+        for (int count = 5; count <= 8; count++) {
+            CommandResponse answer = cluster.order(
+                    "'command': 'server add', 'server': 's%d', 'address': '127.0.0.1:%d'".formatted(count, count));
+
+            assertThat(answer.message().contains("without a vote")).isEqualTo(count == 8);
+        }
+        assertThat(cluster.document.configuration().roster().voters()).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        'eth0'       | 'eth0', 'announce': {'per_second': 5}           |
+        'eth0'       | 'eth0', 'connections': 'tickle'                 |
+        'eth0'       | 'eth0', 'scope': 'link'                         | 10.0.0.50
+        'port': 2    | 'port': 2, 'config': {'ip': {'scope': 'link'}}  | 10.0.0.50
+        'alive': 'up' | 'alive': 'up', 'config': {'announce': true}    | mail
+        """)
+    void thePreviewNamesWhatCannotChangeInPlace(String old, String replacement, @Nullable String restarted) {
+        List<String> warnings = apply(FILE.replace(old, replacement), false).warnings();
+
+        if (restarted == null) {
+            assertThat(warnings).isEmpty();
+        } else {
+            assertThat(warnings).singleElement().asString().contains("restarts " + restarted, "connections will end");
+        }
     }
 }
