@@ -1,8 +1,10 @@
 package flip.lab.bench;
 
 import flip.lab.e2e.ClientResponses;
+import flip.lab.e2e.ClusterFile;
 import flip.lab.e2e.Host;
 import flip.lab.e2e.Laboratory;
+import flip.lab.e2e.Sniffer;
 import flip.lab.e2e.Timeline;
 import flip.lab.measure.Contender;
 import java.time.Duration;
@@ -75,6 +77,27 @@ final class BenchFixture {
     /** Waits for a random part of the contender's period, so that faults come at any moment of it. */
     void waitForRandomPhase() {
         letPass(Duration.ofNanos(random.nextLong(contender.period().toNanos())));
+    }
+
+    /** Waits for a heartbeat of the owner, and then for the middle of one of so many equal parts of its period. */
+    void waitForPhase(int number, int parts) {
+        try (Sniffer sniffer = Sniffer.from(lab.hosts(), owner())) {
+            failWhen(sniffer.awaitHeartbeat(ClusterFile.PORT, contender.limit()).isEmpty(), "no heartbeat");
+            // Closing the sniffer takes a while, but equally long for each part.
+            letPass(contender.period().multipliedBy(2L * number - 1).dividedBy(2L * parts));
+        }
+    }
+
+    /** Starts the owner's program again, and returns the longest silence until the address is back there. */
+    Duration silenceOfReturn() {
+        long started = System.nanoTime();
+        contender.start(Contender.OWNER);
+        awaitHome(started);
+        return lab.answers()
+                .longestSilence(
+                        Contender.ADDRESS,
+                        started,
+                        answerFrom(Contender.OWNER, started).at());
     }
 
     /** Lets time pass. This is a length that belongs to the measurement, and not a wait for a condition. */

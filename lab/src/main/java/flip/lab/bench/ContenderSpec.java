@@ -19,10 +19,7 @@ record ContenderSpec(String program, String name, boolean isFast, Function<Labor
 
     /** All entrants, in the order of their turns. Each is next to the one that it is compared with. */
     static final List<ContenderSpec> ALL = List.of(
-            flip(Timings.DOCUMENTED, false),
-            keepalived("1", false),
-            flip(Timings.SHORTEST, true),
-            keepalived("0.1", true));
+            flip(Timings.LAN, false), keepalived("1", false), flip(Timings.SHORTEST, true), keepalived("0.1", true));
 
     private static ContenderSpec flip(Timings timings, boolean isFast) {
         return new ContenderSpec(

@@ -17,9 +17,10 @@ record CrashBenchmark(int runs) implements Benchmark {
     @Override
     public String about() {
         return """
-        The owner's host crashes at a random moment. Its link, its processes and its addresses are gone at
+        The owner's host crashes; the runs are spread evenly over a heartbeat. Its link, its processes and its addresses are gone at
         once. The time runs from the owner's last answer to the client until the first answer of its successor.
-        Memory is read before the crash. It is the sum over all processes, so pages that they share count twice.""";
+        Memory is read before the crash. It is the sum over all processes, so pages that they share count twice.
+                Then the host boots again, and takes its address back.""";
     }
 
     @Override
@@ -36,14 +37,17 @@ record CrashBenchmark(int runs) implements Benchmark {
     public List<Samples> run(BenchFixture benchFixture, int number) {
         Contender contender = benchFixture.contender();
         double megabytes = contender.footprint(Contender.OWNER).residentBytes() / 1e6;
-        benchFixture.waitForRandomPhase();
+        benchFixture.waitForPhase(number, runs);
         long crashed = System.nanoTime();
         benchFixture.owner().crash();
         long answered = benchFixture.answerFrom(Contender.SUCCESSOR, crashed).at();
         // The command that pulls the cable needs some milliseconds to start.
         Duration silence = benchFixture.lab().answers().longestSilence(Contender.ADDRESS, crashed, answered);
+        benchFixture.owner().boot();
+        Duration returning = benchFixture.silenceOfReturn();
         return List.of(
                 Samples.millis(SILENCE, contender.name(), silence.toNanos()),
+                Samples.millis("return after the crash: longest silence", contender.name(), returning.toNanos()),
                 new Samples(MEMORY, contender.name(), "MB", List.of(megabytes)));
     }
 }

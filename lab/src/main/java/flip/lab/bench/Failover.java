@@ -36,13 +36,13 @@ public final class Failover {
             - `mature` is 0. With the usual 5 s, a server that starts gets its data 5 s later.
             - keepalived is Debian's, on two servers, with VRRP 3 and priorities 150 and 100.
             - The last two columns divide the median and the worst of flip by those of keepalived. Below 1, flip is better.
-              1000/1500/375 is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
-            - A section shows the code of its date. Measure it again before you quote it.
+              250/1000/375, the default, is compared with `advert_int 1`, and 100/150/50 with `advert_int 0.1`.
+            - A section shows the code of its date, and 1000/1500/375 was the default once. Measure it again before you quote it.
             """.formatted(QUESTION_PERIOD.toMillis());
 
     /** Sections of the page, in order. */
     static final List<String> SECTIONS =
-            List.of("crash", "planned", "isolation", "start", "idle", Scale.PART, ManyAddresses.PART);
+            List.of("crash", "planned", "drain", "stall", "isolation", "start", "idle", Scale.PART, ManyAddresses.PART);
 
     private final BenchOptions options;
     private final PrintStream out;
@@ -142,6 +142,8 @@ public final class Failover {
         return List.of(
                 new CrashBenchmark(options.runs().orElse(RUNS)),
                 new PlannedMoveBenchmark(options.runs().orElse(RUNS)),
+                new DrainBenchmark(options.runs().orElse(RUNS)),
+                new StallBenchmark(),
                 new IsolationBenchmark(options.runs().orElse(RUNS)),
                 new StartupBenchmark(options.runs().orElse(RUNS)),
                 new IdleBenchmark(options.idle()));

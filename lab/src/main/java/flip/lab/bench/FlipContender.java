@@ -3,6 +3,7 @@ package flip.lab.bench;
 import com.google.gson.JsonParser;
 import flip.lab.e2e.Agents;
 import flip.lab.e2e.ClusterFile;
+import flip.lab.e2e.Command;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Footprint;
 import flip.lab.e2e.Laboratory;
@@ -118,5 +119,15 @@ final class FlipContender implements Contender {
     public void close() {
         Contenders.stopAll(running);
         agents.close();
+    }
+
+    /** Drains a server, and waits until its data have moved. */
+    void drain(String host) {
+        Command.run(
+                Repository.launcher().toString(),
+                "drain",
+                host,
+                "-s",
+                agents.socket(host).toString());
     }
 }

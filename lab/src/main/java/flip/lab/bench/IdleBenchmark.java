@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  * shorter timings are measured on busy processors.
  */
 record IdleBenchmark(Duration length) implements Benchmark {
-    private static final Duration BUSY_BELOW = Duration.ofMillis(500);
+    private static final Duration BUSY_BELOW = Duration.ofMillis(200);
 
     /** Time for the steps before and after the measurement itself. */
     private static final Duration TIME_MARGIN = Duration.ofMinutes(1);
@@ -30,14 +30,14 @@ record IdleBenchmark(Duration length) implements Benchmark {
     @Override
     public String about() {
         return """
-        Nothing happens to flip's agents for %d s. So each view in which a server is down or out is a false
-        alarm. What the agents use is what they cost on each server. The shorter timings run beside two busy
+        Nothing happens to the programs for %d s. So each server that they take for lost is a false
+        alarm. What they use is what they cost on each server. The shorter timings run beside two busy
         loops of normal priority.""".formatted(length.toSeconds());
     }
 
     @Override
     public boolean isFor(ContenderSpec contenderSpec) {
-        return contenderSpec.program().equals(FlipContender.PROGRAM);
+        return true;
     }
 
     @Override

@@ -19,7 +19,7 @@ record PlannedMoveBenchmark(int runs) implements Benchmark {
     public String about() {
         return """
         The owner's program gets a SIGTERM at a random moment. Measured is how long the client had no answer,
-        and how long the address was on no server, or on two.""";
+        and how long the address was on no server, or on two. Then the program starts again, and takes its address back.""";
     }
 
     @Override
@@ -51,6 +51,10 @@ record PlannedMoveBenchmark(int runs) implements Benchmark {
         return List.of(
                 Samples.millis(SILENCE, name, silence.toNanos()),
                 Samples.millis("planned move: on no server", name, nowhere.toNanos()),
-                Samples.millis("planned move: on two servers", name, doubled.toNanos()));
+                Samples.millis("planned move: on two servers", name, doubled.toNanos()),
+                Samples.millis(
+                        "return after the stop: longest silence",
+                        name,
+                        benchFixture.silenceOfReturn().toNanos()));
     }
 }

@@ -7,6 +7,9 @@ public record Timings(Duration gossipInterval, Duration pingTimeout, Duration gu
     /** Timings of the documented example. */
     public static final Timings DOCUMENTED = of(1000, 1500, 375);
 
+    /** Timings of {@code "profile": "lan"}, the default. */
+    public static final Timings LAN = of(250, 1000, 375);
+
     /** Shortest timings that a local network allows. */
     public static final Timings SHORTEST = of(100, 150, 50);
 

@@ -6,7 +6,6 @@ import flip.lab.measure.Contender;
 import flip.lab.measure.Keepalived;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Debian's keepalived on two servers, for comparison. */
 final class KeepalivedPair implements SystemUnderTest {
@@ -54,17 +53,10 @@ final class KeepalivedPair implements SystemUnderTest {
     /** Processes of keepalived. Parent and child both count as the agent. There is no driver. */
     @Override
     public List<Integer> processes(String server, Who who) {
-        Daemon daemon = keepalived.running(server);
         return switch (who) {
             case DRIVER -> List.of();
             case ALL -> lab.host(server).namespace().processes();
-            case AGENT, AGENT_AND_DRIVER ->
-                Stream.concat(
-                                Stream.of(daemon.pid()),
-                                ProcessHandle.of(daemon.pid()).stream()
-                                        .flatMap(ProcessHandle::descendants)
-                                        .map(child -> Math.toIntExact(child.pid())))
-                        .toList();
+            case AGENT, AGENT_AND_DRIVER -> keepalived.deciders(server);
         };
     }
 

@@ -37,6 +37,11 @@ public interface Contender extends AutoCloseable {
     /** Process that runs on a host now. */
     Daemon running(String host);
 
+    /** Ids of the processes on a host that talk to the other hosts. */
+    default List<Integer> deciders(String host) {
+        return List.of(running(host).pid());
+    }
+
     /** Memory and processor time on one host. */
     Footprint footprint(String host);
 

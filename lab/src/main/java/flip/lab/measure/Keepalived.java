@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Debian's keepalived: VRRP between two hosts, each preferred for one address. */
 public final class Keepalived implements Contender {
@@ -181,5 +182,17 @@ public final class Keepalived implements Contender {
     @Override
     public void close() {
         Contenders.stopAll(running);
+    }
+
+    /** A child speaks VRRP. */
+    @Override
+    public List<Integer> deciders(String host) {
+        int parent = running(host).pid();
+        return Stream.concat(
+                        Stream.of(parent),
+                        ProcessHandle.of(parent).stream()
+                                .flatMap(ProcessHandle::descendants)
+                                .map(child -> Math.toIntExact(child.pid())))
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package flip.lab.run;
 
 import flip.lab.check.Violation;
 import flip.lab.sim.Fault;
+import flip.lab.sim.LargeCrash;
 import flip.lab.sim.Report;
 import flip.lab.sim.Seed;
 import flip.lab.sim.Storm;
@@ -52,6 +53,9 @@ public final class Sim {
         if (simOptions.seed().isPresent()) {
             return replay();
         }
+        if (!simOptions.crash().isEmpty()) {
+            return survivesCrash(simOptions.crash().get(0), simOptions.crash().get(1));
+        }
         if (simOptions.storm().isPresent()) {
             return calmsDown(simOptions.storm().get());
         }
@@ -88,6 +92,23 @@ public final class Sim {
                 this::line);
         out.println(Totals.words(reports, (System.nanoTime() - began) / 1_000_000));
         return reports.stream().allMatch(report -> report.violation().isEmpty());
+    }
+
+    private boolean survivesCrash(int servers, int addresses) {
+        try {
+            LargeCrash crash = LargeCrash.run(servers, addresses, simOptions.first());
+            out.printf(
+                    Locale.ROOT,
+                    "%d servers, %d addresses: a crash moved %d of them, and cost %d messages%n",
+                    servers,
+                    addresses,
+                    crash.moved(),
+                    crash.messages());
+            return true;
+        } catch (Violation violation) {
+            out.println("VIOLATED " + abridged(violation));
+            return false;
+        }
     }
 
     /** Disturbs a cluster for the wanted number of simulated seconds. */

@@ -8,6 +8,7 @@ import flip.lab.sim.Fault;
 import flip.lab.sim.Swarm;
 import flip.membership.Rule;
 import flip.membership.Rules;
+import flip.membership.protocol.Roster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +78,13 @@ final class SimOptions {
     private Optional<Integer> storm = Optional.empty();
 
     @Option(
+            names = "--crash",
+            paramLabel = "N",
+            split = ",",
+            description = "SERVERS,ADDRESSES: crashes one of so many servers, and counts the messages.")
+    private List<Integer> crash = new ArrayList<>();
+
+    @Option(
             names = "--servers",
             paramLabel = "N",
             split = ",",
@@ -144,6 +152,16 @@ final class SimOptions {
     private void validate() {
         hours.ifPresent(it -> checkArgument(
                 it > 0 && it <= MAX_HOURS, "--hours is more than 0 and at most %s, not %s", MAX_HOURS, it));
+        checkArgument(
+                crash.isEmpty()
+                        || (crash.size() == 2
+                                && crash.get(0) > MIN_STORM_SERVERS
+                                && crash.get(0) <= Roster.MAX_SERVERS
+                                && crash.get(1) > 0),
+                "--crash needs %s to %s servers, a comma, and the number of addresses, not %s",
+                MIN_STORM_SERVERS + 1,
+                Roster.MAX_SERVERS,
+                crash);
         storm.ifPresent(it -> checkArgument(
                 it >= MIN_STORM_SERVERS && it <= MAX_STORM_SERVERS,
                 "--storm needs %s to %s servers, not %s",
@@ -188,6 +206,11 @@ final class SimOptions {
 
     Path folder() {
         return folder;
+    }
+
+    /** Returns the numbers of servers and addresses for one crash; empty if none is wanted. */
+    List<Integer> crash() {
+        return crash;
     }
 
     Optional<Integer> storm() {

@@ -6,6 +6,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -54,7 +55,15 @@ public final class Storm {
     /** Starts the cluster, and waits until it has formed. */
     public Storm(int servers, long seed) {
         Simulation simulation = new Simulation(seed, new Trace());
-        cluster = new Cluster(simulation, RealCore::new, Rules.ALL, simConfig(servers));
+        cluster = new Cluster(
+                simulation,
+                RealCore::new,
+                Rules.ALL,
+                simConfig(
+                        servers,
+                        TIMING,
+                        ImmutableList.of(Swarm.group("x"), Swarm.group("y")),
+                        SystemSpec.NoQuorumPolicy.FREEZE));
         random = simulation.random("storm");
         costNanos = COST.toNanos() / servers;
         cost(costNanos);
@@ -112,7 +121,9 @@ public final class Storm {
         return 2.0 * (VOTERS * (servers - 1) + (servers - VOTERS) * (VOTERS + 3));
     }
 
-    private static SimConfig simConfig(int servers) {
+    /** A cluster with five voters, all of whose servers share these groups. */
+    static SimConfig simConfig(
+            int servers, Timing timing, ImmutableList<DataGroup> groups, SystemSpec.NoQuorumPolicy policy) {
         ImmutableList.Builder<Server> all = ImmutableList.builder();
         ImmutableList.Builder<ServerId> ids = ImmutableList.builder();
         for (int at = 0; at < servers; at++) {
@@ -123,10 +134,10 @@ public final class Storm {
         SystemSpec system = new SystemSpec(
                 "lock",
                 SystemSpec.Kind.SHARD,
-                ImmutableList.of(Swarm.group("x"), Swarm.group("y")),
+                groups,
                 ids.build(),
                 ImmutableList.of(SimConfigCodec.scripts()),
-                SystemSpec.NoQuorumPolicy.FREEZE,
+                policy,
                 SystemSpec.Conflict.REPORT,
                 Duration.ofSeconds(5),
                 1,
@@ -135,6 +146,6 @@ public final class Storm {
                 Duration.ofSeconds(10),
                 8,
                 Supervision.NONE);
-        return SimConfig.of(1, TIMING, all.build(), ImmutableList.of(system));
+        return SimConfig.of(1, timing, all.build(), ImmutableList.of(system));
     }
 }

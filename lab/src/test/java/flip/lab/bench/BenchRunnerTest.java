@@ -48,7 +48,7 @@ class BenchRunnerTest {
                         "keepalived 7",
                         "keepalived off");
         assertThat(text(section))
-                .contains("| crash | flip 1000/1500/375 | 7 | 1.00 | 4.00 | 7.00 | ms | 0.50 | 0.50 |")
+                .contains("| crash | flip 250/1000/375 | 7 | 1.00 | 4.00 | 7.00 | ms | 0.50 | 0.50 |")
                 .contains("| crash | keepalived advert_int 1 | 7 | 2.00 | 8.00 | 14.00 | ms |  |  |");
     }
 
@@ -81,8 +81,8 @@ class BenchRunnerTest {
 
         assertThat(progress.toString(StandardCharsets.UTF_8).lines())
                 .containsExactly(
-                        "start 1/2 flip 1000/1500/375: crash 1.00 ms",
-                        "start 2/2 flip 1000/1500/375: crash 2.00 ms",
+                        "start 1/2 flip 250/1000/375: crash 1.00 ms",
+                        "start 2/2 flip 250/1000/375: crash 2.00 ms",
                         "start 1/2 keepalived advert_int 1: crash 2.00 ms",
                         "start 2/2 keepalived advert_int 1: crash 4.00 ms");
     }
@@ -92,7 +92,7 @@ class BenchRunnerTest {
         assertThat(text(measure(new StartupBenchmark(7), "")))
                 .contains("7 runs of each contender, in turns of 5. ")
                 .contains("Measured 2026-12-24 on 2 cores.")
-                .contains("1000/1500/375")
+                .contains("250/1000/375")
                 .contains("advert_int 1")
                 .doesNotContain("failed");
     }
@@ -102,12 +102,12 @@ class BenchRunnerTest {
         Section section = measure(new StartupBenchmark(7), "flip 3");
 
         assertThat(done).contains("flip 2", "flip off", "flip 6").doesNotContain("flip 4");
-        assertThat(section.failures()).containsExactly("flip 1000/1500/375, run 3: the address is nowhere");
+        assertThat(section.failures()).containsExactly("flip 250/1000/375, run 3: the address is nowhere");
         assertThat(text(section))
-                .contains("| crash | flip 1000/1500/375 | 4 |")
-                .endsWith("- flip 1000/1500/375, run 3: the address is nowhere\n");
+                .contains("| crash | flip 250/1000/375 | 4 |")
+                .endsWith("- flip 250/1000/375, run 3: the address is nowhere\n");
         assertThat(progress.toString(StandardCharsets.UTF_8))
-                .contains("FAILED start 3/7 flip 1000/1500/375: the address is nowhere\nmore of it");
+                .contains("FAILED start 3/7 flip 250/1000/375: the address is nowhere\nmore of it");
     }
 
     @Test

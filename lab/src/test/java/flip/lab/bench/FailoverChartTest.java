@@ -40,7 +40,7 @@ class FailoverChartTest {
                 .startsWith(
                         "The owner crashes: clients wait",
                         "default timings",
-                        "flip 1000/1500/375",
+                        "flip 250/1000/375",
                         "1,000 ms",
                         "500 to 1,500",
                         "keepalived advert_int 1",

@@ -23,13 +23,13 @@ class SamplesTest {
     @Test
     void likeIsComparedWithLike() {
         SamplesTable table = new SamplesTable();
-        table.add(figures("flip 1000/1500/375", 1500.0));
+        table.add(figures("flip 250/1000/375", 1500.0));
         table.add(figures("flip 100/150/50, two busy loops", 150.0, 90.0, 20.0));
         table.add(figures("keepalived advert_int 1", 3000.0));
         table.add(figures("keepalived advert_int 0.1, two busy loops", 360.0, 600.0, 100.0));
 
         assertThat(table.markdown().lines())
-                .anyMatch(row -> row.contains("flip 1000") && row.endsWith("| 0.50 | 0.50 |"))
+                .anyMatch(row -> row.contains("flip 250") && row.endsWith("| 0.50 | 0.50 |"))
                 .anyMatch(row -> row.contains("flip 100/") && row.endsWith("| 0.25 | 0.25 |"))
                 .anyMatch(row -> row.contains("advert_int 1 ") && row.endsWith("|  |  |"));
     }
@@ -37,22 +37,22 @@ class SamplesTest {
     @Test
     void nothingIsDividedByNothing() {
         SamplesTable table = new SamplesTable();
-        table.add(figures("flip 1000/1500/375", 1.0));
+        table.add(figures("flip 250/1000/375", 1.0));
         table.add(figures("keepalived advert_int 1", 0.0, 0.0, 2.0));
 
         assertThat(table.markdown().lines())
-                .anyMatch(row -> row.contains("flip 1000") && row.endsWith("| ms |  | 0.50 |"));
+                .anyMatch(row -> row.contains("flip 250") && row.endsWith("| ms |  | 0.50 |"));
     }
 
     @Test
     void laterFiguresOfOneContenderJoinTheEarlier() {
         SamplesTable table = new SamplesTable();
-        table.add(figures("flip 1000/1500/375", 1.0));
+        table.add(figures("flip 250/1000/375", 1.0));
         table.add(figures("keepalived advert_int 1", 7.0));
-        table.add(figures("flip 1000/1500/375", 3.0, 8.0));
+        table.add(figures("flip 250/1000/375", 3.0, 8.0));
 
         assertThat(table.markdown().lines())
-                .anyMatch(row -> row.startsWith("| crash | flip 1000/1500/375 | 3 | 1.00 | 3.00 | 8.00 |"));
+                .anyMatch(row -> row.startsWith("| crash | flip 250/1000/375 | 3 | 1.00 | 3.00 | 8.00 |"));
     }
 
     @Test
