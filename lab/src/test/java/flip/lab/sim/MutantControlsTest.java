@@ -98,7 +98,7 @@ class MutantControlsTest {
                                     && isAsked(other, serverState)
                                 """),
                         () -> SMALL.always(RECONFIGURE, LEAVE),
-                        9),
+                        15),
                 of(
                         "R12: a change of the voters skips the old quorum",
                         Mutant.of(

@@ -82,7 +82,7 @@ class RandomControlsTest {
     /** Rules whose absence does visible harm soon, even if nobody counts votes. */
     static Stream<Control> harms() {
         return Stream.of(of(
-                Rule.CHANGE_ONLY_ON_CHOSEN, SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK), 1));
+                Rule.CHANGE_ONLY_ON_CHOSEN, SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK), 2));
     }
 
     static Swarm halfHeard() {
