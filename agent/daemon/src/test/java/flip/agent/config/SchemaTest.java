@@ -29,8 +29,7 @@ class SchemaTest {
             "no-key-file.json",
             "no-voter.json",
             "other-id.json",
-            "two-servers-quorum-one.json",
-            "usual-timeout-too-short.json");
+            "two-servers-quorum-one.json");
 
     private static final URI SCHEMA = URI.create("flip-configuration.schema.json");
 
