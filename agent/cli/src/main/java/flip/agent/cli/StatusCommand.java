@@ -63,7 +63,7 @@ public final class StatusCommand implements Callable<Integer> {
     private AdminClient client = new AdminClient();
 
     /**
-     * Reads {@code status [--json] [-s SOCKET]} without the parser of the commands, which would take nearly half of the
+     * Reads {@code status [--json] [-s SOCKET]} without the parser of the commands, which would take a quarter of its
      * time. Monitoring asks so again and again. Empty for any other form.
      */
     static Optional<StatusCommand> parse(List<String> arguments) {
