@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Puts a changed configuration in force on all servers.",
             "It shows the differences and what would move, and asks. The file needs no key, and no higher version. Orders stay.",
-            "--yes is not enough for a change that removes an address, a job or a server, weakens the protection from two owners, or has a new health check that fails on every server. That needs --force, or an answer."
+            "--yes is not enough for a change that removes an address, a job or a server, or weakens the protection from two owners. Nor is it for a new health check that fails on every server. That needs --force, or an answer."
         },
         footer = {"  flip apply", "  flip config > new.json", "  flip apply new.json"})
 final class ApplyCommand implements Callable<Integer> {
