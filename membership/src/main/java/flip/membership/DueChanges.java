@@ -89,6 +89,16 @@ final class DueChanges {
         return ImmutableList.copyOf(changes.subList(0, Math.min(changes.size(), Message.Prepare.MAX_CHANGES)));
     }
 
+    /** Returns the due conditions and exclusions of a server that comes up. */
+    List<Change> comingWith(Moment now, Change.Up up) {
+        return due(now).stream()
+                .filter(change -> (change instanceof Change.SetConditions set
+                                && set.server().equals(up.server()))
+                        || (change instanceof Change.Exclude exclude
+                                && exclude.exclusion().server().equals(up.server())))
+                .toList();
+    }
+
     /**
      * Returns the changes for servers that say they are about to leave, and may still hold something. The next
      * incarnation of such a server is most likely the next number. If it is not, this round was for nothing. If there

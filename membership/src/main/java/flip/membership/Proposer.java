@@ -257,8 +257,7 @@ final class Proposer {
         }
         boolean unchosen = base.accepted().epoch() > known.epoch();
         View latest = unchosen ? base.accepted() : known;
-        List<Change> agreed =
-                changes.stream().filter(change -> votes(change) >= quorum).toList();
+        List<Change> agreed = agreedByQuorum(now);
         // R3: another answer may show that the base was not chosen, or bring the missing vote.
         boolean waits = (unchosen || agreed.size() < changes.size()) && !allAnswered(now);
         if (waits && now.isBefore(startedAt.plus(self.roundTripBound()))) {
@@ -290,6 +289,22 @@ final class Proposer {
         }
         changes = builder.made();
         propose(now, builder.view(), effects);
+    }
+
+    /**
+     * Returns the changes that a quorum agrees to. I13: a server does not come up without its conditions and
+     * exclusions, which may have changed during the vote. That wait ends after L, because its request takes no detour.
+     */
+    private List<Change> agreedByQuorum(Moment now) {
+        List<Change> agreed =
+                changes.stream().filter(change -> votes(change) >= quorum).toList();
+        if (!now.isBefore(startedAt.plus(self.pingTimeout()))) {
+            return agreed;
+        }
+        return agreed.stream()
+                .filter(change ->
+                        !(change instanceof Change.Up up) || agreed.containsAll(dueChanges.comingWith(now, up)))
+                .toList();
     }
 
     private void form(Moment now, Message.Promised base, Effects effects) {

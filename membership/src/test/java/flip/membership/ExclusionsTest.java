@@ -107,6 +107,20 @@ final class ExclusionsTest {
     }
 
     @Test
+    void aServerWhoseRequestChangesDuringTheVoteComesUpWithTheNewOne() {
+        excludeC();
+        cluster.isolate("c").runUntil(() -> cluster.view("a").endsWith("c down"));
+        cluster.hold(ExclusionsTest::proposesAnExclusion).heal().runUntil(cluster::isHolding);
+
+        cluster.lose(letter -> letter.to().equals("a") && letter.body() instanceof Message.ExclusionRequest);
+        cluster.excluding("c", "ip", "2");
+        cluster.runFor(Duration.ofMillis(2)).release().runFor(Duration.ofMillis(10));
+        cluster.heal().runUntil(() -> cluster.view("a").endsWith("c up"));
+
+        assertThat(exclusions()).containsExactly(new Exclusion(new ServerId("c"), "ip", "2"));
+    }
+
+    @Test
     void aRestartedServerHasNoExclusions() {
         excludeC();
 
