@@ -1,14 +1,16 @@
 package flip.membership;
 
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.util.Optional;
 
 /**
  * Leaves this cluster for another one: everything is released, the state is set aside, and the server begins anew. That
- * happens when a quorum of the voters belongs to another cluster, when another cluster has replaced this one, and after
- * a recovery order.
+ * happens when a quorum of the voters belongs to another cluster, when another cluster has replaced this one, after a
+ * recovery order, and when both servers of a pair have won (W8).
  */
 final class ClusterSwitch {
     private final LocalServer self;
@@ -57,6 +59,30 @@ final class ClusterSwitch {
                                 + RecoveryProtocol.names(with.recovery().lost()),
                         with,
                         effects));
+    }
+
+    /**
+     * W8: takes a fresh message of a second winner. One of the two releases everything at once, asks for the view of
+     * the other one, and begins anew with that.
+     */
+    void secondWinnerHeard(Moment now, Message message, CastingVote castingVote, Effects effects) {
+        ServerId other = message.header().sender();
+        if (!castingVote.isOutranked()
+                && message.header().generation() == self.knownView().generation()) {
+            if (message.body() instanceof Message.ViewWanted) {
+                effects.send(other, new Message.Chosen(self.knownView()));
+            }
+            return;
+        }
+        castingVote.giveWay(now);
+        if (message.body() instanceof Message.Chosen chosen) {
+            begin(
+                    "both " + other + " and this server went on alone. What was changed here meanwhile is lost",
+                    StateTracker.joining(chosen.view(), self.random()),
+                    effects);
+        } else if (message.body() instanceof Message.Ack) {
+            effects.send(other, new Message.ViewWanted());
+        }
     }
 
     /** Joins another cluster, unless this server's file would then replace its configuration. */

@@ -66,7 +66,7 @@ final class ConfigExchange {
         if (staying.isEmpty()) {
             return Optional.of("no voter would be left: first add the new ones, and start them");
         }
-        return reached(now, staying) < quorum
+        return known.endsGeneration(next) && reached(now, staying) < quorum
                 ? Optional.of("no quorum would be left: " + count(now, staying, quorum))
                 : Optional.empty();
     }
@@ -130,7 +130,7 @@ final class ConfigExchange {
     /** I14: returns whether a quorum of the present voters has the configuration in force. */
     private boolean isOnQuorum(Moment now, ClusterConfig chosen) {
         View known = self.knownView();
-        return known.isQuorum((voter, identity) -> {
+        return self.isQuorum(known, (voter, identity) -> {
             if (voter.equals(self.id())) {
                 PersistentState durable = self.stateTracker().durable();
                 return durable.identity() == identity

@@ -21,10 +21,12 @@ import java.util.Optional;
 final class DueChanges {
     private final LocalServer self;
     private final LocalIncarnation local;
+    private final CastingVote castingVote;
 
-    DueChanges(LocalServer self, LocalIncarnation local) {
+    DueChanges(LocalServer self, LocalIncarnation local, CastingVote castingVote) {
         this.self = self;
         this.local = local;
+        this.castingVote = castingVote;
     }
 
     /**
@@ -85,6 +87,9 @@ final class DueChanges {
                 .filter(candidate -> isAgreeable(now, known, candidate))
                 .ifPresent(candidate -> changes.add(new Change.Configure(candidate.configVersion())));
         known.recoveryHistory().vacant().forEach(id -> seating(now, id).ifPresent(generations::add));
+        if (castingVote.isRenewalDue(now)) {
+            generations.add(new Change.Renew(known.generation()));
+        }
         changes.addAll(generations);
         return ImmutableList.copyOf(changes.subList(0, Math.min(changes.size(), Message.Prepare.MAX_CHANGES)));
     }
@@ -177,9 +182,11 @@ final class DueChanges {
 
     /** Returns whether a quorum says that it has a configuration. Voters without it cannot agree to it. */
     private boolean isAgreeable(Moment now, View known, ClusterConfig configuration) {
-        return known.isQuorum((voter, identity) -> voter.equals(self.id())
-                || (self.members().identity(voter, identity).offers(configuration)
-                        && self.isReached(now, voter, identity)));
+        return self.isQuorum(
+                known,
+                (voter, identity) -> voter.equals(self.id())
+                        || (self.members().identity(voter, identity).offers(configuration)
+                                && self.isReached(now, voter, identity)));
     }
 
     private void conditions(View known, List<Change> changes) {

@@ -52,5 +52,8 @@ public sealed interface Effect {
     /** Take the link report of another server. It has passed the checks for replays. */
     record LinkReported(ServerId from, Message.LinkReport report) implements Effect {}
 
+    /** Ask the witness, without blocking. Then call {@link Membership#witnessAnswered}. */
+    record AskWitness(WitnessRequest request) implements Effect {}
+
     record Note(Notice notice) implements Effect {}
 }

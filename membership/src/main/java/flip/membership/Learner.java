@@ -16,6 +16,7 @@ final class Learner {
     private final VotePolicy votePolicy;
     private final Proposer proposer;
     private final ForeignViews foreignViews;
+    private final CastingVote castingVote;
     private final RateLimit contradictions = Effects.warningLimit();
 
     Learner(
@@ -23,12 +24,14 @@ final class Learner {
             LocalIncarnation local,
             VotePolicy votePolicy,
             Proposer proposer,
-            ForeignViews foreignViews) {
+            ForeignViews foreignViews,
+            CastingVote castingVote) {
         this.self = self;
         this.local = local;
         this.votePolicy = votePolicy;
         this.proposer = proposer;
         this.foreignViews = foreignViews;
+        this.castingVote = castingVote;
     }
 
     /**
@@ -77,7 +80,8 @@ final class Learner {
                             .with("epoch", known.epoch()));
             return false;
         }
-        if (view.epoch() <= known.epoch()) {
+        // Only a second winner has a higher epoch in an earlier generation (W8).
+        if (view.epoch() <= known.epoch() || view.generation() < known.generation()) {
             return false;
         }
         if (isReplacedIn(view)) {
@@ -89,9 +93,7 @@ final class Learner {
         }
         if (view.generation() != known.generation()) {
             local.leaseHolder().generationEnds(known, local.incarnation());
-            self.stateTracker().entered(view);
-            votePolicy.generationEntered(now);
-            proposer.generationEntered();
+            enterGeneration(now, view);
         } else {
             self.stateTracker().learned(view);
             proposer.learned();
@@ -132,9 +134,7 @@ final class Learner {
 
     private boolean adopted(Moment now, View view, Effects effects) {
         ServerState serverState = view.serverStates().get(self.id());
-        self.stateTracker().entered(view);
-        votePolicy.generationEntered(now);
-        proposer.generationEntered();
+        enterGeneration(now, view);
         viewLearned(view);
         if (serverState == null) {
             effects.note(new Notice.Told(
@@ -143,6 +143,13 @@ final class Learner {
                     .with("server", self.id()));
         }
         return true;
+    }
+
+    private void enterGeneration(Moment now, View view) {
+        self.stateTracker().entered(view);
+        votePolicy.generationEntered(now);
+        proposer.generationEntered();
+        castingVote.generationEntered();
     }
 
     private void viewLearned(View view) {

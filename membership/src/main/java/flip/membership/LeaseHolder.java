@@ -93,16 +93,19 @@ final class LeaseHolder {
     private Moment ofPresentGeneration(View view) {
         int needed = view.grantsForLease();
         int granted = 0;
+        Moment ofWinner = Moment.NEVER;
         long[] ends = new long[until.size()];
         for (Map.Entry<ServerId, Moment> grant : until.entrySet()) {
             if (view.serverStates().ofVoters().containsKey(grant.getKey())) {
                 ends[granted++] = grant.getValue().nanos();
+                // W3: the winner is in every quorum, so its grant is enough.
+                ofWinner = self.hasCastingVote(view, grant.getKey()) ? grant.getValue() : ofWinner;
             }
         }
         if (granted < needed) {
-            return Moment.NEVER;
+            return ofWinner;
         }
         Arrays.sort(ends, 0, granted);
-        return new Moment(ends[granted - needed]);
+        return Moment.later(ofWinner, new Moment(ends[granted - needed]));
     }
 }

@@ -178,6 +178,10 @@ final class LocalIncarnation {
         }
     }
 
+    boolean isStopping() {
+        return leaving;
+    }
+
     /** Returns whether this server stops, and waits for the plan to take its data away. */
     boolean isHandingOver() {
         return !handoverUntil.equals(Moment.NEVER);
@@ -316,10 +320,14 @@ final class LocalIncarnation {
         return isMature(now) ? departure : Moment.earlier(departure, matureAt());
     }
 
-    /** Returns whether this server leaves, and need not wait for the others any more. */
-    boolean mayDepart(Moment now) {
+    /**
+     * Returns whether this server leaves, and need not wait for the others any more.
+     *
+     * @param isNeeded whether another server still lacks something of this one, other than its word that it leaves
+     */
+    boolean mayDepart(Moment now, boolean isNeeded) {
         View known = self.knownView();
-        return leaving && !isReleasing() && !(known.isFormed() && known.isUp(self.id()) && now.isBefore(departBy));
+        return leaving && !isReleasing() && !((isNeeded || known.isUp(self.id())) && now.isBefore(departBy));
     }
 
     /**

@@ -8,15 +8,19 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
+import flip.membership.protocol.WitnessState;
 import flip.membership.wire.Wire;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -202,7 +206,95 @@ record LocalServer(
 
     /** Returns whether this server and those that it reached within L could be a quorum. */
     boolean reachesQuorum(Moment now) {
-        return knownView().isQuorum((voter, identity) -> isReached(now, voter, identity));
+        return isQuorum(knownView(), (voter, identity) -> isReached(now, voter, identity));
+    }
+
+    /** Returns whether a quorum of the voters passes the test. W3: the winner of the casting vote is one by itself. */
+    boolean isQuorum(View view, BiPredicate<ServerId, Long> test) {
+        return view.isQuorum(test)
+                || (view.hasWitness()
+                        && view.serverStates().ofVoters().entrySet().stream()
+                                .anyMatch(it -> hasCastingVote(view, it.getKey())
+                                        && test.test(it.getKey(), it.getValue().identity())));
+    }
+
+    /** Returns whether a voter is known to have won in the generation of that view, and has that on its disk. */
+    boolean hasCastingVote(View view, ServerId voter) {
+        if (!view.hasWitness()) {
+            return false;
+        }
+        if (!voter.equals(id)) {
+            return says(view, voter, Header.Problem.CASTING_VOTE);
+        }
+        return isWinner(stateTracker.durable(), view) && isWinner(stateTracker.current(), view);
+    }
+
+    private static boolean isWinner(PersistentState state, View view) {
+        return state.witness().outcome() == WitnessState.Outcome.WON && isSameGeneration(state.knownView(), view);
+    }
+
+    private static boolean isSameGeneration(View one, View other) {
+        return one.clusterId() == other.clusterId() && one.generation() == other.generation();
+    }
+
+    /** Returns whether the disk has a view of the present generation. */
+    boolean isGenerationDurable() {
+        return isSameGeneration(stateTracker.durable().knownView(), knownView());
+    }
+
+    /** Returns whether another server, with its identity in the view, has told this in the generation of the view. */
+    boolean says(View view, ServerId other, Header.Problem mark) {
+        return view.stateOf(other)
+                .filter(it -> members.identity(other, it.identity()).says(view, mark))
+                .isPresent();
+    }
+
+    /** Witness of the known view; none while its configuration is missing. */
+    Witness witness() {
+        return knownView().hasWitness()
+                ? knownConfigs.inForce(knownView()).map(ClusterConfig::witness).orElse(Witness.NONE)
+                : Witness.NONE;
+    }
+
+    /** The other voter, if this server is one of two that have a witness. */
+    Optional<ServerId> peer() {
+        if (!knownView().hasWitness() || !isVoter()) {
+            return Optional.empty();
+        }
+        return knownView().serverStates().ofVoters().keySet().stream()
+                .filter(it -> !it.equals(id))
+                .findFirst();
+    }
+
+    /** The identity with which the {@link #peer} votes. */
+    MemberIdentity peerIdentity() {
+        ServerId peer = peer().orElseThrow();
+        return members.identity(peer, knownView().stateOf(peer).orElseThrow().identity());
+    }
+
+    boolean peerSays(Header.Problem mark) {
+        return peerIdentity().says(knownView(), mark);
+    }
+
+    boolean isFromPeer(Header header) {
+        return peer().filter(header.sender()::equals).isPresent()
+                && header.clusterId() == knownView().clusterId()
+                && knownView().isVoter(header.sender(), header.identity());
+    }
+
+    /**
+     * W8: returns whether this server has won, and the sender has gone on without it all the same. A later generation
+     * needs the accept of the winner.
+     */
+    boolean isSecondWinner(Header header) {
+        PersistentState state = stateTracker.current();
+        if (!state.witness().outcome().hasWon() || !isFromPeer(header)) {
+            return false;
+        }
+        long generation = knownView().generation();
+        return header.generation() == generation
+                ? header.problems().contains(Header.Problem.CASTING_VOTE)
+                : header.generation() > generation && state.accepted().generation() == generation;
     }
 
     /**
@@ -210,7 +302,7 @@ record LocalServer(
      * epoch. A header tells only of a view that is durable on its sender.
      */
     boolean isQuorumActing(Moment now, View view, long leastEpoch) {
-        return view.isQuorum((voter, identity) -> {
+        return isQuorum(view, (voter, identity) -> {
             MemberIdentity member = members.identity(voter, identity);
             return member.clusterId() == view.clusterId()
                     && member.epoch() >= leastEpoch
@@ -233,11 +325,13 @@ record LocalServer(
                         >= knownConfigs.file().quorum();
     }
 
+    /** Counts the votes of the servers that are reached in that cluster. A winner has two (W3). */
     private long reachedIn(Moment now, long clusterId, Set<ServerId> servers) {
         return servers.stream()
                 .filter(server -> members.current(server).clusterId() == clusterId)
                 .filter(server -> isReached(now, server))
-                .count();
+                .mapToLong(server -> members.current(server).problems().contains(Header.Problem.CASTING_VOTE) ? 2 : 1)
+                .sum();
     }
 
     /**

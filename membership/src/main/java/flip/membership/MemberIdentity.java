@@ -9,6 +9,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.RateLimit;
 import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.View;
 import java.time.Duration;
 
 /**
@@ -29,6 +30,7 @@ final class MemberIdentity {
     private long latestNumber = Long.MIN_VALUE;
     private Incarnation incarnation;
     private long clusterId;
+    private long generation;
     private long epoch;
     private long settled = -1;
     private ConfigVersion configVersion = new ConfigVersion(0, 0);
@@ -121,6 +123,7 @@ final class MemberIdentity {
         latestNumber = header.sequenceNumber();
         incarnation = new Incarnation(identity(), header.incarnation());
         clusterId = header.clusterId();
+        generation = header.generation();
         epoch = header.epoch();
         settled = header.incarnation() == 0 ? -1 : header.settled();
         configVersion = header.configVersion();
@@ -170,6 +173,11 @@ final class MemberIdentity {
 
     long clusterId() {
         return clusterId;
+    }
+
+    /** Returns whether the member has told this in the generation of that view. */
+    boolean says(View view, Header.Problem mark) {
+        return problems.contains(mark) && clusterId == view.clusterId() && generation == view.generation();
     }
 
     long epoch() {

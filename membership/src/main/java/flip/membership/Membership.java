@@ -16,6 +16,7 @@ import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +44,7 @@ public final class Membership {
     private final ClusterSwitch clusterSwitch;
     private final ViewLag viewLag;
     private final PauseDetector pauseDetector;
+    private final CastingVote castingVote;
     private View installed = View.NONE;
     private final JoinStatus joinStatus;
     private Moment wakeAt;
@@ -83,15 +85,16 @@ public final class Membership {
         lastEventAt = now;
         pauseDetector = new PauseDetector(self, now);
         local = new LocalIncarnation(self, now);
+        castingVote = new CastingVote(self, local, now);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
-        VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, joinStatus, now);
-        DueChanges dueChanges = new DueChanges(self, local);
+        VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, joinStatus, castingVote, now);
+        DueChanges dueChanges = new DueChanges(self, local, castingVote);
         proposer = new Proposer(self, dueChanges, votePolicy);
         viewLag = new ViewLag(self);
-        messageBuilder = new MessageBuilder(self, local, viewLag);
+        messageBuilder = new MessageBuilder(self, local, viewLag, castingVote);
         prober = new Prober(self, messageBuilder, now);
         ForeignViews foreignViews = new ForeignViews(self);
-        learner = new Learner(self, local, votePolicy, proposer, foreignViews);
+        learner = new Learner(self, local, votePolicy, proposer, foreignViews, castingVote);
         receiver = new MessageReceiver(self, messageBuilder, foreignViews);
         recoveryProtocol = new RecoveryProtocol(self);
         clusterSwitch = new ClusterSwitch(self, local, foreignViews, recoveryProtocol);
@@ -107,7 +110,8 @@ public final class Membership {
                 receiver,
                 prober,
                 recoveryProtocol,
-                configExchange);
+                configExchange,
+                castingVote.tester());
         self.members().add(file.roster().ids());
         self.members().add(self.knownConfigs().latest().roster().ids());
         self.members().add(self.knownView().serverStates().keySet());
@@ -118,7 +122,14 @@ public final class Membership {
         Effects effects = begin(now);
         Optional<Message> heard = receiver.receive(now, message, effects);
         pauseDetector.checkQuorum(now);
-        heard.ifPresent(direct -> dispatcher.dispatch(now, direct, message, effects));
+        heard.ifPresent(direct -> {
+            // A ping may be a recorded one, and its answer lets the other winner prove itself.
+            if (self.isSecondWinner(direct.header()) && !(direct.body() instanceof Message.Ping)) {
+                clusterSwitch.secondWinnerHeard(now, direct, castingVote, effects);
+            } else {
+                dispatcher.dispatch(now, direct, message, effects);
+            }
+        });
         dispatcher.askForGrants(now, effects);
         return finish(now, effects);
     }
@@ -142,6 +153,7 @@ public final class Membership {
             self.exclusionRequests().forget(now, self.longestBinding().plus(self.longestBinding()));
             dispatcher.repeatExclusions(effects);
             recoveryProtocol.tick(now, effects);
+            castingVote.tester().tick(now, effects);
             joinStatus.update(now, effects);
         }
         prober.repeat(now, effects);
@@ -152,7 +164,11 @@ public final class Membership {
     /** Notes that all states up to that number are durable. */
     public List<Effect> persisted(Moment now, long number) {
         Effects effects = begin(now);
+        WitnessState.Outcome told = self.stateTracker().durable().witness().outcome();
         self.stateTracker().persisted(number);
+        if (self.stateTracker().durable().witness().outcome() != told) {
+            prober.announce(now, effects);
+        }
         self.writeLatency().persisted(now, number);
         View durable = self.stateTracker().durable().knownView();
         if (!durable.equals(installed)) {
@@ -306,6 +322,21 @@ public final class Membership {
         return finish(now, effects);
     }
 
+    /** Takes the answer to an {@link Effect.AskWitness}. A late one is ignored. */
+    public List<Effect> witnessAnswered(Moment now, WitnessAnswer answer) {
+        return step(now, effects -> castingVote.answered(now, answer, effects));
+    }
+
+    /** Notes what the plan gives to this server. */
+    public void planned(Ownership ownership) {
+        castingVote.setOwnership(ownership);
+    }
+
+    /** Status of the witness; empty if the known view has none. */
+    public Optional<WitnessStatus> witnessStatus() {
+        return castingVote.status();
+    }
+
     /** Takes the file that an operator had read here. A recovery may need it. */
     public void fileRead(ClusterConfig file) {
         self.knownConfigs().takeFile(file);
@@ -399,10 +430,13 @@ public final class Membership {
         }
         viewLag.update(now, effects);
         clusterSwitch.update(now, effects);
+        if (!clusterSwitch.isBegun()) {
+            castingVote.update(now, effects);
+        }
         configExchange.update(now, effects);
         proposer.advance(now, effects);
         local.leaseHolder().reportChange(now, local.incarnation(), effects);
-        if (local.mayDepart(now)) {
+        if (local.isStopping() && local.mayDepart(now, castingVote.isHandingOver(now))) {
             effects.add(new Effect.Depart());
         }
         messageBuilder.reserve();
@@ -419,6 +453,7 @@ public final class Membership {
     private Moment nextWake(Moment now) {
         Moment wake = Moment.earlier(prober.wakeAt(), proposer.wakeAt());
         wake = Moment.earlier(wake, local.wakeAt(now));
+        wake = clusterSwitch.isBegun() ? wake : Moment.earlier(wake, castingVote.wakeAt());
         Moment lease = leaseUntil();
         return lease.isAfter(now) ? Moment.earlier(wake, lease) : wake;
     }

@@ -1,6 +1,7 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -10,6 +11,7 @@ import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /** Adds the header to each message, at the moment of its real sending. */
 final class MessageBuilder {
@@ -17,12 +19,14 @@ final class MessageBuilder {
     private final LocalIncarnation local;
     private final LocalProblems problems;
     private final ViewLag viewLag;
+    private final CastingVote castingVote;
 
-    MessageBuilder(LocalServer self, LocalIncarnation local, ViewLag viewLag) {
+    MessageBuilder(LocalServer self, LocalIncarnation local, ViewLag viewLag, CastingVote castingVote) {
         this.self = self;
         this.local = local;
         this.problems = new LocalProblems(self, local);
         this.viewLag = viewLag;
+        this.castingVote = castingVote;
     }
 
     LocalProblems problems() {
@@ -58,11 +62,17 @@ final class MessageBuilder {
                         self.knownConfigs().toOffer(now, durable),
                         local.wants(),
                         active && now.isBefore(local.leaseUntil()),
-                        problems.latest(),
+                        marks(),
                         self.writeLatency().estimate(now),
                         active ? local.releaseProgress() : ReleaseProgress.NONE,
                         problems.overdueGroups()),
                 body);
+    }
+
+    private ImmutableSet<Header.Problem> marks() {
+        return self.peer().isEmpty()
+                ? problems.latest()
+                : Stream.concat(problems.latest().stream(), castingVote.marks()).collect(Sets.toImmutableEnumSet());
     }
 
     /**

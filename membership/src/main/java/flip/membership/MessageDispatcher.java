@@ -28,6 +28,7 @@ final class MessageDispatcher {
     private final Prober prober;
     private final RecoveryProtocol recoveryProtocol;
     private final ConfigExchange configExchange;
+    private final WitnessTester witnessTester;
 
     MessageDispatcher(
             LocalServer self,
@@ -39,7 +40,8 @@ final class MessageDispatcher {
             MessageReceiver receiver,
             Prober prober,
             RecoveryProtocol recoveryProtocol,
-            ConfigExchange configExchange) {
+            ConfigExchange configExchange,
+            WitnessTester witnessTester) {
         this.self = self;
         this.local = local;
         this.leaseGrantor = leaseGrantor;
@@ -50,6 +52,7 @@ final class MessageDispatcher {
         this.prober = prober;
         this.recoveryProtocol = recoveryProtocol;
         this.configExchange = configExchange;
+        this.witnessTester = witnessTester;
     }
 
     /**
@@ -112,6 +115,8 @@ final class MessageDispatcher {
             }
         } else if (body instanceof Message.LinkReport report) {
             effects.add(new Effect.LinkReported(header.sender(), report));
+        } else if (body instanceof Message.WitnessTested tested) {
+            witnessTester.heard(header, tested, effects);
         } else if (body instanceof Message.Report report) {
             effects.note(new Notice.ReportHeard(from, report));
         } else if (body instanceof Message.Contacts contacts) {

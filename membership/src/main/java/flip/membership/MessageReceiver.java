@@ -192,6 +192,10 @@ final class MessageReceiver {
         staleStates.remove(member.id());
         memberIdentity.heardProven(now, header.sequenceNumber());
         member.heardProven(memberIdentity, header.echo());
+        if (self.isSecondWinner(header)) {
+            // W8: its epochs are not those of this server, so it counts as silent.
+            return Freshness.FRESH;
+        }
         boolean isLastWill = message.body() instanceof Message.LastWill;
         memberIdentity.update(header, isLastWill);
         if (isLastWill) {

@@ -273,8 +273,15 @@ public sealed interface Notice {
         @Override
         public boolean isWarning() {
             return switch (code) {
-                case FENCE_ENDED, JOIN_WAITING, LEASE_ENDED, LEASE_HELD, SERVER_ANSWERS, SERVER_FIT, VIEW_REFUSED ->
-                    false;
+                case FENCE_ENDED,
+                        JOIN_WAITING,
+                        LEASE_ENDED,
+                        LEASE_HELD,
+                        SERVER_ANSWERS,
+                        SERVER_FIT,
+                        VIEW_REFUSED,
+                        WITNESS_DECIDED,
+                        WITNESS_READY -> false;
                 default -> true;
             };
         }
@@ -309,6 +316,9 @@ public sealed interface Notice {
         SETTINGS_ROLLED_BACK,
         VIEW_CONFLICT,
         VIEW_LAGGING,
-        VIEW_REFUSED
+        VIEW_REFUSED,
+        WITNESS_DECIDED,
+        WITNESS_FAILED,
+        WITNESS_READY
     }
 }

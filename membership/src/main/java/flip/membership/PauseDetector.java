@@ -43,7 +43,8 @@ final class PauseDetector {
     void checkQuorum(Moment now) {
         boolean before = reachesQuorum;
         reachesQuorum = self.reachesQuorum(now);
-        if (reachesQuorum && !before) {
+        // A win heals no link.
+        if (reachesQuorum && !before && !self.hasCastingVote(self.knownView(), self.id())) {
             Duration alone = Comparators.min(now.since(aloneSince), self.pingTimeout());
             self.members().restartSilence(now.plus(alone));
         } else if ((!reachesQuorum && before) || !self.knownView().isFormed()) {

@@ -7,10 +7,14 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Vote;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /** Latest reply of each voter to step 1 of a round, and when it came. */
@@ -32,9 +36,9 @@ final class PrepareReplies {
         answers.put(from, new Answer(now, identity, promised));
     }
 
-    /** Number of voters that have replied. */
-    int count() {
-        return answers.size();
+    /** Number of votes of those that have replied. */
+    int count(ToIntFunction<ServerId> weight) {
+        return answers.keySet().stream().mapToInt(weight).sum();
     }
 
     boolean has(ServerId voter) {
@@ -66,36 +70,40 @@ final class PrepareReplies {
         return ImmutableSortedMap.copyOf(Maps.transformValues(answers, Answer::identity));
     }
 
-    /** Returns the number of voters that agree to a change, and know that epoch. */
-    int votes(int change, long leastEpoch) {
-        return (int) answers.values().stream()
-                .filter(answer -> answer.promised().knownView().epoch() >= leastEpoch)
-                .filter(answer -> answer.opinion(change) instanceof Vote.Agreed)
-                .count();
+    /** Returns the number of votes for a change, of voters that know that epoch. */
+    int votes(int change, long leastEpoch, ToIntFunction<ServerId> weight) {
+        return answers.entrySet().stream()
+                .filter(it -> it.getValue().promised().knownView().epoch() >= leastEpoch)
+                .filter(it -> it.getValue().opinion(change) instanceof Vote.Agreed)
+                .map(Map.Entry::getKey)
+                .mapToInt(weight)
+                .sum();
     }
 
     /** Returns when enough voters may agree to one of the changes at the earliest. */
-    Optional<Moment> quorumPossibleAt(int needed) {
+    Optional<Moment> quorumPossibleAt(int needed, IntFunction<ToIntFunction<ServerId>> weightInChange) {
         int changes = answers.values().stream()
                 .mapToInt(answer -> answer.promised().votes().size())
                 .findFirst()
                 .orElse(0);
         return IntStream.range(0, changes)
-                .mapToObj(change -> quorumPossibleAt(change, needed))
+                .mapToObj(change -> quorumPossibleAt(change, needed, weightInChange.apply(change)))
                 .flatMap(Optional::stream)
                 .min(Moment::compareTo);
     }
 
     /** Returns when enough voters may agree to a change. */
-    private Optional<Moment> quorumPossibleAt(int change, int needed) {
+    private Optional<Moment> quorumPossibleAt(int change, int needed, ToIntFunction<ServerId> weight) {
         List<Moment> from = new ArrayList<>();
-        for (Answer answer : answers.values()) {
+        for (Map.Entry<ServerId, Answer> entry : answers.entrySet()) {
+            Answer answer = entry.getValue();
+            int votes = weight.applyAsInt(entry.getKey());
             Vote vote = answer.opinion(change);
             // The wait of a "not yet" counts from when the reply came.
             if (vote instanceof Vote.Agreed) {
-                from.add(Moment.NEVER);
+                from.addAll(Collections.nCopies(votes, Moment.NEVER));
             } else if (vote instanceof Vote.NotYet notYet) {
-                from.add(answer.came().plus(notYet.in()));
+                from.addAll(Collections.nCopies(votes, answer.came().plus(notYet.in())));
             }
         }
         from.sort(Moment::compareTo);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 
 /** The proposer of a round (CASPaxos §2.2). Safety never depends on who proposes or when; only progress does. */
 final class Proposer {
@@ -249,8 +250,8 @@ final class Proposer {
         if (phase != Phase.PREPARING || !isPromised()) {
             return;
         }
-        Message.Promised base = replies.base(voters.size(), quorum, self.rules());
         View known = self.knownView();
+        Message.Promised base = replies.base(voters.size() + (known.hasWitness() ? 1 : 0), quorum, self.rules());
         if (!known.isFormed()) {
             form(now, base, effects);
             return;
@@ -323,13 +324,26 @@ final class Proposer {
 
     /** Returns whether a quorum has replied to step 1. */
     private boolean isPromised() {
-        return replies.count() >= quorum;
+        return replies.count(this::weight) >= quorum;
+    }
+
+    /** W3: the winner of the casting vote counts twice. */
+    private int weight(ServerId voter) {
+        return self.hasCastingVote(self.knownView(), voter) ? 2 : 1;
+    }
+
+    /** W5: a renewal needs both voters. The winner would give its vote up for nothing otherwise. */
+    private ToIntFunction<ServerId> weightIn(Change change) {
+        return change instanceof Change.Renew ? voter -> 1 : this::weight;
     }
 
     private int votes(Change change) {
-        // R21: a voter that knows an older view voted on a candidate for that one.
-        long leastEpoch = change instanceof Change.Configure ? self.knownView().epoch() : 0;
-        return replies.votes(changes.indexOf(change), leastEpoch);
+        // R21: a voter that knows an older view voted on a candidate for that one. I14: nor has it shown that it
+        // has the configuration with which it may win the next generation.
+        long leastEpoch = change instanceof Change.Configure || change instanceof Change.Renew
+                ? self.knownView().epoch()
+                : 0;
+        return replies.votes(changes.indexOf(change), leastEpoch, weightIn(change));
     }
 
     private boolean allAnswered(Moment now) {
@@ -338,7 +352,7 @@ final class Proposer {
 
     /** Asks voters that said "not yet" again, as soon as a quorum may agree. */
     private void askWhenRipe(Moment now) {
-        Optional<Moment> ripe = replies.quorumPossibleAt(quorum);
+        Optional<Moment> ripe = replies.quorumPossibleAt(quorum, index -> weightIn(changes.get(index)));
         // The deciding vote may still wait for a disk.
         boolean isVotePending = !allAnswered(now)
                 && now.isBefore(startedAt.plus(self.roundTripBound()).plus(self.diskAllowance(now)));
@@ -376,7 +390,7 @@ final class Proposer {
             return Optional.empty();
         }
         accepts.add(from);
-        if (accepts.size() < quorum) {
+        if (accepts.stream().mapToInt(this::weight).sum() < quorum) {
             return Optional.empty();
         }
         effects.note(new Notice.Chosen(round, proposed, changes));

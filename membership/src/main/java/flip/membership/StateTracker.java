@@ -5,6 +5,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -67,7 +68,8 @@ final class StateTracker {
                 configurationText,
                 "",
                 possibleHoldings,
-                recovery);
+                recovery,
+                WitnessState.INITIAL);
     }
 
     /**
@@ -124,7 +126,24 @@ final class StateTracker {
                 current.configurationText(),
                 current.candidateText(),
                 current.possibleHoldings(),
-                order));
+                order,
+                current.witness()));
+    }
+
+    void witness(WitnessState witness) {
+        change(new PersistentState(
+                current.identity(),
+                current.incarnation(),
+                current.sequenceLimit(),
+                current.knownView(),
+                current.promised(),
+                current.acceptedBallot(),
+                current.accepted(),
+                current.configurationText(),
+                current.candidateText(),
+                current.possibleHoldings(),
+                current.recovery(),
+                witness));
     }
 
     void promised(Ballot ballot) {
@@ -140,8 +159,11 @@ final class StateTracker {
         change(with(view, current.promised(), current.acceptedBallot(), current.accepted()));
     }
 
-    /** R12: takes the first view of a new generation, which begins without a promise. */
+    /** R12: takes the first view of a new generation, which begins without a promise and without a winner (W3). */
     void entered(View view) {
+        boolean isSplit =
+                current.witness().isSplit() && view.witness() == knownView().witness();
+        witness(WitnessState.INITIAL.withSplit(isSplit));
         change(with(view, Ballot.ZERO, Ballot.ZERO, view));
     }
 
@@ -206,7 +228,8 @@ final class StateTracker {
                 configurationText,
                 candidateText,
                 current.possibleHoldings(),
-                current.recovery());
+                current.recovery(),
+                current.witness());
     }
 
     private PersistentState with(View known, Ballot promised, Ballot acceptedBallot, View accepted) {
@@ -221,6 +244,7 @@ final class StateTracker {
                 current.configurationText(),
                 current.candidateText(),
                 current.possibleHoldings(),
-                known.isFormed() ? RecoveryOrder.NONE : current.recovery());
+                known.isFormed() ? RecoveryOrder.NONE : current.recovery(),
+                current.witness());
     }
 }

@@ -42,6 +42,7 @@ final class ViewBuilder {
     private Duration longestBinding;
     private int quorum;
     private RecoveryHistory recoveryHistory;
+    private long witness;
 
     ViewBuilder(View base, Rules rules) {
         this.base = base;
@@ -54,6 +55,7 @@ final class ViewBuilder {
         longestBinding = base.longestBinding();
         quorum = base.quorum();
         recoveryHistory = base.recoveryHistory();
+        witness = base.witness();
     }
 
     /**
@@ -94,7 +96,8 @@ final class ViewBuilder {
                 new ServerStates(serverStates.build()),
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
-                recoveryHistory);
+                recoveryHistory,
+                configuration.witnessOf(voters));
     }
 
     /** Makes a change, if it fits the view with the changes so far. */
@@ -133,6 +136,8 @@ final class ViewBuilder {
                     .filter(found -> made.isEmpty() || !base.endsGeneration(found))
                     .map(this::configure)
                     .isPresent();
+        } else if (change instanceof Change.Renew renew) {
+            return renew(renew);
         } else if (change instanceof Change.SetConditions set) {
             return setConditions(set.server(), set.conditions());
         } else if (change instanceof Change.Exclude exclude) {
@@ -141,6 +146,14 @@ final class ViewBuilder {
                     && exclusions.add(exclude.exclusion());
         }
         return change instanceof Change.Include include && exclusions.remove(include.exclusion());
+    }
+
+    private boolean renew(Change.Renew change) {
+        if (!made.isEmpty() || change.generation() != generation) {
+            return false;
+        }
+        generation++;
+        return true;
     }
 
     private boolean markLeaving(Change.Leaving change) {
@@ -174,6 +187,7 @@ final class ViewBuilder {
                 return false;
             }
             quorum = found.get().quorumOf(base.countVoters() + 1);
+            witness = found.get().witnessOf(base.countVoters() + 1);
             recoveryHistory = recoveryHistory.without(admit.server());
         }
         serverStates.put(
@@ -196,6 +210,7 @@ final class ViewBuilder {
         if (base.endsGeneration(configuration)) {
             serverStates.replaceAll((id, was) -> was.withVoter(staying.contains(id)));
             quorum = configuration.quorumOf(staying.size());
+            witness = configuration.witnessOf(staying.size());
             generation += rules.has(Rule.VOTERS_CHANGE_BY_GENERATION) ? 1 : 0;
         }
         for (Server server : configuration.roster().servers()) {
@@ -249,6 +264,7 @@ final class ViewBuilder {
                 new ServerStates(serverStates),
                 kept(),
                 keptConditions(),
-                recoveryHistory);
+                recoveryHistory,
+                witness);
     }
 }

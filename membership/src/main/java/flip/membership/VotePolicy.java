@@ -25,6 +25,7 @@ final class VotePolicy {
     private final LocalIncarnation local;
     private final LeaseGrantor leaseGrantor;
     private final JoinStatus joinStatus;
+    private final CastingVote castingVote;
     private final Moment startedAt;
     private Moment generationAt;
 
@@ -33,11 +34,13 @@ final class VotePolicy {
             LocalIncarnation local,
             LeaseGrantor leaseGrantor,
             JoinStatus joinStatus,
+            CastingVote castingVote,
             Moment startedAt) {
         this.self = self;
         this.local = local;
         this.leaseGrantor = leaseGrantor;
         this.joinStatus = joinStatus;
+        this.castingVote = castingVote;
         this.startedAt = startedAt;
         // This server entered its generation before this start, so the start counts.
         this.generationAt = Moment.NEVER;
@@ -68,6 +71,8 @@ final class VotePolicy {
             return wants(exclude.exclusion()).orElse(false) ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Include include) {
             return wants(include.exclusion()).orElse(true) ? opposed(Reason.NOT_ASKED) : AGREED;
+        } else if (change instanceof Change.Renew) {
+            return castingVote.agreesToRenewal() ? AGREED : opposed(Reason.NOT_ASKED);
         } else if (change instanceof Change.Form form) {
             return form(now, form);
         }
@@ -82,7 +87,8 @@ final class VotePolicy {
         if (hasNewerIncarnation(down.server(), down.incarnation())) {
             return AGREED;
         }
-        if (down.server().equals(self.id())) {
+        boolean isOwn = down.server().equals(self.id());
+        if (isOwn && !mayVoteItselfDown()) {
             return opposed(Reason.SELF);
         }
         if (!self.reachesQuorum(now)) {
@@ -90,11 +96,19 @@ final class VotePolicy {
             return new Vote.NotYet(self.timing().gossipInterval(), Reason.NOT_REACHED);
         }
         Waits waits = new Waits();
-        if (!self.proposedDowns().has(down.server(), down.incarnation())) {
+        if (!isOwn && !self.proposedDowns().has(down.server(), down.incarnation())) {
             waits.until(self.silenceLeft(now, down.server(), down.incarnation().identity()), Reason.REACHED);
         }
         waitForGrants(now, down.server(), waits);
         return waits.vote();
+    }
+
+    /**
+     * Returns whether this voter of a pair is still in its start sweep. A {@code down} that fails there holds all data
+     * up until the server is voted down. Nobody wins while the two hear each other, so that needs its own vote.
+     */
+    private boolean mayVoteItselfDown() {
+        return self.knownView().hasWitness() && local.incarnation().number() == 0;
     }
 
     /** Returns whether a higher incarnation of the server was heard. That proves that every lower one holds nothing. */
@@ -256,7 +270,7 @@ final class VotePolicy {
                     || hasNewerIncarnation(entry.getKey(), serverState.incarnation())) {
                 continue;
             }
-            if (entry.getKey().equals(self.id())) {
+            if (entry.getKey().equals(self.id()) && !mayVoteItselfDown()) {
                 return Optional.of("this server is down in it");
             }
             Waits waits = new Waits();

@@ -110,8 +110,8 @@ class KnownConfigsTest {
     void aDocumentThatFitsNoFrameIsRefused() {
         String text = "€".repeat(ClusterConfig.MAX_BYTES / 3 + 1);
 
-        assertThatThrownBy(
-                        () -> new ClusterConfig(6, 1, 2, FIRST.roster(), FIRST.timing(), text, FIRST.configVersion()))
+        assertThatThrownBy(() -> new ClusterConfig(
+                        6, 1, 2, FIRST.roster(), FIRST.timing(), text, FIRST.configVersion(), FIRST.witness()))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

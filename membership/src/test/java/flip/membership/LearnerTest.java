@@ -52,9 +52,10 @@ final class LearnerTest {
     private static Learner register(LocalServer self) {
         LocalIncarnation local = new LocalIncarnation(self, Moment.NEVER);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
-        VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), NOW);
-        Proposer proposer = new Proposer(self, new DueChanges(self, local), votePolicy);
-        return new Learner(self, local, votePolicy, proposer, new ForeignViews(self));
+        CastingVote castingVote = new CastingVote(self, local, NOW);
+        VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), castingVote, NOW);
+        Proposer proposer = new Proposer(self, new DueChanges(self, local, castingVote), votePolicy);
+        return new Learner(self, local, votePolicy, proposer, new ForeignViews(self), castingVote);
     }
 
     @Test

@@ -2,6 +2,7 @@ package flip.systems;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.WitnessAnswer;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -81,6 +82,9 @@ public sealed interface Event {
 
     /** A try of one of {@link Node#dueFences} has ended. */
     record FenceEnded(Fence fence, boolean succeeded) implements Event {}
+
+    /** A request of {@link World#askWitness} has ended. */
+    record WitnessAnswered(WitnessAnswer answer) implements Event {}
 
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}

@@ -169,6 +169,8 @@ public final class Node {
             effects.addAll(membership.lastWillMayBeSent(now));
         } else if (event instanceof Event.WillTakenBack back) {
             reconciler.lastWillTakenBack(back.driver());
+        } else if (event instanceof Event.WitnessAnswered witness) {
+            effects.addAll(membership.witnessAnswered(now, witness.answer()));
         } else if (event instanceof Event.ClockJumped) {
             effects.addAll(membership.clockJumped(now));
         } else if (event instanceof Event.ConfigRead file) {
@@ -245,6 +247,8 @@ public final class Node {
             end(new NodeExit.Halted(halt.reason()), "halts: " + halt.reason(), world);
         } else if (effect instanceof Effect.LinkReported link) {
             reconciler.links().received(link.from(), link.report());
+        } else if (effect instanceof Effect.AskWitness ask) {
+            world.askWitness(ask.request());
         } else if (effect instanceof Effect.Note note) {
             world.publish(note.notice());
         }
@@ -277,6 +281,7 @@ public final class Node {
         if (reconciler.desiredState().isPlanMissing()) {
             holdingsRecorder.plan(reconciler.desiredState().view()).ifPresent(plan -> {
                 reconciler.planned(now, plan);
+                membership.planned(plan.ownership());
                 if (plan.needs(self)) {
                     effects.addAll(membership.skipMaturity(now));
                 }

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import flip.membership.WitnessStatus;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
@@ -25,8 +26,9 @@ import java.util.Optional;
  * @param view installed view
  * @param configurationVersion version of the configuration that the node acts on
  * @param quorum number of voters that must agree; as configured before a cluster is formed
- * @param voters number of voters
- * @param reachedVoters number of voters with a round trip within L, this server included
+ * @param voters number of voters, a witness included
+ * @param reachedVoters number of voters with a round trip within L, this server included. A witness counts beside its
+ *     winner, and beside both voters while it is ready
  * @param leased whether the server may hold data
  * @param leaseLeft time until the lease ends; zero without a lease
  * @param settled highest epoch for which this server has settled
@@ -36,6 +38,7 @@ import java.util.Optional;
  * @param persistedBehind number of states that wait for the disk
  * @param contested how often another host claimed a datum that is held here
  * @param rivals other hosts that lately claimed a datum which stays here
+ * @param witness empty if this generation has none
  */
 public record NodeStatus(
         ServerId self,
@@ -54,7 +57,8 @@ public record NodeStatus(
         Optional<String> waitingFor,
         long persistedBehind,
         long contested,
-        ImmutableSortedMap<DatumName, String> rivals) {
+        ImmutableSortedMap<DatumName, String> rivals,
+        Optional<WitnessStatus> witness) {
 
     /**
      * Servers that are up, and have not said that they act on the view of that epoch, with a lease. Such a server may

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import flip.membership.MemberStatus;
 import flip.membership.Membership;
+import flip.membership.WitnessStatus;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
@@ -119,8 +120,12 @@ final class NodeStatusBuilder {
         Map<ServerId, MemberStatus> members = new TreeMap<>(membership.members(now));
         members.put(self, member(membership.incarnation(), settled, leased, membership.problems(), true));
         int quorum = view.isFormed() ? view.quorum() : configuration.quorum();
-        int reachedVoters =
-                (int) voters.stream().filter(id -> seen(members, id).reached()).count();
+        Optional<WitnessStatus> witness = membership.witnessStatus();
+        Set<ServerId> reached = Sets.filter(voters, id -> seen(members, id).reached());
+        boolean isWitnessReached = witness.filter(it ->
+                        it.winner().filter(reached::contains).isPresent() || (it.isReady() && reached.equals(voters)))
+                .isPresent();
+        int reachedVoters = reached.size() + (isWitnessReached ? 1 : 0);
         ImmutableSortedMap<ServerId, ServerStatus> servers = servers(now, view, configuration, members);
         data = data.updated(reconciler);
         ReconcilerSnapshot copy = data;
@@ -137,7 +142,7 @@ final class NodeStatusBuilder {
                 view,
                 planned.isFormed() ? planned.configVersion().version() : configuration.version(),
                 quorum,
-                voters.size(),
+                voters.size() + (witness.isPresent() ? 1 : 0),
                 reachedVoters,
                 leased,
                 leased ? snapshot.leaseUntil().since(now) : Duration.ZERO,
@@ -148,7 +153,8 @@ final class NodeStatusBuilder {
                 waitingFor,
                 persistedBehind,
                 contested,
-                rivals);
+                rivals,
+                witness);
     }
 
     private static MemberStatus member(

@@ -1,6 +1,7 @@
 package flip.systems;
 
 import flip.membership.Notice;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -41,6 +42,11 @@ public interface World {
 
     /** Asks a driver to return its last will. {@link Event.WillTakenBack} follows, or {@link Event.DriverEnded}. */
     void takeBack(String driver);
+
+    /**
+     * Asks the witness, without blocking. {@link Event.WitnessAnswered} follows, soon after the timeout at the latest.
+     */
+    void askWitness(WitnessRequest request);
 
     /** Reports a notice to operators and to the checks of the simulator. */
     void publish(Notice notice);

@@ -4,6 +4,7 @@ import static flip.systems.Given.at;
 
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -186,6 +187,9 @@ final class NodeCluster {
         public void handOver(LastWillMessages lastWill) {
             lastWills.add(lastWill);
         }
+
+        @Override
+        public void askWitness(WitnessRequest request) {}
 
         @Override
         public void takeBack(String driver) {

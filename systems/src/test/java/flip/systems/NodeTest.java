@@ -17,6 +17,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import java.time.Duration;
@@ -352,7 +353,8 @@ class NodeTest {
                 "hieroglyphs",
                 "",
                 PossibleHoldings.NOTHING,
-                RecoveryOrder.NONE);
+                RecoveryOrder.NONE,
+                WitnessState.INITIAL);
 
         assertThatThrownBy(() -> new Node(
                         Given.id("flip"),

@@ -16,6 +16,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
@@ -269,6 +270,7 @@ class SweepAfterKillTest {
                 text,
                 "",
                 possibleHoldings,
-                RecoveryOrder.NONE);
+                RecoveryOrder.NONE,
+                WitnessState.INITIAL);
     }
 }

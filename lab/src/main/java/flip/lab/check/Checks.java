@@ -26,6 +26,7 @@ public final class Checks {
     private final QuorumAgreed quorum;
     private final ConfirmedChangesSurvive orders;
     private long count;
+    private boolean isEnabled = true;
 
     /** Creates all invariants, which compare what servers do with the truth. */
     public Checks(GroundTruth truth) {
@@ -33,7 +34,7 @@ public final class Checks {
         noLoss = new NoLoss(truth, chosenViews);
         tables = new DocumentedTables(truth);
         quorum = new QuorumAgreed(truth, chosenViews);
-        orders = new ConfirmedChangesSurvive(truth);
+        orders = new ConfirmedChangesSurvive(truth, chosenViews);
         everywhere = List.of(
                 views,
                 new EpochsGrow(truth),
@@ -47,6 +48,7 @@ public final class Checks {
                 stability,
                 new LeaseIsOver(truth),
                 new NoRevival(),
+                new OneWinner(),
                 new FitComesFirst(truth),
                 new FenceComesFirst(truth),
                 orders,
@@ -62,6 +64,12 @@ public final class Checks {
                 .filter(invariant -> invariant != quorum && invariant != orders)
                 .toList();
         views.onlyCompared();
+    }
+
+    /** Switches off all invariants, for a cluster that may have two winners. */
+    public void disable() {
+        everywhere = List.of();
+        isEnabled = false;
     }
 
     /** A process starts on that server. */
@@ -83,7 +91,11 @@ public final class Checks {
     /** A persistent state has become durable on that server. */
     public void durable(ServerId server, PersistentState persistentState) {
         each(invariant -> invariant.durable(server, persistentState));
-        chosenViews.durable(server, persistentState).ifPresent(choice -> each(invariant -> invariant.chosen(choice)));
+        if (isEnabled) {
+            chosenViews
+                    .durable(server, persistentState)
+                    .ifPresent(choice -> each(invariant -> invariant.chosen(choice)));
+        }
     }
 
     /** The node asked for that run in its last step. A driver may begin it later. */

@@ -40,16 +40,24 @@ public final class ChosenViews {
     private final TreeMap<Term, View> byEpoch = new TreeMap<>();
     private final TreeMap<Term, VoterSet> byGeneration = new TreeMap<>();
     private final TreeMap<Round, Proposal> open = new TreeMap<>(ROUNDS);
+    /** Winner of the casting vote of each generation, as its disk shows it. */
+    private final TreeMap<Term, ServerId> winners = new TreeMap<>();
+
     private final EndedIncarnations ended = new EndedIncarnations();
     private Optional<View> highest = Optional.empty();
     private long count;
 
     /** Takes in a persistent state that has become durable. Returns the choice that it completes, if any. */
     Optional<ChosenView> durable(ServerId server, PersistentState persistentState) {
+        View known = persistentState.knownView();
+        Term term = new Term(known.clusterId(), known.generation());
+        boolean wins = persistentState.witness().outcome().hasWon() && !winners.containsKey(term);
+        if (wins) {
+            winners.put(term, server);
+        }
         if (persistentState.acceptedBallot().equals(Ballot.ZERO)) {
             return Optional.empty();
         }
-        View known = persistentState.knownView();
         View view = persistentState.accepted();
         // Before a cluster forms, a server with a new disk may use a ballot again for another one.
         long clusterId = known.isFormed() ? known.clusterId() : view.clusterId();
@@ -59,12 +67,25 @@ public final class ChosenViews {
             throw new Violation("I1", "two views with ballot " + round + ": " + proposal.view() + ", " + view);
         }
         VoterSet electorate = electorate(round, view);
-        if (!electorate.has(server, persistentState.identity())
-                || !proposal.accepted().add(server)
-                || proposal.accepted().size() != electorate.quorum()) {
+        if (!electorate.has(server, persistentState.identity())) {
             return Optional.empty();
         }
-        return Optional.of(choose(round, view));
+        // W3: a win makes a quorum of what the winner has accepted before.
+        int before = wins ? proposal.accepted().size() : countVotes(term, proposal.accepted());
+        proposal.accepted().add(server);
+        return before < electorate.quorum() && countVotes(term, proposal.accepted()) >= electorate.quorum()
+                ? Optional.of(choose(round, view))
+                : Optional.empty();
+    }
+
+    /** Number of votes of these voters. The winner of that generation has two. */
+    int countVotes(long clusterId, long generation, Collection<ServerId> voters) {
+        return countVotes(new Term(clusterId, generation), voters);
+    }
+
+    private int countVotes(Term generation, Collection<ServerId> voters) {
+        ServerId winner = winners.get(generation);
+        return voters.size() + (winner != null && voters.contains(winner) ? 1 : 0);
     }
 
     private ChosenView choose(Round round, View view) {
@@ -141,13 +162,11 @@ public final class ChosenViews {
      * Then they can find out what was chosen, and go on from there.
      */
     public boolean canGoOn(Map<ServerId, Long> identities, long clusterId, long fromGeneration) {
-        Collection<VoterSet> ahead = byGeneration
+        return byGeneration
                 .subMap(new Term(clusterId, fromGeneration), true, new Term(clusterId, Long.MAX_VALUE), true)
-                .values();
-        return ahead.stream()
-                .allMatch(electorate -> identities.entrySet().stream()
-                                .filter(entry -> electorate.has(entry.getKey(), entry.getValue()))
-                                .count()
-                        >= electorate.quorum());
+                .entrySet()
+                .stream()
+                .allMatch(it -> countVotes(it.getKey(), it.getValue().among(identities))
+                        >= it.getValue().quorum());
     }
 }

@@ -13,6 +13,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -22,6 +23,7 @@ import java.util.Set;
  */
 public final class ConfirmedChangesSurvive implements Invariant {
     private final GroundTruth truth;
+    private final ChosenViews chosenViews;
 
     /** The document from which each one was made. */
     private final Map<ConfigVersion, ConfigVersion> bases = new LinkedHashMap<>();
@@ -33,8 +35,9 @@ public final class ConfirmedChangesSurvive implements Invariant {
 
     private long confirmed;
 
-    ConfirmedChangesSurvive(GroundTruth truth) {
+    ConfirmedChangesSurvive(GroundTruth truth, ChosenViews chosenViews) {
         this.truth = truth;
+        this.chosenViews = chosenViews;
     }
 
     /** An operator has made a document from another one. */
@@ -68,11 +71,17 @@ public final class ConfirmedChangesSurvive implements Invariant {
             confirmed++;
             Set<Long> having =
                     disks.get(truth.document(ended.proposed()).configuration().text());
-            if (chosenWith.get(ended.proposed()).stream()
-                    .noneMatch(view -> view.isQuorum((voter, identity) -> having.contains(identity)))) {
+            if (chosenWith.get(ended.proposed()).stream().noneMatch(view -> isOnQuorum(view, having))) {
                 throw new Violation("I14", server + " confirms " + ended.proposed() + ", which no quorum has");
             }
         }
+    }
+
+    private boolean isOnQuorum(View view, Set<Long> identities) {
+        List<ServerId> having = view.voters().stream()
+                .filter(it -> identities.contains(view.stateOf(it).orElseThrow().identity()))
+                .toList();
+        return chosenViews.countVotes(view.clusterId(), view.generation(), having) >= view.quorum();
     }
 
     @Override

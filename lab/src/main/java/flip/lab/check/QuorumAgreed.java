@@ -12,6 +12,7 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -198,9 +199,15 @@ final class QuorumAgreed implements Invariant {
         }
         for (Change change : chosen.changes()) {
             TreeMap<ServerId, Long> voters = agreed.getOrDefault(new Question(chosen.round(), change), new TreeMap<>());
-            long count = voters.entrySet().stream()
+            List<ServerId> agreeing = voters.entrySet().stream()
                     .filter(voter -> chosenViews.isVoter(chosen.round(), view, voter.getKey(), voter.getValue()))
-                    .count();
+                    .map(Map.Entry::getKey)
+                    .toList();
+            // W5: a renewal needs both voters.
+            int count = change instanceof Change.Renew
+                    ? agreeing.size()
+                    : chosenViews.countVotes(
+                            chosen.round().clusterId(), chosen.round().generation(), agreeing);
             int quorum = chosenViews.quorum(chosen.round(), view);
             if (count < quorum) {
                 throw new Violation(

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -23,6 +24,14 @@ record VoterSet(ImmutableSortedMap<ServerId, Long> identities, int quorum) {
     static VoterSet forming(View view) {
         ImmutableSortedMap<ServerId, Long> all = identities(view);
         return new VoterSet(all, all.size());
+    }
+
+    /** Those of the servers that vote with that identity. */
+    List<ServerId> among(Map<ServerId, Long> servers) {
+        return servers.entrySet().stream()
+                .filter(it -> has(it.getKey(), it.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     boolean has(ServerId server, long identity) {

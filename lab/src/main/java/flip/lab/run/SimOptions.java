@@ -34,6 +34,11 @@ import picocli.CommandLine.TypeConversionException;
         },
         footer = "Exit codes: 0 no violation, 1 a violation, 2 wrong usage.")
 final class SimOptions {
+    private enum WitnessKind {
+        STORE,
+        GATEWAY
+    }
+
     private static final int MAX_HOURS = 1000;
 
     /** Five of the servers vote. */
@@ -116,6 +121,9 @@ final class SimOptions {
     @Option(names = "--off", paramLabel = "RULE", split = ",", description = "Switches these rules off.")
     private List<Rule> off = new ArrayList<>();
 
+    @Option(names = "--witness", paramLabel = "KIND", description = "Runs pairs with a witness: store or gateway.")
+    private Optional<WitnessKind> witness = Optional.empty();
+
     @Option(names = "--no-elections", description = "Leaves out elections and their programs.")
     private boolean noElections;
 
@@ -132,6 +140,7 @@ final class SimOptions {
         CommandLine parser = new CommandLine(options).setOverwrittenOptionsAllowed(true);
         parser.registerConverter(Fault.class, name -> constant(Fault.class, name));
         parser.registerConverter(Rule.class, name -> constant(Rule.class, name));
+        parser.registerConverter(WitnessKind.class, name -> constant(WitnessKind.class, name));
         parser.parseArgs(arguments);
         try {
             options.validate();
@@ -232,6 +241,9 @@ final class SimOptions {
         EnumSet<Fault> allowed = only.isEmpty() ? EnumSet.allOf(Fault.class) : EnumSet.copyOf(only);
         allowed.removeAll(without);
         Swarm swarm = Swarm.ALL.allowing(allowed).always(always.toArray(Fault[]::new));
+        if (witness.isPresent()) {
+            swarm = witness.get() == WitnessKind.STORE ? swarm.withStore() : swarm.withGateway();
+        }
         swarm = onlookers.map(swarm::onlookers).orElse(swarm);
         swarm = chaos.map(swarm::chaos).orElse(swarm);
         if (!servers.isEmpty()) {
@@ -254,6 +266,7 @@ final class SimOptions {
                         + format("--without", without)
                         + format("--always", always)
                         + format("--off", off)
+                        + format("--witness", witness.stream().toList())
                         + (noElections ? " --no-elections" : ""))
                 .strip();
     }

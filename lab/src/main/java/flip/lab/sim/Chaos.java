@@ -97,6 +97,7 @@ final class Chaos {
                 host.fences().faults(random.nextInt(3) / 2.0, random.nextDouble());
             }
         }
+        cluster.witness().faults(has(Fault.WITNESS) ? 0.3 * random.nextDouble() : 0);
         boolean late1 = has(Fault.LATE_TIMERS);
         boolean slowly = has(Fault.SLOW_DRIVER);
         for (SimHost host : cluster.hosts()) {
@@ -164,6 +165,7 @@ final class Chaos {
             case STEPS -> failStep(host);
             case FLAPPING_CARRIER -> flapCarrier(host);
             case LOST_ROUTE -> loseRoute(host);
+            case WITNESS -> cutWitness(host);
             case STRAY_DATUM -> reportStray(host);
             default -> throw new AssertionError(fault + " is no event");
         }
@@ -178,6 +180,13 @@ final class Chaos {
         List<SimHost> others = new ArrayList<>(cluster.hosts());
         others.remove(than);
         return others.get(random.nextInt(others.size()));
+    }
+
+    private void cutWitness(SimHost host) {
+        for (SimHost each : random.nextBoolean() ? List.of(host) : cluster.hosts()) {
+            cluster.witness().cut(each.id(), true);
+            later(spans(0.1, 8), () -> cluster.witness().cut(each.id(), false));
+        }
     }
 
     private void oneWay(ServerId from, ServerId to) {
@@ -431,6 +440,8 @@ final class Chaos {
         era++;
         simulation.trace().log(simulation.nowNanos(), "!", () -> "calm");
         cluster.network().mendAll();
+        cluster.witness().cutAll(false);
+        cluster.witness().faults(0);
         cluster.network().networkConditions(NetworkConditions.HEALTHY);
         ScriptBehavior scriptBehavior = ScriptBehavior.good(cluster.guard().toNanos());
         for (SimHost host : cluster.hosts()) {

@@ -9,6 +9,7 @@ import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Message;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** All servers of one run, and the network between them. Scenarios act on this class. */
@@ -45,6 +47,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
     private final Checks checks = new Checks(this);
     private final Network network;
     private final SharedSegment segment;
+    private final SimWitness witness;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
     private final SimConfigProposer proposer;
@@ -77,6 +80,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         hosts = made.buildOrThrow();
         network = new Network(simulation, hosts.keySet().asList(), this::arrived);
         segment = new SharedSegment(simulation, this, checks);
+        witness = new SimWitness(this, simulation);
     }
 
     private void arrived(ServerId to, Message message) {
@@ -114,6 +118,10 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     SharedSegment segment() {
         return segment;
+    }
+
+    SimWitness witness() {
+        return witness;
     }
 
     Checks checks() {
@@ -237,6 +245,12 @@ final class Cluster implements GroundTruth, SimEnvironment {
     @Override
     public void send(ServerId from, ServerId to, Message message) {
         network.send(from, to, message);
+    }
+
+    @Override
+    public void askWitness(ServerId server, WitnessRequest request) {
+        Consumer<Event> process = host(server).toThisProcess();
+        witness.ask(server, request, answer -> process.accept(new Event.WitnessAnswered(answer)));
     }
 
     @Override

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
@@ -27,7 +28,9 @@ final class ConfigChange {
     /** Next version of the configuration, with one difference. */
     static SimConfig of(SimConfig simConfig, RandomGenerator random) {
         if (random.nextInt(8) == 0) {
-            return simConfig.with(timing(simConfig.timing(), random));
+            Timing next = timing(simConfig.timing(), random);
+            return simConfig.with(
+                    simConfig.witness().equals(Witness.NONE) || Swarm.suitsWitness(next) ? next : simConfig.timing());
         }
         List<SystemSpec> systems = new ArrayList<>(simConfig.systems());
         int at = random.nextInt(systems.size());
@@ -72,7 +75,8 @@ final class ConfigChange {
                 next = !votes && random.nextBoolean() ? without(it.id(), next).orElse(next) : next;
             }
         }
-        return SimConfig.of(simConfig.version() + 1, next.timing(), next.servers(), next.systems());
+        return SimConfig.of(simConfig.version() + 1, next.timing(), next.servers(), next.systems())
+                .witnessedBy(simConfig.witness());
     }
 
     private static SimConfig with(Server it, SimConfig simConfig) {

@@ -81,7 +81,9 @@ public enum Fault {
     /** The carrier of an interface goes and comes several times, on one host or on all. */
     FLAPPING_CARRIER,
     /** An interface loses its own address and its route for a while, on one host or on all. */
-    LOST_ROUTE;
+    LOST_ROUTE,
+    /** The witness is slow, loses claims and answers, and is away for one server or for all. */
+    WITNESS;
 
     /** Whether the fault is an event, and not a condition of the whole run. */
     public boolean isEvent() {

@@ -30,7 +30,7 @@ final class RandomSteps {
             }
             systems.add(SimConfigs.withSteps(spec.with(groups.build()), steps(random)));
         }
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build());
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness());
     }
 
     /** Next version of the configuration, with other steps of a system, or other data of a group. */

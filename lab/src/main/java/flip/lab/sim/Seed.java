@@ -14,7 +14,7 @@ public final class Seed {
 
     /** Runs the seed with those rules. */
     public static Report run(long seed, Swarm swarm, Rules rules) {
-        return new Trial(seed, swarm, rules, RealCore::new, new Trace()).run();
+        return run(seed, swarm, rules, new Trace());
     }
 
     /**
@@ -24,6 +24,12 @@ public final class Seed {
      * @param detailed whether each message is told, too
      */
     public static Report replay(long seed, Swarm swarm, Rules rules, Consumer<String> lines, boolean detailed) {
-        return new Trial(seed, swarm, rules, RealCore::new, new Trace(lines, detailed)).run();
+        return run(seed, swarm, rules, new Trace(lines, detailed));
+    }
+
+    private static Report run(long seed, Swarm swarm, Rules rules, Trace trace) {
+        return swarm.witness().equals(SimWitness.GATEWAY)
+                ? new GatewayTrial(seed, rules, trace).run()
+                : new Trial(seed, swarm, rules, RealCore::new, trace).run();
     }
 }

@@ -6,6 +6,7 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.SystemSpec;
 
 /**
@@ -16,14 +17,24 @@ import flip.systems.catalog.SystemSpec;
  * @param timing durations of the protocol
  * @param servers all servers
  * @param systems all systems
+ * @param witness counts while there are two voters
  */
 record SimConfig(
-        long version, int quorum, Timing timing, ImmutableList<Server> servers, ImmutableList<SystemSpec> systems) {
+        long version,
+        int quorum,
+        Timing timing,
+        ImmutableList<Server> servers,
+        ImmutableList<SystemSpec> systems,
+        Witness witness) {
 
     /** Creates a layout whose quorum is a majority of the voters. */
     static SimConfig of(long version, Timing timing, ImmutableList<Server> servers, ImmutableList<SystemSpec> systems) {
         int voters = (int) servers.stream().filter(Server::voter).count();
-        return new SimConfig(version, voters / 2 + 1, timing, servers, systems);
+        return new SimConfig(version, voters / 2 + 1, timing, servers, systems, Witness.NONE);
+    }
+
+    SimConfig witnessedBy(Witness other) {
+        return new SimConfig(version, quorum, timing, servers, systems, other);
     }
 
     ImmutableSortedSet<ServerId> voters() {
@@ -40,14 +51,14 @@ record SimConfig(
     }
 
     SimConfig with(ImmutableList<SystemSpec> changed) {
-        return new SimConfig(version + 1, quorum, timing, servers, changed);
+        return new SimConfig(version + 1, quorum, timing, servers, changed, witness);
     }
 
     SimConfig with(ImmutableList<Server> someServers, ImmutableList<SystemSpec> someSystems) {
-        return new SimConfig(version + 1, quorum, timing, someServers, someSystems);
+        return new SimConfig(version + 1, quorum, timing, someServers, someSystems, witness);
     }
 
     SimConfig with(Timing changed) {
-        return new SimConfig(version + 1, quorum, changed, servers, systems);
+        return new SimConfig(version + 1, quorum, changed, servers, systems, witness);
     }
 }

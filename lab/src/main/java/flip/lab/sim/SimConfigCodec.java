@@ -11,6 +11,7 @@ import flip.membership.protocol.Roster;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DataGroup;
@@ -58,6 +59,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                 timing.guard().toMillis(),
                 timing.mature().toMillis(),
                 timing.pingPerInterval());
+        if (!simConfig.witness().equals(Witness.NONE) && simConfig.voters().size() == 2) {
+            line(text, "witness", simConfig.witness().equals(SimWitness.STORE) ? "store" : "gateway");
+        }
         for (Server it : simConfig.servers()) {
             line(text, "server", it.id(), it.port(), it.priority(), it.voter());
         }
@@ -132,12 +136,14 @@ final class SimConfigCodec implements ClusterSpecReader {
         List<Server> servers = new ArrayList<>();
         TreeMap<String, SystemSpec> systems = new TreeMap<>();
         String system = "";
+        Witness witness = Witness.NONE;
         for (String line : text.lines().toList()) {
             List<String> words = WORDS.splitToList(line);
             switch (words.get(0)) {
                 case "version" -> version = number(words, 1);
                 case "quorum" -> quorum = (int) number(words, 1);
                 case "timing" -> timing = Optional.of(timing(words));
+                case "witness" -> witness = words.get(1).equals("store") ? SimWitness.STORE : SimWitness.GATEWAY;
                 case "server" -> servers.add(server(words));
                 case "system" -> {
                     system = words.get(1);
@@ -169,7 +175,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                 Roster.of(servers),
                 timing.orElseThrow(() -> new IllegalArgumentException("no timing")),
                 text);
-        return new ClusterSpec(configuration, ImmutableSortedMap.copyOfSorted(systems));
+        return new ClusterSpec(configuration.with(witness), ImmutableSortedMap.copyOfSorted(systems));
     }
 
     private static long digest(String text) {

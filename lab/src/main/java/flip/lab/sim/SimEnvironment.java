@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -24,6 +25,9 @@ interface SimEnvironment {
 
     /** Hands a message to the network. */
     void send(ServerId from, ServerId to, Message message);
+
+    /** Asks the witness for the process that runs on that host. */
+    void askWitness(ServerId server, WitnessRequest request);
 
     /** Tells everybody on the segment that a server claims that thing. */
     void announce(ServerId where, DatumName datum);

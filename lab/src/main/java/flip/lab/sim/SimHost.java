@@ -17,6 +17,7 @@ import flip.systems.election.NodeState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Host of one server: clock, disk, scripts and drivers. The process of a node may run on it. */
@@ -244,6 +245,16 @@ final class SimHost implements Disk.Owner, Driver.Agent {
                 step(event);
             }
         });
+    }
+
+    /** Returns a way to deliver events to the present process, and to no later one. */
+    Consumer<Event> toThisProcess() {
+        int mine = life;
+        return event -> {
+            if (mine == life) {
+                deliver(event);
+            }
+        };
     }
 
     /** An operator installs another file. */

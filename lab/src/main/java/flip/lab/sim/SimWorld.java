@@ -5,6 +5,7 @@ import com.google.common.collect.Maps;
 import flip.lab.check.Checks;
 import flip.lab.check.DatumStep;
 import flip.membership.Notice;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -178,6 +179,11 @@ final class SimWorld implements World {
 
     private boolean isAddressed(ServerId server) {
         return addresses.filter(book -> book.has(server)).isPresent();
+    }
+
+    @Override
+    public void askWitness(WitnessRequest request) {
+        simEnvironment.askWitness(id, request);
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Supervision;
@@ -28,6 +29,7 @@ import java.util.random.RandomGenerator;
  * @param timings possible timings
  * @param chaosSpans most spans (L + g) with faults
  * @param elections whether programs take part in elections
+ * @param witness witness whenever there are two voters
  */
 public record Swarm(
         ImmutableList<Integer> sizes,
@@ -36,7 +38,8 @@ public record Swarm(
         ImmutableSet<Fault> required,
         ImmutableList<Timing> timings,
         int chaosSpans,
-        boolean elections) {
+        boolean elections,
+        Witness witness) {
     /**
      * Faults that were added later. Drawn last, so older seeds still give the same plans. So are all from
      * {@link Fault#ORDERS} on.
@@ -61,7 +64,8 @@ public record Swarm(
             ImmutableSet.of(),
             TIMINGS,
             80,
-            false);
+            false,
+            Witness.NONE);
 
     /** Creates timings from milliseconds. */
     public static Timing timing(long interval, long timeout, long guard, long mature, int pings) {
@@ -76,12 +80,19 @@ public record Swarm(
     /** The same family, with one of these numbers of voters. */
     public Swarm sizes(Integer... voters) {
         return new Swarm(
-                ImmutableList.copyOf(voters), mostOnlookers, allowed, required, timings, chaosSpans, elections);
+                ImmutableList.copyOf(voters),
+                mostOnlookers,
+                allowed,
+                required,
+                timings,
+                chaosSpans,
+                elections,
+                witness);
     }
 
     /** The same family, with at most that many servers that do not vote. */
     public Swarm onlookers(int most) {
-        return new Swarm(sizes, most, allowed, required, timings, chaosSpans, elections);
+        return new Swarm(sizes, most, allowed, required, timings, chaosSpans, elections, witness);
     }
 
     /** The same family, with no other faults than these. */
@@ -91,28 +102,62 @@ public record Swarm(
 
     /** The same family, with no other faults than these. */
     public Swarm allowing(EnumSet<Fault> faults) {
-        return new Swarm(sizes, mostOnlookers, Sets.immutableEnumSet(faults), required, timings, chaosSpans, elections);
+        return new Swarm(
+                sizes, mostOnlookers, Sets.immutableEnumSet(faults), required, timings, chaosSpans, elections, witness);
     }
 
     /** The same family, with these faults in every run. */
     public Swarm always(Fault... faults) {
         return new Swarm(
-                sizes, mostOnlookers, allowed, Sets.immutableEnumSet(List.of(faults)), timings, chaosSpans, elections);
+                sizes,
+                mostOnlookers,
+                allowed,
+                Sets.immutableEnumSet(List.of(faults)),
+                timings,
+                chaosSpans,
+                elections,
+                witness);
     }
 
     /** The same family, with at most that many spans of faults. */
     public Swarm chaos(int mostSpans) {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, mostSpans, elections);
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, mostSpans, elections, witness);
     }
 
     /** The same family, with one of these timings. */
     public Swarm timings(Timing... some) {
-        return new Swarm(sizes, mostOnlookers, allowed, required, ImmutableList.copyOf(some), chaosSpans, elections);
+        return new Swarm(
+                sizes, mostOnlookers, allowed, required, ImmutableList.copyOf(some), chaosSpans, elections, witness);
     }
 
     /** The same family, with programs that take part in elections. */
     public Swarm withElections() {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, true);
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, true, witness);
+    }
+
+    /**
+     * The same family, with a store as the witness of a pair. A few clusters begin with three voters, and may lose one.
+     * The pair needs no operator for a lost server.
+     */
+    public Swarm withStore() {
+        return new Swarm(
+                ImmutableList.of(2, 2, 2, 2, 2, 3),
+                mostOnlookers,
+                Sets.immutableEnumSet(Sets.difference(allowed, ImmutableSet.of(Fault.LOST_QUORUM))),
+                required,
+                timings.stream().filter(Swarm::suitsWitness).collect(ImmutableList.toImmutableList()),
+                chaosSpans,
+                elections,
+                SimWitness.STORE);
+    }
+
+    /** The family of {@link GatewayTrial}, which draws its own cluster and faults. */
+    public Swarm withGateway() {
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, elections, SimWitness.GATEWAY);
+    }
+
+    static boolean suitsWitness(Timing timing) {
+        return timing.gossipInterval().multipliedBy(3).compareTo(timing.pingTimeout()) <= 0;
     }
 
     /** Draws the plan of one run. */
@@ -138,7 +183,10 @@ public record Swarm(
         SimConfig stepped = faults.contains(Fault.STEPS) ? RandomSteps.addTo(fenced, random) : fenced;
         draw(Fault.FLAPPING_CARRIER, share, random, faults);
         draw(Fault.LOST_ROUTE, share, random, faults);
-        return new Scenario(stepped, Sets.immutableEnumSet(faults), pace, spans, early, rounds);
+        if (!witness.equals(Witness.NONE)) {
+            draw(Fault.WITNESS, 2 * share, random, faults);
+        }
+        return new Scenario(stepped.witnessedBy(witness), Sets.immutableEnumSet(faults), pace, spans, early, rounds);
     }
 
     private void draw(Fault fault, double share, RandomGenerator random, EnumSet<Fault> faults) {

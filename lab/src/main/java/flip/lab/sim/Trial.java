@@ -4,7 +4,10 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
+import flip.membership.WitnessStatus;
 import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
+import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -18,6 +21,9 @@ final class Trial {
 
     /** Time for elections that cause views: a new term, and a few repeated requests for a view. */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(20);
+
+    /** Time in which a request to the witness is given up, and a failed test is repeated. */
+    private static final Duration WITNESS_TIME = Duration.ofSeconds(12);
 
     private final Simulation simulation;
     private final Cluster cluster;
@@ -99,6 +105,10 @@ final class Trial {
             chaos.end();
             elections.ifPresent(ElectionChaos::end);
             recover();
+            if (hasWitness()) {
+                // The faults may have left a winner, without which the other voter cannot go on.
+                converge(UnreachableServers.nobody(cluster));
+            }
             UnreachableServers left = UnreachableServers.some(cluster, chaos, random, links);
             simulation.trace().log(simulation.nowNanos(), "!", left::toString);
             left.apply(true);
@@ -176,6 +186,7 @@ final class Trial {
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(recovery)
                 .plus(longestExpiry())
+                .plus(hasWitness() ? WITNESS_TIME : Duration.ZERO)
                 .plus(electionsCauseViews() ? ELECTION_TIME : Duration.ZERO)
                 .plus(longestProposal());
     }
@@ -210,11 +221,15 @@ final class Trial {
             cluster.run(look);
             waited = waited.plus(look);
             boolean isWell = cluster.checks().noLoss().missing(left.connected()).isEmpty()
+                    && unreadyWitness(left).isEmpty()
                     && elections.filter(it -> it.mayCauseView(left.connected())).isEmpty();
             well = isWell ? well.plus(look) : Duration.ZERO;
         }
         bound = bound.plus(cluster.checks().noLoss().holdDown());
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
+        unreadyWitness(left).ifPresent(what -> {
+            throw new Violation("I6", what);
+        });
         requireLeaders(left, well.minus(look));
         View view = cluster.checks().chosenViews().highest().orElseThrow();
         ClusterSpec document = cluster.document(view.configVersion());
@@ -224,6 +239,26 @@ final class Trial {
         boundUsed = Math.max(boundUsed, (double) waited.toNanos() / bound.toNanos());
         String words = "converged after " + waited.toMillis() + " of " + bound.toMillis() + " ms";
         simulation.trace().log(simulation.nowNanos(), "!", () -> words);
+    }
+
+    private boolean hasWitness() {
+        return !plan.simConfig().witness().equals(Witness.NONE);
+    }
+
+    /** W5 to W7: two voters that reach each other have a tested witness, which has heard no claim yet. */
+    private Optional<String> unreadyWitness(UnreachableServers left) {
+        View view = cluster.checks().chosenViews().highest().orElse(View.NONE);
+        if (!view.hasWitness() || !left.connected().containsAll(view.voters())) {
+            return Optional.empty();
+        }
+        if (cluster.witness().isClaimed(view)) {
+            return Optional.of("a claim may block the failover in generation " + view.generation());
+        }
+        return view.voters().stream()
+                .map(it -> cluster.status(it).flatMap(NodeStatus::witness))
+                .filter(it -> it.filter(WitnessStatus::isReady).isEmpty())
+                .map(it -> "the witness is not ready: " + it)
+                .findFirst();
     }
 
     private void stayQuiet(UnreachableServers left) {
@@ -242,9 +277,11 @@ final class Trial {
     private void partAll() {
         simulation.trace().log(simulation.nowNanos(), "!", () -> "total partition");
         cluster.part(cluster.servers(), cluster.servers(), true);
+        cluster.witness().cutAll(true);
         cluster.checks().partition().partitioned(true);
         cluster.run(cluster.longestBinding().multipliedBy(QUIET_SPANS / 3));
         cluster.checks().partition().partitioned(false);
+        cluster.witness().cutAll(false);
         cluster.part(cluster.servers(), cluster.servers(), false);
         converge(UnreachableServers.nobody(cluster));
     }

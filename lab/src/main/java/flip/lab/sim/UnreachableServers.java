@@ -56,7 +56,7 @@ final class UnreachableServers {
         for (int tries = 0; formed && tries < most; tries++) {
             SimHost host = core.get(random.nextInt(core.size()));
             core.remove(host);
-            if (chaos.survives(core)) {
+            if (chaos.survives(core) || hasVoterOfPair(cluster, core)) {
                 left.ways.put(host.id(), Way.values()[random.nextInt(Way.values().length)]);
             } else {
                 core.add(host);
@@ -67,6 +67,16 @@ final class UnreachableServers {
             left.breakLink(core, chaos, links);
         }
         return left;
+    }
+
+    /** Either voter can go on alone, if the pair has converged. */
+    private static boolean hasVoterOfPair(Cluster cluster, List<SimHost> core) {
+        return cluster.checks()
+                .chosenViews()
+                .highest()
+                .filter(view -> view.hasWitness()
+                        && core.stream().anyMatch(it -> view.voters().contains(it.id())))
+                .isPresent();
     }
 
     /**
@@ -90,6 +100,7 @@ final class UnreachableServers {
         broken.ifPresent(link -> cluster.part(List.of(link.one()), List.of(link.other()), now));
         for (ServerId one : ways.keySet()) {
             Way way = ways.get(one);
+            cluster.witness().cut(one, now);
             for (ServerId other : cluster.servers()) {
                 boolean both = ways.containsKey(other);
                 if (both || way == Way.DEAF || way == Way.CUT) {

@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import java.io.IOException;
@@ -44,7 +45,8 @@ record PromiseOnDisk(Path file) {
                 is.configurationText(),
                 is.candidateText(),
                 is.possibleHoldings(),
-                RecoveryOrder.NONE);
+                RecoveryOrder.NONE,
+                WitnessState.INITIAL);
         byte[] payload = Wire.encodeState(lie);
         try {
             byte[] before = Files.readAllBytes(file);

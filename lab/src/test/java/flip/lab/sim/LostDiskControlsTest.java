@@ -34,7 +34,7 @@ class LostDiskControlsTest {
                                     current.knownView(), current.promised(),
                                     current.acceptedBallot(), current.accepted(),
                                     current.configurationText(), current.candidateText(),
-                                    current.possibleHoldings(), current.recovery()));
+                                    current.possibleHoldings(), current.recovery(), current.witness()));
                             }
 
                             void incarnation(long incarnation) {

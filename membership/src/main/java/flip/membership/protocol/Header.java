@@ -56,7 +56,15 @@ public record Header(
         /** It stops, or its incarnation ends and a release takes long. It asks for {@link Change.Leaving}. */
         LEAVING,
         /** It holds data with other settings than those in force. */
-        OUTDATED_SETTINGS
+        OUTDATED_SETTINGS,
+        /** It has won the casting vote of its generation (W3). */
+        CASTING_VOTE,
+        /** It never takes the casting vote of its generation (W4). */
+        YIELDED,
+        /** It votes beside a witness, and its agent stops. */
+        STOPPING,
+        /** Its test of the witness has not passed (W7). */
+        WITNESS_NOT_READY
     }
 
     /** State in which a server asks the quorum to have it. */

@@ -192,6 +192,9 @@ public record Message(Header header, Body body) {
      */
     public record LinkReport(long segment, boolean hearsYou, boolean hearsOthers, boolean everHeard) implements Body {}
 
+    /** Tells the other voter whom the sender has read under the test name of that generation (W7). */
+    public record WitnessTested(long generation, ServerId winner) implements Body {}
+
     // Reports (docs/internals/design.md, "Looking from outside").
 
     /** Content that only informs the status. No view and no move depends on it. */

@@ -17,6 +17,7 @@ package flip.membership.protocol;
  *     still has it after a restart, even if the file is gone.
  * @param possibleHoldings data that the next start must release; added when the state is written
  * @param recovery recovery order that the server follows while it waits for a cluster to form
+ * @param witness what the server remembers of the witness of the known view
  */
 public record PersistentState(
         long identity,
@@ -29,7 +30,8 @@ public record PersistentState(
         String configurationText,
         String candidateText,
         PossibleHoldings possibleHoldings,
-        RecoveryOrder recovery) {
+        RecoveryOrder recovery,
+        WitnessState witness) {
 
     /** Returns whether the server accepts the first view of a cluster that replaces no other. */
     public boolean isFounding() {
@@ -50,6 +52,7 @@ public record PersistentState(
                 configurationText,
                 candidateText,
                 data,
-                recovery);
+                recovery,
+                witness);
     }
 }

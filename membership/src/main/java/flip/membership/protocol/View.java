@@ -15,8 +15,8 @@ import java.util.function.BiPredicate;
  * view. It is the value of a CASPaxos register (Rystsov 2018, §2).
  *
  * @param clusterId random number that a cluster gets when it forms; 0 before
- * @param generation number of the voter set; grows when the voters, the identity of one, or the quorum change. It is 0
- *     before the cluster is formed.
+ * @param generation number of the voter set; grows when the voters, the identity of one, the quorum or the witness
+ *     change. It is 0 before the cluster is formed.
  * @param epoch number of the view, one higher for each view
  * @param configVersion version and digest of the configuration in force
  * @param longestBinding longest L + g ({@link Timing#longestBinding}) that was ever in force
@@ -25,6 +25,7 @@ import java.util.function.BiPredicate;
  * @param exclusions groups that a server is not given for now
  * @param conditions conditions of each server that is up and reports any
  * @param recoveryHistory former cluster ids, and vacant seats
+ * @param witness digest of the {@link Witness} of this generation; 0 without one. Only two voters have one (W1)
  */
 public record View(
         long clusterId,
@@ -36,7 +37,8 @@ public record View(
         ServerStates serverStates,
         ImmutableSortedSet<Exclusion> exclusions,
         ImmutableSortedMap<ServerId, ServerConditions> conditions,
-        RecoveryHistory recoveryHistory) {
+        RecoveryHistory recoveryHistory,
+        long witness) {
     /**
      * Most servers that a view can remember: more than a roster has, because a view keeps servers that later
      * configurations lack.
@@ -70,7 +72,8 @@ public record View(
                 new ServerStates(serverStates),
                 exclusions,
                 ImmutableSortedMap.of(),
-                RecoveryHistory.NONE);
+                RecoveryHistory.NONE,
+                0);
     }
 
     /** The same view with other exclusions and conditions, to tell what would happen. */
@@ -85,7 +88,8 @@ public record View(
                 serverStates,
                 otherExclusions,
                 ImmutableSortedMap.copyOf(otherConditions),
-                recoveryHistory);
+                recoveryHistory,
+                witness);
     }
 
     public boolean hasRoomFor(Roster roster) {
@@ -177,7 +181,7 @@ public record View(
      * (docs/internals/design.md, "Leases").
      */
     public int grantsForLease() {
-        return countVoters() - quorum + 1;
+        return countVotes() - quorum + 1;
     }
 
     /** Voters that stay when the configuration comes into force. New ones are admitted later. */
@@ -186,10 +190,12 @@ public record View(
                 Sets.intersection(voters(), configuration.roster().voters()));
     }
 
-    /** Returns whether the configuration removes a voter, or changes the quorum (R12). */
+    /** Returns whether the configuration removes a voter, or changes the quorum or the witness (R12). */
     public boolean endsGeneration(ClusterConfig configuration) {
         int staying = votersUnder(configuration).size();
-        return staying != countVoters() || configuration.quorumOf(staying) != quorum;
+        return staying != countVoters()
+                || configuration.quorumOf(staying) != quorum
+                || configuration.witnessOf(staying) != witness;
     }
 
     /**
@@ -243,7 +249,16 @@ public record View(
         return otherClusterId != 0 && recoveryHistory.formerClusterIds().contains(otherClusterId);
     }
 
-    /** Number of voters, N. */
+    public boolean hasWitness() {
+        return witness != 0;
+    }
+
+    /** Number of votes, N. A witness is a voter that is never up (W1). */
+    public int countVotes() {
+        return countVoters() + (hasWitness() ? 1 : 0);
+    }
+
+    /** Number of servers that vote. */
     public int countVoters() {
         return serverStates.ofVoters().size();
     }

@@ -19,6 +19,7 @@ final class ChangeCodec {
     private static final int FORM = 7;
     private static final int LEAVING = 8;
     private static final int SET_CONDITIONS = 9;
+    private static final int RENEW = 10;
 
     private static final int AGREED = 0;
     private static final int NOT_YET = 1;
@@ -27,9 +28,9 @@ final class ChangeCodec {
     /** The index in this list is what is written, so a new reason goes to the end. */
     private static final ImmutableList<Vote.Reason> REASONS = ImmutableList.copyOf(Vote.Reason.values());
 
-    /** The shortest is an exclusion with an id of one letter and two empty names. */
+    /** The shortest is a renewal. */
     static final WireList<Change> CHANGES =
-            new WireList<>("changes", MAX_CHANGES, 5, ChangeCodec::write, ChangeCodec::read);
+            new WireList<>("changes", MAX_CHANGES, 2, ChangeCodec::write, ChangeCodec::read);
 
     static final WireList<Vote> VOTES =
             new WireList<>("votes", MAX_CHANGES, 1, ChangeCodec::writeVote, ChangeCodec::readVote);
@@ -71,6 +72,9 @@ final class ChangeCodec {
             out.octet(SET_CONDITIONS);
             out.id(set.server());
             ConditionCodec.write(out, set.conditions());
+        } else if (change instanceof Change.Renew renew) {
+            out.octet(RENEW);
+            out.number(renew.generation());
         } else if (change instanceof Change.Form form) {
             out.octet(FORM);
             ViewCodec.writeConfigVersion(out, form.configVersion());
@@ -80,9 +84,10 @@ final class ChangeCodec {
     }
 
     private static Change read(WireReader in) throws WireException {
-        int kind = in.choice(SET_CONDITIONS, "a change's kind");
+        int kind = in.choice(RENEW, "a change's kind");
         return switch (kind) {
             case CONFIGURE -> new Change.Configure(ViewCodec.readConfigVersion(in));
+            case RENEW -> new Change.Renew(in.number("a change's generation"));
             case FORM -> new Change.Form(ViewCodec.readConfigVersion(in));
             case EXCLUDE -> new Change.Exclude(ViewCodec.readExclusion(in));
             case INCLUDE -> new Change.Include(ViewCodec.readExclusion(in));

@@ -130,6 +130,10 @@ final class HeaderCodec {
             case SLOW_DISK -> 64;
             case LEAVING -> 128;
             case OUTDATED_SETTINGS -> 1024;
+            case CASTING_VOTE -> 2048;
+            case YIELDED -> 1 << 13;
+            case STOPPING -> 1 << 14;
+            case WITNESS_NOT_READY -> 1 << 15;
         };
     }
 }

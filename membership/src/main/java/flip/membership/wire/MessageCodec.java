@@ -42,6 +42,7 @@ final class MessageCodec {
     private static final int PATH_TEST_ANSWER = 25;
     private static final int LAST_SERVED = 26;
     private static final int ACQUIRED = 27;
+    private static final int WITNESS_TESTED = 28;
 
     /** The index in this list is what is written. */
     private static final ImmutableList<Message.PingResult.Verdict> VERDICTS =
@@ -172,6 +173,8 @@ final class MessageCodec {
             return LAST_SERVED;
         } else if (body instanceof Message.Acquired) {
             return ACQUIRED;
+        } else if (body instanceof Message.WitnessTested) {
+            return WITNESS_TESTED;
         } else if (body instanceof Message.Unknown unknown) {
             return unknown.kind();
         }
@@ -237,6 +240,9 @@ final class MessageCodec {
         } else if (body instanceof Message.StateRefused refused) {
             out.fixed(refused.sequenceNumber());
             out.flag(refused.hasQuorum());
+        } else if (body instanceof Message.WitnessTested tested) {
+            out.number(tested.generation());
+            out.id(tested.winner());
         } else if (body instanceof Message.Report report) {
             writeReport(out, report);
         } else if (body instanceof Message.RecoveryAsked asked) {
@@ -308,6 +314,8 @@ final class MessageCodec {
             case PATH_TEST_ANSWER -> new Message.PathTestAnswer(in.flag("whether the test was long"));
             case LAST_SERVED -> new Message.LastServed(readName(in), in.duration("the time since the last good try"));
             case ACQUIRED -> new Message.Acquired(readName(in), readName(in), in.duration("a gap"));
+            case WITNESS_TESTED ->
+                new Message.WitnessTested(in.number("the generation of a test"), in.id("the winner of a test"));
             case LAST_WILL -> new Message.LastWill();
             case CONFIGURATION_WANTED -> new Message.ConfigurationWanted(ViewCodec.readConfigVersion(in));
             case CONFIGURATION_OFFERED ->

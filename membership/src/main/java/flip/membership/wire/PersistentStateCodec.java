@@ -9,6 +9,7 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -44,6 +45,10 @@ final class PersistentStateCodec {
                     in.text("a system's name", ViewCodec.MAX_NAME_LENGTH),
                     ImmutableSortedSet.copyOf(DATA.readSorted(in, Function.identity()))));
 
+    /** The index in this list is what is written. */
+    private static final ImmutableList<WitnessState.Outcome> OUTCOMES =
+            ImmutableList.copyOf(WitnessState.Outcome.values());
+
     private PersistentStateCodec() {}
 
     static void write(WireWriter out, PersistentState persistentState) {
@@ -60,6 +65,10 @@ final class PersistentStateCodec {
         out.flag(!persistentState.recovery().isNone());
         if (!persistentState.recovery().isNone()) {
             RecoveryCodec.write(out, persistentState.recovery());
+        }
+        if (persistentState.knownView().hasWitness()) {
+            out.octet(OUTCOMES.indexOf(persistentState.witness().outcome()));
+            out.flag(persistentState.witness().isSplit());
         }
     }
 
@@ -87,7 +96,14 @@ final class PersistentStateCodec {
                 text,
                 candidateText,
                 possibleHoldings,
-                recovery);
+                recovery,
+                known.hasWitness() ? readWitness(in) : WitnessState.INITIAL);
+    }
+
+    private static WitnessState readWitness(WireReader in) throws WireException {
+        return new WitnessState(
+                OUTCOMES.get(in.choice(OUTCOMES.size() - 1, "the outcome of the casting vote")),
+                in.flag("whether the witness has named two winners"));
     }
 
     /** Writes an empty text for the configuration that the state already has, so that it is not written twice. */

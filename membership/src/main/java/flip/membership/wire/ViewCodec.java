@@ -24,6 +24,9 @@ public final class ViewCodec {
     private static final int STATE = 3;
     private static final int LEAVING = 3;
 
+    /** Stands in the place of the quorum, which is then two. Versions without a witness refuse such a view. */
+    private static final int WITH_WITNESS = 1 << 12;
+
     /** The shortest has an id of one letter and two empty names. */
     static final WireList<Exclusion> EXCLUSIONS = new WireList<>(
             "exclusions", View.MAX_EXCLUSIONS, 2 + 1 + 1, ViewCodec::writeExclusion, ViewCodec::readExclusion);
@@ -44,7 +47,10 @@ public final class ViewCodec {
         out.number(view.epoch());
         writeConfigVersion(out, view.configVersion());
         out.duration(view.longestBinding());
-        out.count(view.quorum(), View.MAX_SERVERS, "voters for a quorum");
+        out.count(view.hasWitness() ? WITH_WITNESS : view.quorum(), WITH_WITNESS, "voters for a quorum");
+        if (view.hasWitness()) {
+            out.fixed(view.witness());
+        }
         if (!view.recoveryHistory().equals(RecoveryHistory.NONE)) {
             // A view of a cluster always has servers. So a count of 0 can tell that a recovery
             // history follows.
@@ -62,6 +68,9 @@ public final class ViewCodec {
             throw in.refusal("a view without a cluster id must be empty");
         }
         int voters = view.countVoters();
+        if (view.hasWitness() && voters != 2) {
+            throw in.refusal("a view with a witness must have two voters, not " + voters);
+        }
         int majority = voters / 2 + 1;
         if (view.isFormed() && (view.quorum() < majority || view.quorum() > voters)) {
             throw in.refusal("a view's quorum must be %d to %d, a majority of its voters, not %d"
@@ -95,6 +104,7 @@ public final class ViewCodec {
         ConfigVersion configVersion = readConfigVersion(in);
         Duration longestBinding = in.duration("a view's longest grant");
         int quorum = Ints.saturatedCast(in.number("a view's quorum"));
+        long witness = quorum == WITH_WITNESS ? in.fixed("a view's witness") : 0;
         ImmutableSortedMap<ServerId, ServerState> serverStates = readServerStates(in);
         boolean recovered = clusterId != 0 && serverStates.isEmpty();
         RecoveryHistory recoveryHistory = recovered ? RecoveryCodec.readHistory(in) : RecoveryHistory.NONE;
@@ -104,11 +114,12 @@ public final class ViewCodec {
                 epoch,
                 configVersion,
                 longestBinding,
-                quorum,
+                witness == 0 ? quorum : 2,
                 new ServerStates(recovered ? readServerStates(in) : serverStates),
                 ImmutableSortedSet.copyOf(EXCLUSIONS.readSorted(in, Function.identity())),
                 ImmutableSortedMap.copyOf(ConditionCodec.BY_SERVER.readSorted(in, Map.Entry::getKey)),
-                recoveryHistory);
+                recoveryHistory,
+                witness);
     }
 
     /** Writes a second view. Often it equals the first, and then takes one byte. */

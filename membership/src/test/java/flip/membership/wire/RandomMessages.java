@@ -29,6 +29,7 @@ import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
+import flip.membership.protocol.WitnessState;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -61,6 +62,7 @@ final class RandomMessages {
                     recovery(), new ConfigVersion(number(), random().nextLong()), random().nextBoolean()),
             () -> new Message.RecoveryAnswered(random().nextLong(), random().nextBoolean(), text(40)),
             Message.LastWill::new,
+            () -> new Message.WitnessTested(7, id()),
             () -> new Message.StateRefused(random().nextLong(), random().nextBoolean()),
             () -> new Message.PingReport(
                     ImmutableList.of(new Message.PingResult(random().nextLong(), Message.PingResult.Verdict.SILENT))),
@@ -108,7 +110,8 @@ final class RandomMessages {
                 text(60),
                 text(60),
                 possibleHoldings(),
-                random.nextBoolean() ? RecoveryOrder.NONE : recovery());
+                random.nextBoolean() ? RecoveryOrder.NONE : recovery(),
+                WitnessState.INITIAL);
     }
 
     private RecoveryOrder recovery() {
@@ -168,7 +171,8 @@ final class RandomMessages {
                 new ServerStates(serverStates.buildOrThrow()),
                 ImmutableSortedSet.copyOf(list(4, this::exclusion)),
                 ImmutableSortedMap.of(id(), conditions()),
-                recoveryHistory());
+                recoveryHistory(),
+                0);
     }
 
     private Message.Body promised() {
@@ -224,7 +228,7 @@ final class RandomMessages {
             case 0 ->
                 random.nextBoolean() ? new Change.Down(id(), incarnation()) : new Change.Leaving(id(), incarnation());
             case 1 -> new Change.Up(id(), incarnation());
-            case 2 -> new Change.Out(id(), incarnation());
+            case 2 -> random.nextBoolean() ? new Change.Out(id(), incarnation()) : new Change.Renew(7);
             case 3 -> new Change.Admit(id(), random.nextLong(), random.nextLong());
             case 4 -> new Change.Configure(new ConfigVersion(number(), random.nextLong()));
             case 5 -> new Change.Exclude(exclusion());

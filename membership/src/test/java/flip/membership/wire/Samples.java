@@ -32,6 +32,7 @@ import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
+import flip.membership.protocol.WitnessState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -134,7 +135,8 @@ public final class Samples {
                         FLIP1, new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false))),
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
-                new RecoveryHistory(ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)));
+                new RecoveryHistory(ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)),
+                0);
     }
 
     /** State of a server that follows a recovery order. */
@@ -150,7 +152,8 @@ public final class Samples {
                 "",
                 "",
                 PossibleHoldings.NOTHING,
-                recovery());
+                recovery(),
+                WitnessState.INITIAL);
     }
 
     public static PersistentState persistentState() {
@@ -173,7 +176,8 @@ public final class Samples {
                                                 "ip", ImmutableSortedSet.of("192.168.0.1", "192.168.0.2"))),
                                 new PossibleHoldings.Part(
                                         "{}", ImmutableSortedMap.of("job", ImmutableSortedSet.of("backup"))))),
-                RecoveryOrder.NONE);
+                RecoveryOrder.NONE,
+                WitnessState.INITIAL);
     }
 
     static ImmutableMap<String, Message> messages() {
@@ -186,6 +190,10 @@ public final class Samples {
         all.put("ping-with-all-marks", new Message(markedHeader(), new Message.Ping()));
         all.put("chosen-with-conditions", new Message(header(), new Message.Chosen(viewWithConditions())));
         all.put("promised-with-all-reasons", new Message(header(), promisedWithAllReasons()));
+        all.put("chosen-with-a-witness", new Message(header(), new Message.Chosen(viewWithWitness())));
+        all.put(
+                "prepare-of-a-renewal",
+                new Message(header(), new Message.Prepare(ROUND, ImmutableList.of(new Change.Renew(2)))));
         for (Header.Problem problem : Header.Problem.values()) {
             all.put("ping-with-" + problem, new Message(header(ImmutableSet.of(problem)), new Message.Ping()));
         }
@@ -235,7 +243,39 @@ public final class Samples {
                         FLIP1, new ServerState(new Incarnation(12, 4), ServerState.State.UP, true))),
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(FLIP, conditions(), FLIP1, conditions),
-                View.NONE.recoveryHistory());
+                View.NONE.recoveryHistory(),
+                0);
+    }
+
+    static PersistentState withWitness(WitnessState.Outcome outcome) {
+        return new PersistentState(
+                11,
+                3,
+                1L << 40,
+                viewWithWitness(),
+                Ballot.ZERO,
+                Ballot.ZERO,
+                viewWithWitness(),
+                "",
+                "",
+                PossibleHoldings.NOTHING,
+                RecoveryOrder.NONE,
+                new WitnessState(outcome, outcome == WitnessState.Outcome.OPEN));
+    }
+
+    private static View viewWithWitness() {
+        return new View(
+                1,
+                2,
+                3,
+                new ConfigVersion(4, 5),
+                Duration.ofMillis(6),
+                2,
+                viewWithConditions().serverStates(),
+                ImmutableSortedSet.of(),
+                ImmutableSortedMap.of(),
+                RecoveryHistory.NONE,
+                7);
     }
 
     private static Message.Promised promisedWithAllReasons() {
@@ -303,6 +343,7 @@ public final class Samples {
                         new Message.ValidationResult(
                                 7, "no", ImmutableList.of(new Message.FailedCheck("ip", 1, "refused"))))
                 .put("link-report", new Message.LinkReport(7, false, true, true))
+                .put("witness-tested", new Message.WitnessTested(2, FLIP1))
                 .put("state-refused", new Message.StateRefused(7, true))
                 .put(
                         "ping-report",

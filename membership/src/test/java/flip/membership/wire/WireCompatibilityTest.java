@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.Vote;
+import flip.membership.protocol.WitnessState;
 import java.io.IOException;
 import java.io.Reader;
 import java.lang.reflect.RecordComponent;
@@ -94,6 +95,9 @@ class WireCompatibilityTest {
         all.remove("of-a-later-version");
         all.put("state", Samples.persistentState());
         all.put("state-that-waits", Samples.waiting());
+        for (WitnessState.Outcome outcome : WitnessState.Outcome.values()) {
+            all.put("state-with-a-witness-" + outcome, Samples.withWitness(outcome));
+        }
         all.put("digest-of-a-recovery-order", Wire.digest(Samples.recovery()));
         all.put("digest-of-a-text", Wire.digest("flip é"));
         return all;

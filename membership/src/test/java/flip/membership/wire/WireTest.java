@@ -23,6 +23,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
+import flip.membership.protocol.WitnessState;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -212,7 +213,8 @@ class WireTest {
                 "€".repeat(ClusterConfig.MAX_FILE),
                 "€".repeat(ClusterConfig.MAX_FILE),
                 new PossibleHoldings(false, parts.build()),
-                RecoveryOrder.NONE);
+                RecoveryOrder.NONE,
+                WitnessState.INITIAL);
 
         byte[] bytes = Wire.encodeState(persistentState);
 

@@ -74,7 +74,14 @@ public final class Document {
         ClusterConfig configuration;
         try {
             configuration = new ClusterConfig(
-                    number, Wire.digest(text), base.quorum(), base.roster(), base.timing(), text, base.file());
+                    number,
+                    Wire.digest(text),
+                    base.quorum(),
+                    base.roster(),
+                    base.timing(),
+                    text,
+                    base.file(),
+                    base.witness());
         } catch (IllegalArgumentException beyondLimit) {
             throw new RefusedChangeException(String.valueOf(beyondLimit.getMessage()), beyondLimit);
         }

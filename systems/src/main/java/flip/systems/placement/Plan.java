@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.Ownership;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
@@ -198,5 +199,14 @@ public final class Plan {
     /** Tools of those groups. */
     public ImmutableSet<ResourceAgent> resourceAgents() {
         return resourceAgents;
+    }
+
+    /** What this plan gives to this server, compared with the others. */
+    public Ownership ownership() {
+        if (ours.isEmpty()) {
+            return drained ? Ownership.DRAINED : Ownership.NONE;
+        }
+        int given = groups.values().stream().mapToInt(it -> it.owners().size()).sum();
+        return given == ours.size() ? Ownership.ALL : Ownership.SOME;
     }
 }

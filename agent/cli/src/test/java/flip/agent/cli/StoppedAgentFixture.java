@@ -16,6 +16,7 @@ import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
 import flip.membership.wire.Wire;
 import flip.systems.catalog.Document;
 import java.io.IOException;
@@ -131,7 +132,8 @@ final class StoppedAgentFixture {
                 text,
                 "",
                 new PossibleHoldings(false, parts.build()),
-                RecoveryOrder.NONE);
+                RecoveryOrder.NONE,
+                WitnessState.INITIAL);
         try (StateFile file = StateFile.open(data())) {
             file.store(Wire.encodeState(persistentState));
         }

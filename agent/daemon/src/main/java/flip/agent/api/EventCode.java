@@ -82,6 +82,9 @@ public enum EventCode {
     VIEW_INSTALLED(Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server acts on a new view.", "epoch"),
     VIEW_CONFLICT(Topic.AGREEMENT, Severity.WARNING, "Two servers disagree on what was agreed.", "epoch"),
     VIEW_LAGGING(Topic.AGREEMENT, Severity.WARNING, "This server cannot act on what was agreed.", ""),
+    WITNESS_DECIDED(Topic.AGREEMENT, Severity.NOTICE, "One server of a pair decides alone.", "server"),
+    WITNESS_FAILED(Topic.AGREEMENT, Severity.WARNING, "The witness cannot be used.", ""),
+    WITNESS_READY(Topic.AGREEMENT, Severity.NOTICE, "The witness can be used again.", ""),
     INCARNATION_STARTED(
             Topic.AGREEMENT, Severity.DEBUG, Shown.IN_DETAILS, "This server asks to join or to leave.", "incarnation"),
 

@@ -113,7 +113,8 @@ public final class PlanPreview {
                 new ServerStates(serverStates),
                 view.exclusions(),
                 view.conditions(),
-                view.recoveryHistory());
+                view.recoveryHistory(),
+                view.witness());
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
         SortedMap<String, String> follows = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {

@@ -7,6 +7,8 @@ import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
 import flip.membership.Notice;
+import flip.membership.WitnessAnswer;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -503,6 +505,12 @@ public final class NodeLoop {
         @Override
         public void handOver(LastWillMessages lastWill) {
             drivers.handOver(lastWill, addresses::of, endpoint::sealedDatagram);
+        }
+
+        @Override
+        public void askWitness(WitnessRequest request) {
+            inbox.add(
+                    new Event.WitnessAnswered(new WitnessAnswer.Unknown(request.id(), "this version asks no witness")));
         }
 
         @Override

@@ -162,6 +162,9 @@ final class NoticePublisher {
         if (change instanceof Change.Configure configure) {
             return "revision " + configure.configVersion().version() + " comes into force";
         }
+        if (change instanceof Change.Renew) {
+            return "either server may ask the witness again";
+        }
         if (change instanceof Change.Form) {
             return "the cluster is formed";
         }

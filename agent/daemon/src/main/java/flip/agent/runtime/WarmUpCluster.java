@@ -11,6 +11,7 @@ import flip.agent.net.Sealer;
 import flip.agent.os.Threads;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -312,6 +313,9 @@ public final class WarmUpCluster {
 
         @Override
         public void takeBack(String driver) {}
+
+        @Override
+        public void askWitness(WitnessRequest request) {}
 
         @Override
         public void defend(String system, String datum) {}

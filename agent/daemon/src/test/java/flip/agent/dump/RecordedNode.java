@@ -2,6 +2,7 @@ package flip.agent.dump;
 
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.Notice;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -93,6 +94,9 @@ final class RecordedNode implements World {
 
     @Override
     public void handOver(LastWillMessages lastWill) {}
+
+    @Override
+    public void askWitness(WitnessRequest request) {}
 
     @Override
     public void takeBack(String driver) {

@@ -2,6 +2,7 @@ package flip.agent.fuzz;
 
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -201,6 +202,9 @@ final class FuzzNode implements World {
     public void handOver(LastWillMessages lastWill) {
         throw new AssertionError("a last will without a driver: " + lastWill);
     }
+
+    @Override
+    public void askWitness(WitnessRequest request) {}
 
     @Override
     public void takeBack(String driver) {

@@ -255,7 +255,8 @@ final class MessageForger {
                 choices.once(4)
                         ? new RecoveryHistory(
                                 formers(known), 7, ImmutableSortedSet.copyOf(list(2, () -> choices.of(NAMES))))
-                        : known.recoveryHistory());
+                        : known.recoveryHistory(),
+                0);
     }
 
     private <T> ImmutableList<T> list(int most, Supplier<T> each) {

@@ -6,6 +6,7 @@ import flip.agent.api.Failover;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -238,6 +239,9 @@ final class TrackedCluster {
 
         @Override
         public void takeBack(String driver) {}
+
+        @Override
+        public void askWitness(WitnessRequest request) {}
 
         @Override
         public void ended(NodeExit exit) {}

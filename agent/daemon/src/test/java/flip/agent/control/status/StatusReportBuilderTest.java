@@ -121,7 +121,8 @@ class StatusReportBuilderTest {
                 waitingFor,
                 0,
                 4,
-                rivals);
+                rivals,
+                Optional.empty());
         return StatusReportBuilder.report(
                 status,
                 new StatusReportBuilder.AgentPart(

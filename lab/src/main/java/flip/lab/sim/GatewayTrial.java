@@ -1,0 +1,256 @@
+package flip.lab.sim;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import flip.lab.check.Hold;
+import flip.lab.check.Violation;
+import flip.membership.Rules;
+import flip.membership.WitnessStatus;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.ServerId;
+import flip.systems.Event;
+import flip.systems.NodeStatus;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Run of one seed of a pair whose witness is the gateway. Both servers may win, so the usual invariants do not hold.
+ * The run checks the weaker promise instead (I20). It also checks that a server which reaches the gateway serves alone.
+ */
+final class GatewayTrial {
+    /** State of the network between the two servers and the gateway. */
+    private enum Segment {
+        WHOLE,
+        HEARTBEATS_BLOCKED,
+        /** The ports are isolated, or each side of a split has a gateway. */
+        ISOLATED,
+        DEAD_PORT,
+        DEAD_GATEWAY
+    }
+
+    private static final Duration LONGEST_OVERLAP = Duration.ofSeconds(1);
+    private static final Duration SAMPLE_PERIOD = Duration.ofMillis(20);
+    private static final Duration CONVERGENCE_TIMEOUT = Duration.ofSeconds(30);
+    private static final int ROUNDS = 4;
+
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final Cluster cluster;
+    private final List<DatumName> data;
+    private Segment segment = Segment.WHOLE;
+
+    /** Servers that have won, or have reached the gateway, since the two could last hear each other. */
+    private final Set<ServerId> mayHaveWon = new TreeSet<>();
+
+    private Duration overlap = Duration.ZERO;
+
+    GatewayTrial(long seed, Rules rules, Trace trace) {
+        simulation = new Simulation(seed, trace);
+        random = simulation.random("gateway");
+        SimConfig config = config(random);
+        data = config.systems().get(0).groups().stream()
+                .map(it -> new DatumName("ip", it.name()))
+                .toList();
+        cluster = new Cluster(simulation, RealCore::new, rules, config);
+        cluster.checks().disable();
+    }
+
+    private static SimConfig config(RandomGenerator random) {
+        ImmutableList<Server> servers = ImmutableList.of(
+                new Server(new ServerId("a"), "10.0.0.1", 2200, 1 + random.nextInt(2), true),
+                new Server(new ServerId("b"), "10.0.0.1", 2201, 1 + random.nextInt(2), true));
+        SystemSpec system = new SystemSpec(
+                "ip",
+                SystemSpec.Kind.SHARD,
+                ImmutableList.of(Swarm.group("ip0"), Swarm.group("ip1")).subList(0, 1 + random.nextInt(2)),
+                ImmutableList.of(servers.get(0).id(), servers.get(1).id()),
+                ImmutableList.of(new ResourceAgent.Driver(Drivers.NAMES.get(0))),
+                SystemSpec.NoQuorumPolicy.STOP,
+                SystemSpec.Conflict.YIELD,
+                Duration.ofSeconds(5),
+                1,
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(10),
+                8,
+                Supervision.NONE);
+        return SimConfig.of(
+                        1,
+                        Swarm.timing(250, 1000, 375, random.nextInt(2) * 5000L, 3),
+                        servers,
+                        ImmutableList.of(system))
+                .witnessedBy(SimWitness.GATEWAY);
+    }
+
+    Report run() {
+        Optional<Violation> violation = Optional.empty();
+        try {
+            cluster.hosts().forEach(SimHost::start);
+            heal();
+            for (int round = 0; round < ROUNDS; round++) {
+                cluster.witness().faults(0.3 * random.nextDouble());
+                for (int left = 1 + random.nextInt(12); left > 0; left--) {
+                    causeFault();
+                    watch(Duration.ofMillis(random.nextLong(random.nextBoolean() ? 1500 : 8000)));
+                }
+                cluster.witness().faults(0);
+                if (random.nextBoolean()) {
+                    serveAlone();
+                }
+                heal();
+            }
+        } catch (Violation found) {
+            violation = Optional.of(found);
+            log(String.valueOf(found.getMessage()));
+        }
+        return new Report(
+                simulation.seed(),
+                violation,
+                simulation.trace().hash(),
+                cluster.elapsed(),
+                cluster.hosts().size(),
+                0,
+                cluster.hosts().stream().mapToLong(SimHost::steps).sum(),
+                cluster.network().sent(),
+                cluster.hosts().get(0).status().map(it -> it.view().epoch()).orElse(0L),
+                0,
+                0,
+                cluster.elapsed().dividedBy(SAMPLE_PERIOD),
+                0,
+                ImmutableSet.of(),
+                ImmutableMap.of());
+    }
+
+    private void causeFault() {
+        SimHost host = anyHost();
+        switch (random.nextInt(8)) {
+            case 0 -> host.crash();
+            case 1 -> host.kill();
+            case 2 -> host.deliver(new Event.Leave());
+            case 3 -> host.pause(true);
+            case 4 -> restartAll();
+            default -> become(Segment.values()[random.nextInt(Segment.values().length)], host);
+        }
+    }
+
+    private SimHost anyHost() {
+        return cluster.hosts().get(random.nextInt(2));
+    }
+
+    private void restartAll() {
+        for (SimHost host : cluster.hosts()) {
+            host.resume();
+            cluster.turnOn(host.id());
+        }
+    }
+
+    private void become(Segment next, SimHost ofPort) {
+        log(next + " " + ofPort.id());
+        segment = next;
+        cluster.network().mendAll();
+        cluster.part(cluster.servers(), cluster.servers(), next != Segment.WHOLE && next != Segment.DEAD_GATEWAY);
+        cluster.witness().arpPasses(canHearEachOther());
+        cluster.segment().share(canHearEachOther());
+        cluster.witness().cutAll(next == Segment.DEAD_GATEWAY);
+        if (next == Segment.DEAD_PORT) {
+            cluster.witness().cut(ofPort.id(), true);
+        }
+    }
+
+    private boolean canHearEachOther() {
+        return segment != Segment.ISOLATED && segment != Segment.DEAD_PORT;
+    }
+
+    private void serveAlone() {
+        SimHost off = anyHost();
+        become(Segment.WHOLE, off);
+        restartAll();
+        cluster.turnOff(off.id());
+        // A server that has just begun anew has no vote until the other one lets it in.
+        await(
+                "the other server serves nothing while " + off.id() + " is off",
+                () -> isEachHeldOnce() || cluster.hosts().stream().anyMatch(GatewayTrial::waitsForPeer));
+    }
+
+    private static boolean waitsForPeer(SimHost host) {
+        return host.status()
+                .filter(it -> it.view().isFormed() && !it.view().isVoter(host.id(), host.identity()))
+                .isPresent();
+    }
+
+    private void heal() {
+        become(Segment.WHOLE, anyHost());
+        restartAll();
+        await(
+                "the pair has not healed",
+                () -> isEachHeldOnce()
+                        && cluster.hosts().stream()
+                                .allMatch(it ->
+                                        it.status().filter(GatewayTrial::isWell).isPresent()));
+    }
+
+    private static boolean isWell(NodeStatus status) {
+        return status.leased()
+                && status.witness().filter(WitnessStatus::isReady).isPresent();
+    }
+
+    private boolean isEachHeldOnce() {
+        return data.stream().allMatch(it -> owners(it) == 1);
+    }
+
+    private long owners(DatumName datum) {
+        return cluster.holds().of(datum).stream().map(Hold::server).distinct().count();
+    }
+
+    private void await(String failure, BooleanSupplier condition) {
+        Duration end = cluster.elapsed().plus(CONVERGENCE_TIMEOUT);
+        while (!condition.getAsBoolean()) {
+            if (cluster.elapsed().compareTo(end) > 0) {
+                throw new Violation("I6", failure + " after " + CONVERGENCE_TIMEOUT.toSeconds() + " s");
+            }
+            watch(SAMPLE_PERIOD);
+        }
+    }
+
+    /** Runs for that time, and checks I20. */
+    private void watch(Duration length) {
+        for (long left = length.dividedBy(SAMPLE_PERIOD); left > 0; left--) {
+            if (canHearEachOther()) {
+                mayHaveWon.clear();
+            }
+            for (SimHost host : cluster.hosts()) {
+                boolean hasWon = host.disk()
+                        .persistentState()
+                        .filter(it -> it.witness().outcome().hasWon())
+                        .isPresent();
+                if (hasWon || cluster.witness().isReachedBy(host.id())) {
+                    mayHaveWon.add(host.id());
+                }
+            }
+            cluster.run(SAMPLE_PERIOD);
+            boolean isAllowed = !canHearEachOther() && mayHaveWon.size() == 2;
+            boolean hasTwo = data.stream().anyMatch(it -> owners(it) > 1);
+            overlap = hasTwo && !isAllowed ? overlap.plus(SAMPLE_PERIOD) : Duration.ZERO;
+            if (overlap.compareTo(LONGEST_OVERLAP) > 0) {
+                throw new Violation(
+                        "I20",
+                        "two owners for over a second, " + segment + ": "
+                                + cluster.holds().all());
+            }
+        }
+    }
+
+    private void log(String words) {
+        simulation.trace().log(simulation.nowNanos(), "!", () -> words);
+    }
+}

@@ -1,0 +1,133 @@
+package flip.lab.sim;
+
+import com.google.common.collect.ImmutableList;
+import flip.membership.WitnessAnswer;
+import flip.membership.WitnessRequest;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** The witness of a pair. As a store it delays and loses claims and answers, and applies claims late. */
+final class SimWitness {
+    static final Witness STORE = new Witness.Store(ImmutableList.of("store"));
+    static final Witness GATEWAY = new Witness.Gateway("10.0.0.254");
+
+    private static final long USUAL_NANOS = 20_000_000;
+
+    /** Most time by which a claim lands late. That is longer than a server waits for the answer. */
+    private static final long LATEST_NANOS = 8_000_000_000L;
+
+    private final Cluster cluster;
+    private final Simulation simulation;
+    private final RandomGenerator random;
+    private final Map<String, String> stored = new TreeMap<>();
+    private final Set<String> claimed = new TreeSet<>();
+    private final Set<ServerId> cutOff = new TreeSet<>();
+    private double faultRate;
+    private boolean overwrites;
+    private boolean arpPasses = true;
+
+    SimWitness(Cluster cluster, Simulation simulation) {
+        this.cluster = cluster;
+        this.simulation = simulation;
+        random = simulation.random("witness");
+    }
+
+    /** Sets the share of the requests that are slow, or lost on either way. */
+    void faults(double rate) {
+        faultRate = rate;
+    }
+
+    /** Makes the store ignore the condition, as nginx's WebDAV does. */
+    void overwrites(boolean it) {
+        overwrites = it;
+    }
+
+    /** Makes the store lose all objects. */
+    void wipe() {
+        stored.clear();
+    }
+
+    /** Cuts or mends the way from a server to the witness. */
+    void cut(ServerId server, boolean cut) {
+        if (cut) {
+            cutOff.add(server);
+        } else {
+            cutOff.remove(server);
+        }
+    }
+
+    void cutAll(boolean cut) {
+        cluster.servers().forEach(server -> cut(server, cut));
+    }
+
+    boolean isReachedBy(ServerId server) {
+        return !cutOff.contains(server);
+    }
+
+    /** Sets whether the servers hear each other's ARP answers. */
+    void arpPasses(boolean it) {
+        arpPasses = it;
+    }
+
+    /** Returns whether any server has begun a claim in the generation of that view. */
+    boolean isClaimed(View view) {
+        return claimed.contains("flip-%016x-%d".formatted(view.clusterId(), view.generation()));
+    }
+
+    void ask(ServerId server, WitnessRequest request, Consumer<WitnessAnswer> answers) {
+        if (request instanceof WitnessRequest.Claim claim) {
+            claim(server, claim, answers);
+        } else if (request instanceof WitnessRequest.Probe probe) {
+            probe(server, probe, answers);
+        }
+    }
+
+    private void claim(ServerId server, WitnessRequest.Claim claim, Consumer<WitnessAnswer> answers) {
+        claimed.add(claim.name());
+        WitnessAnswer failure = new WitnessAnswer.Unknown(claim.id(), "no route");
+        if (!isReachedBy(server) || isFault()) {
+            simulation.after(
+                    random.nextBoolean() ? USUAL_NANOS : claim.timeout().toNanos(), () -> answers.accept(failure));
+            return;
+        }
+        long delay = delay();
+        boolean failsEarly = isFault();
+        if (failsEarly) {
+            simulation.after(random.nextLong(delay), () -> answers.accept(failure));
+        }
+        simulation.after(delay, () -> {
+            String value = stored.merge(claim.name(), claim.value(), (first, next) -> overwrites ? next : first);
+            simulation.trace().log(simulation.nowNanos(), server, () -> "claims " + claim.name() + ": " + value);
+            if (!failsEarly && !isFault()) {
+                String printed = isFault() ? "<html>" : value;
+                simulation.after(delay(), () -> answers.accept(new WitnessAnswer.Stored(claim.id(), printed)));
+            }
+        });
+    }
+
+    private void probe(ServerId server, WitnessRequest.Probe probe, Consumer<WitnessAnswer> answers) {
+        boolean gatewayAnswers = isReachedBy(server) && !isFault();
+        boolean isAddressInUse = probe.checksAddresses()
+                && arpPasses
+                && cluster.holds().all().stream().anyMatch(it -> !it.server().equals(server));
+        boolean isQuick = gatewayAnswers && (isAddressInUse || !probe.checksAddresses());
+        simulation.after(
+                isQuick ? 1 + random.nextLong(USUAL_NANOS) : probe.timeout().toNanos(),
+                () -> answers.accept(new WitnessAnswer.Probed(probe.id(), gatewayAnswers, isAddressInUse)));
+    }
+
+    private long delay() {
+        return 1 + random.nextLong(isFault() ? LATEST_NANOS : USUAL_NANOS);
+    }
+
+    private boolean isFault() {
+        return random.nextDouble() < faultRate;
+    }
+}

@@ -1,0 +1,109 @@
+package flip.membership;
+
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
+import flip.membership.wire.Wire;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Asks the witness one question at a time. Claims and tests each have a client, so that neither waits for the other.
+ */
+final class WitnessClient {
+    /** Longest time for a claim. A fresh TLS connection to another continent takes about a second. */
+    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Time beyond its timeout after which a request counts as lost. */
+    private static final Duration ANSWER_GRACE = Duration.ofSeconds(1);
+
+    private final LocalServer self;
+    private long id;
+    private Moment expiresAt = Moment.FOREVER;
+
+    /**
+     * Makes a client.
+     *
+     * @param firstId 0 or 1. Each client takes every second number
+     */
+    WitnessClient(LocalServer self, long firstId) {
+        this.self = self;
+        id = firstId;
+    }
+
+    /** Value that a voter stores. An id may have any characters, so the value has its digest. */
+    static String value(ServerId server, long identity) {
+        return "%s.%016x".formatted(readable(server), identity ^ Wire.digest(server.value()));
+    }
+
+    private static String readable(ServerId server) {
+        return server.value().replaceAll("[^A-Za-z0-9]", "_");
+    }
+
+    /** Finds the voter whose value that is. */
+    static Optional<ServerId> voterOf(View view, String value) {
+        return view.voters().stream()
+                .filter(it ->
+                        value(it, view.stateOf(it).orElseThrow().identity()).equals(value))
+                .findFirst();
+    }
+
+    /**
+     * Asks the witness of the known view.
+     *
+     * @param suffix end of the name, after the cluster and the generation
+     */
+    void ask(Moment now, String suffix, boolean checksAddresses, Effects effects) {
+        id += 2;
+        View known = self.knownView();
+        Witness witness = self.witness();
+        WitnessRequest request;
+        if (witness instanceof Witness.Store store) {
+            String name = "flip-%016x-%d%s".formatted(known.clusterId(), known.generation(), suffix);
+            String value = value(self.id(), self.stateTracker().current().identity());
+            request = new WitnessRequest.Claim(id, CLAIM_TIMEOUT, store.program(), name, value);
+        } else if (witness instanceof Witness.Gateway gateway) {
+            // A claim at L is then answered before the vote at L + g.
+            Duration timeout = self.timing().guard().dividedBy(2);
+            request = new WitnessRequest.Probe(id, timeout, gateway.address(), checksAddresses);
+        } else {
+            throw new AssertionError("no witness to ask in " + known);
+        }
+        expiresAt = now.plus(request.timeout()).plus(ANSWER_GRACE);
+        effects.add(new Effect.AskWitness(request));
+    }
+
+    boolean isWaiting() {
+        return !expiresAt.equals(Moment.FOREVER);
+    }
+
+    /** Ends the open request if this is its answer. Returns whether it is. */
+    boolean takes(WitnessAnswer answer) {
+        boolean expected = isWaiting() && answer.id() == id;
+        if (expected) {
+            forget();
+        }
+        return expected;
+    }
+
+    /** Stands in for an answer that is overdue. */
+    Optional<WitnessAnswer> expired(Moment now) {
+        return now.isBefore(expiresAt) ? Optional.empty() : Optional.of(new WitnessAnswer.Unknown(id, "no answer"));
+    }
+
+    /** Ignores the answer to the open request. */
+    void forget() {
+        expiresAt = Moment.FOREVER;
+    }
+
+    /** Reason why an answer names no winner. */
+    static String failure(WitnessAnswer answer) {
+        if (answer instanceof WitnessAnswer.Unknown unknown) {
+            return unknown.reason();
+        }
+        return answer instanceof WitnessAnswer.Stored stored
+                ? "the answer \"" + stored.value() + "\" was stored by neither server"
+                : "the gateway does not answer";
+    }
+}

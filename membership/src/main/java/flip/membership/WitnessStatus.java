@@ -1,0 +1,38 @@
+package flip.membership;
+
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
+import java.util.Optional;
+
+/**
+ * What a server knows of the witness of its generation.
+ *
+ * @param reason why this server's last request failed; empty unless the state is {@link State#UNREACHED}
+ * @param notReadyOn other voters that say that their own test has not passed
+ * @param winner voter that decides alone; the store may name one that is off
+ * @param yielded voters that cannot win in this generation
+ */
+public record WitnessStatus(
+        Witness witness,
+        State state,
+        String reason,
+        ImmutableSortedSet<ServerId> notReadyOn,
+        Optional<ServerId> winner,
+        ImmutableSortedSet<ServerId> yielded) {
+
+    /** Result of this server's test (W7). A server without a vote makes none, and is always ready. */
+    public enum State {
+        READY,
+        /** The own answer, or that of the other voter, is still to come. */
+        UNTESTED,
+        UNREACHED,
+        /** The two voters have read different winners. They use two stores, or one that overwrites. */
+        SPLIT
+    }
+
+    /** Returns whether either voter could go on without the other one. */
+    public boolean isReady() {
+        return state == State.READY && notReadyOn.isEmpty() && winner.isEmpty() && yielded.isEmpty();
+    }
+}
