@@ -430,4 +430,28 @@ class KernelLeaseTest {
             assertThat(client.getInputStream().available()).isZero();
         }
     }
+
+    /** After a flush of the packet filter, they would send from an address that another server has. */
+    @Test
+    void connectionsOfIpv6DoNotOutliveTheLease() throws IOException {
+        String address = "fd00:90::1";
+        Netns outside = fixture.lab().hosts().client().namespace();
+        outside.ip("addr", "add", "fd00:90::99/64", "dev", "eth0", "nodad");
+        fixture.host().namespace().ip("addr", "add", "fd00:90::98/64", "dev", "eth0", "nodad");
+        DriverSession driver = fixture.driver();
+        long unused = driver.renew("ip", Duration.ofMinutes(1));
+        assertThat(driver.ask("alive ip %s %s".formatted(address, DriverFixture.GUARDED)))
+                .isEqualTo("ok");
+        try (ServerSocket listener = fixture.host().namespace().call(() -> new ServerSocket(7000));
+                Socket client = outside.call(() -> new Socket(address, 7000));
+                Socket server = listener.accept()) {
+            assertThat(client.isConnected()).isTrue();
+            server.setSoTimeout(5000);
+
+            unused = driver.renew("ip", Duration.ofMillis(500));
+
+            assertThat(driver.next()).isEqualTo("released ip");
+            assertThatThrownBy(() -> server.getInputStream().read()).isInstanceOf(SocketException.class);
+        }
+    }
 }

@@ -40,8 +40,9 @@ import java.util.Set;
  * <p>An address counts as held from before the kernel is asked to add it, because the answer may be lost. Only a list
  * of the kernel without the address ends that. Its kernel lease covers all of this time (I3).
  *
- * <p>An address whose kernel lease has ended may be <em>suspended</em>: it is removed, but keeps its TCP connections.
- * The kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost nothing.
+ * <p>An IPv4 address whose kernel lease has ended may be <em>suspended</em>: it is removed, but keeps its TCP
+ * connections. The kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost
+ * nothing.
  *
  * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has died. Not thread-safe.
  */
@@ -387,7 +388,9 @@ public final class Holdings implements AutoCloseable {
             if (leaseEnd(address.system()).isAfter(now)) {
                 leased.add(address.key());
             }
-            if (maySuspend && !leased.contains(address.key()) && filter.isGuarded(address.key())) {
+            // Somebody may flush the packet filter. An IPv6 socket would then send from an address that is gone.
+            boolean staysSilent = address.key().address() instanceof Inet4Address && filter.isGuarded(address.key());
+            if (maySuspend && !leased.contains(address.key()) && staysSilent) {
                 suspended.put(address);
                 suspensionEnds.putIfAbsent(address.key(), now.plus(MAX_SUSPENSION));
             } else {
