@@ -26,11 +26,26 @@ final class TimingReader {
     /** Reads the timings. Empty, with a problem, when they are unsafe or useless. */
     static Optional<Timing> read(JsonFields file) {
         Timing profile = file.choice("profile", PROFILES).orElse(LAN);
-        Duration interval = file.duration("gossip_interval", Duration.ZERO).orElse(profile.gossipInterval());
+        Optional<Duration> interval = file.duration("gossip_interval", Duration.ZERO);
+        Optional<Duration> written = file.duration("ping_timeout", Duration.ZERO);
+        return read(file, profile, interval.orElseGet(() -> intervalFor(written, profile)), written);
+    }
+
+    /** A shorter lease than that of the profile needs more pings, in the same proportion. */
+    private static Duration intervalFor(Optional<Duration> timeout, Timing profile) {
+        return timeout.filter(it -> it.compareTo(profile.pingTimeout()) < 0)
+                .map(it -> profile.gossipInterval().toMillis()
+                        * it.toMillis()
+                        / profile.pingTimeout().toMillis())
+                .map(millis -> Comparators.max(Duration.ofMillis(millis), MIN_INTERVAL))
+                .orElse(profile.gossipInterval());
+    }
+
+    private static Optional<Timing> read(
+            JsonFields file, Timing profile, Duration interval, Optional<Duration> written) {
         // A lease must outlast the pause between two pings, and a late answer.
-        Optional<Duration> timeout = file.duration("ping_timeout", Duration.ZERO)
-                .or(() -> Optional.of(interval.plus(interval.dividedBy(2)))
-                        .filter(it -> it.compareTo(profile.pingTimeout()) > 0));
+        Optional<Duration> timeout = written.or(() -> Optional.of(interval.plus(interval.dividedBy(2)))
+                .filter(it -> it.compareTo(profile.pingTimeout()) > 0));
         Duration shortestGuard = file.has("ping_timeout") ? MIN_GUARD : profile.guard();
         Duration guard = file.duration("guard", Duration.ZERO)
                 .orElseGet(() -> timeout.map(it -> Comparators.max(it.dividedBy(4), shortestGuard))

@@ -40,6 +40,12 @@ class TimingReaderTest {
     }
 
     @Test
+    void theDefaultIntervalShrinksWithAWrittenTimeout() {
+        assertThat(timing("'ping_timeout': 300")).isEqualTo(timing(75, 300, 75));
+        assertThat(timing("'profile': 'wan', 'ping_timeout': 6000")).isEqualTo(timing(2000, 6000, 1500));
+    }
+
+    @Test
     void aServerMayBeMatureAtOnce() {
         assertThat(timing("'mature': 0").mature()).isEqualTo(Duration.ZERO);
     }
