@@ -135,7 +135,7 @@ final class LocalIncarnation {
         Duration wait = needed ? Duration.ZERO : self.timing().mature();
         Moment aged = startedAt.plus(Comparators.max(wait, foreignClusterWait));
         // The servers of a new cluster come up together, and take nothing from each other.
-        Moment ready = needed || !self.knownView().isFormed() ? Moment.NEVER : readyAt;
+        Moment ready = self.knownView().isFormed() ? readyAt : Moment.NEVER;
         return Moment.later(Moment.later(aged, ready), exclusionsKnownAt);
     }
 
@@ -146,6 +146,7 @@ final class LocalIncarnation {
     /** Notes that nobody else can have some data, so that {@code mature} does not count. */
     void skipMaturity() {
         needed = true;
+        readyAt = Moment.NEVER;
     }
 
     /**
@@ -377,6 +378,7 @@ final class LocalIncarnation {
         releaseProgress = ReleaseProgress.NONE;
         asksToLeave = false;
         releaseSlowAt = Moment.FOREVER;
+        mature &= isMature(now); // A driver may have ended with the last incarnation.
         if (!self.exclusionRequests().isEmpty(self.id())) {
             mature = false;
             exclusionsKnownAt = now.plus(self.pingTimeout());

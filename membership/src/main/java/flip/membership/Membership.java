@@ -256,7 +256,7 @@ public final class Membership {
         return step(now, effects -> markMature(now, effects));
     }
 
-    /** Keeps this server from asking for data until {@link #ready}, or until that moment. */
+    /** Keeps a new incarnation from asking for data until {@link #ready}, or until that moment. */
     public void awaitReadiness(Moment atMost) {
         local.setReadyAt(atMost);
     }

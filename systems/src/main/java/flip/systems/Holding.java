@@ -62,6 +62,9 @@ final class Holding {
     /** Whether the datum was held before the last {@code alive}. Then any failure needs a release. */
     private boolean repairing;
 
+    /** Whether a plan has given the datum to another server since its {@code alive}. */
+    private boolean givenAway;
+
     private int aliveFailures;
     private int downFailures;
     private String lastFailure = "";
@@ -175,9 +178,18 @@ final class Holding {
         variants.clear();
         variants.add(configuredDatum);
         repairing = false;
+        givenAway = false;
         state = HoldingState.ACQUIRING;
         leasedUntil = leaseUntil;
         started(run);
+    }
+
+    void markGivenAway() {
+        givenAway = true;
+    }
+
+    boolean wasGivenAway() {
+        return givenAway;
     }
 
     /** Notes the start of another {@code alive} for a held datum. */

@@ -45,7 +45,7 @@ public final class Node {
     /** Most effects of one event. More would mean that two parts answer each other without end. */
     private static final int MAX_EFFECTS = 100_000;
 
-    /** Longest time for which a server that starts waits for its drivers, before it asks for data. */
+    /** Longest time for which a new incarnation waits for its drivers, before it asks for data. */
     private static final Duration DRIVER_START_TIMEOUT = Duration.ofSeconds(5);
 
     private final ServerId self;
@@ -57,7 +57,7 @@ public final class Node {
     private final NodeStatusBuilder report;
     private final Queue<Effect> effects = new ArrayDeque<>();
 
-    /** Drivers of this server that have not started yet. */
+    /** Drivers of this server whose process is starting. */
     private final Set<String> startingDrivers = new TreeSet<>();
 
     private Moment lastStep;
@@ -165,8 +165,8 @@ public final class Node {
             }
         } else if (event instanceof Event.DriverReady ready) {
             reconciler.lastWill().ready(ready.driver());
-        } else if (event instanceof Event.DriverEnded gone && reconciler.driverEnded(gone.driver())) {
-            effects.addAll(membership.lastWillMayBeSent(now));
+        } else if (event instanceof Event.DriverEnded gone) {
+            driverEnded(now, gone.driver());
         } else if (event instanceof Event.WillTakenBack back) {
             reconciler.lastWillTakenBack(back.driver());
         } else if (event instanceof Event.WitnessAnswered witness) {
@@ -183,6 +183,16 @@ public final class Node {
             leave(now, event instanceof Event.Leave);
         } else {
             reconciler.reported(now, event);
+        }
+    }
+
+    private void driverEnded(Moment now, String driver) {
+        if (plan().systems().values().stream().anyMatch(it -> it.driverNames().contains(driver))) {
+            startingDrivers.add(driver);
+            membership.awaitReadiness(now.plus(DRIVER_START_TIMEOUT));
+        }
+        if (reconciler.driverEnded(driver)) {
+            effects.addAll(membership.lastWillMayBeSent(now));
         }
     }
 
@@ -336,7 +346,7 @@ public final class Node {
         membership.outdatedSettings(reconciler.rollbacks().isAnyOutdated());
         membership.dataMissing(reconciler.isDataMissing(), reconciler.overdueGroups(now));
         updateLastWill(now, world);
-        if (leaving && !reconciler.isAnythingHeld()) {
+        if (leaving && (!reconciler.isAnythingHeld() || reconciler.holdsWhileUnfit())) {
             effects.addAll(membership.handedOver(now));
         }
     }

@@ -456,6 +456,14 @@ final class Reconciler {
         return releaser.isSuspended(name);
     }
 
+    /** Returns whether the checks say that this server cannot serve something that it holds. */
+    boolean holdsWhileUnfit() {
+        return desiredState.plan().systemNames().stream()
+                .filter(system -> health(system).lastServed().isPresent())
+                .anyMatch(system -> holdings.all().stream()
+                        .anyMatch(it -> it.name().system().equals(system)));
+    }
+
     boolean isSwept() {
         return swept;
     }

@@ -190,7 +190,10 @@ final class Releaser {
             if (urgent || runs.isRoomFor(Verb.DOWN, datum.spec(), holding.position())) {
                 ReleaseReason reason = reason(holding, entitled && !all, leaving);
                 if (holding.step() == Step.DRIVER) {
-                    suspend(holding, reason == ReleaseReason.CUT_OFF && snapshot.isUp(self) && !all);
+                    // A driver's lease ends a little before the node's. The node then knows only that the datum is
+                    // gone.
+                    boolean mayBeLease = reason == ReleaseReason.CUT_OFF || reason == ReleaseReason.FAILED;
+                    suspend(holding, mayBeLease && snapshot.isUp(self) && !all);
                 }
                 holdings.startDown(holding, runs.startDown(holding, reason, urgent, actions));
             }
@@ -272,8 +275,12 @@ final class Releaser {
                 && desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP;
     }
 
-    private void suspend(Holding holding, boolean lacksOnlyLease) {
-        if (lacksOnlyLease && desiredState.isGivenHere(holding.name()) && !isOutdated(holding)) {
+    private void suspend(Holding holding, boolean mayComeBack) {
+        // Under freeze, another server may have had the datum while its release failed here.
+        if (mayComeBack
+                && !holding.wasGivenAway()
+                && desiredState.isGivenHere(holding.name())
+                && !isOutdated(holding)) {
             suspended.add(holding.name());
         } else {
             suspended.remove(holding.name());
@@ -287,6 +294,9 @@ final class Releaser {
             endSuspensions();
         }
         suspended.removeIf(name -> !desiredState.isGivenHere(name));
+        holdings.all().stream()
+                .filter(it -> !desiredState.isGivenHere(it.name()))
+                .forEach(Holding::markGivenAway);
     }
 
     void endSuspensions() {

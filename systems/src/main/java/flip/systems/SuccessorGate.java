@@ -54,7 +54,8 @@ final class SuccessorGate {
 
     /** A server that has settled, or reports its progress, has the plan of that epoch in force. */
     private boolean isGettingReady(@Nullable MemberStatus successor) {
-        if (successor == null || !successor.reached()) {
+        // Two servers without a vote seldom ping each other, so silence alone tells nothing.
+        if (successor == null || (successor.suspected() && !successor.reached())) {
             return false;
         }
         long planned = Math.max(successor.settled(), successor.releaseProgress().epoch());

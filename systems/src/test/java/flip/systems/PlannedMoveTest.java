@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
 import flip.membership.Rules;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.Server;
+import flip.membership.protocol.Timing;
 import flip.systems.NodeCluster.TestNode;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
@@ -204,5 +207,80 @@ class PlannedMoveTest {
         all.passes(LEASE.dividedBy(10));
 
         assertThat(node("a").runs).extracting(Run::step).containsExactly(Step.SCRIPTS, Step.DRIVER);
+    }
+
+    @Test
+    void aFailedCheckEndsTheWaitOfAServerThatStops() {
+        start();
+        node("b").diskStalled = true;
+        node("a").step(new Event.Leave());
+        all.passes(Duration.ofMillis(10));
+
+        node("a").step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+
+        assertThat(all.until(() -> all.table().isEmpty())).isLessThan(LEASE.dividedBy(10));
+    }
+
+    /** In a large cluster, two servers without a vote seldom ping each other. */
+    @Test
+    void anOwnerWaitsForASuccessorThatItHasNotPinged() {
+        List<Server> servers = Stream.of("a", "b", "c", "d", "e")
+                .map(it -> new Server(Given.id(it), "10.0.0.1", 2200, Server.LAST, it.compareTo("b") > 0))
+                .toList();
+        ClusterSpec usual = Given.clusterSpec(servers, Given.ip(file));
+        ClusterConfig it = usual.configuration();
+        Timing timing =
+                new Timing(it.timing().gossipInterval(), LEASE, it.timing().guard(), Duration.ZERO, 0);
+        file = new ClusterSpec(
+                new ClusterConfig(it.version(), it.digest(), it.quorum(), it.roster(), timing, it.text()),
+                usual.systems());
+        all = new NodeCluster(file, text -> file);
+        start();
+        node("b").diskStalled = true;
+
+        node("a").step(new Event.Leave());
+
+        assertThat(all.until(() -> all.table().isEmpty())).isGreaterThan(LEASE.dividedBy(2));
+    }
+
+    @Test
+    void aServerWhoseDriverHasEndedAsksForItsDataOnlyWhenTheNextOneRuns() {
+        startWithDriver();
+        node("a").step(new Event.DriverStarted("d"));
+        node("a").step(new Event.DriverReady("d"));
+        all.passes(LEASE);
+
+        node("a").step(new Event.DriverEnded("d"));
+        all.passes(Duration.ofSeconds(3));
+
+        assertThat(all.table()).containsExactly("x b");
+        node("a").step(new Event.DriverStarted("d"));
+        assertThat(all.until(() -> all.table().contains("x a"))).isLessThan(LEASE.dividedBy(5));
+    }
+
+    /** The lease of a driver ends a little before that of its agent. */
+    @Test
+    void connectionsOutliveABreakThatTheDriverNoticesFirst() {
+        startWithDriver();
+
+        node("a").step(new Event.Lost("ip", "x", Step.DRIVER, "its lease has ended"));
+
+        assertThat(node("a").node().isSuspended(ADDRESS)).isTrue();
+    }
+
+    @Test
+    void connectionsEndIfTheAddressWasGivenAwayWhileItsReleaseFailed() {
+        startWithDriver();
+        node("a").runOutcomes.put("down x", new RunOutcome.Failed(Duration.ofMillis(1), "busy"));
+        node("a").step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+        all.passes(LEASE);
+        node("a").step(new Event.Checked("ip", Fitness.FIT, ""));
+        all.until(() -> node("a").node().plan().owners(ADDRESS).contains(Given.id("a")));
+
+        node("a").runOutcomes.clear();
+        all.passes(CALM);
+
+        assertThat(all.table()).containsExactly("x a");
+        assertThat(node("a").node().isSuspended(ADDRESS)).isFalse();
     }
 }

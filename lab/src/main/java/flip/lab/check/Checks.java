@@ -133,6 +133,11 @@ public final class Checks {
         each(invariant -> invariant.exemptionsEnd(server));
     }
 
+    /** The node acquires a datum again, whose connections its driver may have kept. */
+    public void resumes(ServerId server, DatumName datum) {
+        each(invariant -> invariant.resumes(server, datum));
+    }
+
     /** A run of the fence program has succeeded. */
     public void fenced(Fence fence) {
         each(invariant -> invariant.fenced(fence));

@@ -12,9 +12,11 @@ import java.util.TreeMap;
 /** Everything that is really held, on all servers. No server can know all of that. */
 public final class Holds {
     private final TreeMap<DatumStep, TreeMap<ServerId, Hold>> byThing = new TreeMap<>();
+    private final TreeMap<DatumName, ServerId> lastOwners = new TreeMap<>();
 
     /** An {@code alive} starts in that incarnation of the server, by a script or by a driver. */
     public void begin(ServerId server, DatumStep step, Incarnation incarnation) {
+        lastOwners.put(step.datum(), server);
         Hold hold = new Hold(server, step, incarnation);
         Hold before = byThing.computeIfAbsent(step, unknown -> new TreeMap<>()).put(server, hold);
         if (before != null && before.incarnation().equals(incarnation)) {
@@ -84,6 +86,11 @@ public final class Holds {
                 .stream()
                 .flatMap(holders -> holders.values().stream())
                 .toList();
+    }
+
+    /** Server that began to acquire the datum last. */
+    public Optional<ServerId> lastOwner(DatumName datum) {
+        return Optional.ofNullable(lastOwners.get(datum));
     }
 
     /** All holds of that server. */

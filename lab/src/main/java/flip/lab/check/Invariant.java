@@ -52,6 +52,9 @@ public interface Invariant {
     /** The reason why that server could not release its data has been over for the guard. */
     default void exemptionsEnd(ServerId server) {}
 
+    /** The node acquires a datum again, whose connections its driver may have kept. */
+    default void resumes(ServerId server, DatumName datum) {}
+
     /** A run of the fence program has succeeded. */
     default void fenced(Fence fence) {}
 }

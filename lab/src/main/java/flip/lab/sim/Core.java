@@ -5,6 +5,7 @@ import flip.membership.protocol.Moment;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.World;
+import flip.systems.catalog.DatumName;
 import flip.systems.election.NodeState;
 import flip.systems.placement.Plan;
 import java.util.List;
@@ -32,6 +33,9 @@ interface Core {
 
     /** Plan that is in force. */
     Plan plan();
+
+    /** Whether the connections of a datum may have outlived its release. */
+    boolean isSuspended(DatumName datum);
 
     /** Fences that must run now. */
     List<Fence> dueFences();

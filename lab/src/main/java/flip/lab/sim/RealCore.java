@@ -11,6 +11,7 @@ import flip.systems.NodeStatus;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.DatumName;
 import flip.systems.election.NodeState;
 import flip.systems.placement.Plan;
 import java.util.List;
@@ -60,6 +61,11 @@ final class RealCore implements Core {
     @Override
     public Plan plan() {
         return node.plan();
+    }
+
+    @Override
+    public boolean isSuspended(DatumName datum) {
+        return node.isSuspended(datum);
     }
 
     @Override

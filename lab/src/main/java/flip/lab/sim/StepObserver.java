@@ -82,6 +82,11 @@ final class StepObserver {
             installed = false;
             checks.installed(id, status);
         }
+        requested.stream()
+                .filter(run -> run.verb() == Verb.ALIVE)
+                .map(run -> DatumStep.of(run).datum())
+                .filter(core::isSuspended)
+                .forEach(datum -> checks.resumes(id, datum));
         requested.forEach(run -> checks.requested(id, run, status));
         requested.clear();
         List<Run> runs = List.copyOf(begun);

@@ -214,6 +214,7 @@ public final class Threads {
     private static final class ReportingScheduler extends ScheduledThreadPoolExecutor {
         ReportingScheduler(ThreadFactory factory) {
             super(1, factory, new DiscardPolicy());
+            setRemoveOnCancelPolicy(true); // Each try of a check cancels a timeout, which may be long.
         }
 
         @Override

@@ -31,7 +31,7 @@ final class ServerCommand {
             name = "add",
             description = {
                 "Adds a server, which votes and carries all systems.",
-                "Above seven servers it gets no vote, if five others have one.",
+                "Above seven servers it gets no vote, if five others have one. An arbiter always votes.",
                 "Its vote counts, and it gets its share of the addresses, when its agent runs. To start that, run `flip config --save` here, and copy the file to the new server."
             },
             footer = {"  flip server add web3 10.0.0.4", "  flip server add arbiter2 10.0.0.5:2201 --arbiter"})
