@@ -84,7 +84,7 @@ record FaultScenario(
         private final String name;
         private final String about;
         private Size size = Size.DOCUMENTED;
-        private Timings timings = Timings.DOCUMENTED;
+        private Timings timings = Timings.LAN;
         private int runs = 5;
         private int variants = 1;
         private boolean moreStableThanOthers;

@@ -83,8 +83,8 @@ final class Introduction {
             - Other hosts that take an address, and clients that ignore announcements.
             - IPv6, VLANs, bonds, routers between the servers, and networks with real latency.
             - More than five servers or 20 addresses.
-            - Proof. A number that is 0 in some runs may not always be 0. The simulator and the [model](model/Agreement.tla) look
-              for the rare cases, under the same rules ([design.md](design.md)).
+            - Proof. A number that is 0 in some runs may not always be 0. The simulator and the [model](../../docs/internals/model/Agreement.tla) look
+              for the rare cases, under the same rules ([design.md](../../docs/internals/design.md)).
 
             The time of day comes from libfaketime, for the owner's agent only, because a time namespace has no wall clock.
             """;

@@ -29,6 +29,7 @@ public final class Matrix {
     private final PrintStream out;
     private final PrintStream progress;
     private final long seed;
+    private final Summary summary = new Summary();
     private final List<String> violations = new ArrayList<>();
 
     private Matrix(MatrixOptions options, PrintStream out, PrintStream progress) {
@@ -113,9 +114,22 @@ public final class Matrix {
         List<FaultScenario> wanted =
                 scenarios().stream().filter(this::isToMeasure).toList();
         measure(wanted, setups, page);
+        if (options.summary()) {
+            writeSummary();
+        }
         out.println(wanted.size() + " cells, " + violations.size() + " violations");
         violations.forEach(each -> out.println("- " + each));
         return violations.isEmpty() ? 0 : 1;
+    }
+
+    private void writeSummary() {
+        String text = summary.markdown(
+                LocalDate.now(ZoneId.systemDefault()), Runtime.getRuntime().availableProcessors(), violations);
+        try {
+            Files.writeString(Repository.root().resolve("docs/internals/faults.md"), text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private boolean isToMeasure(FaultScenario scenario) {
@@ -192,6 +206,7 @@ public final class Matrix {
         LocalDate today = LocalDate.now(ZoneId.systemDefault());
         String text = section.markdown(today, Runtime.getRuntime().availableProcessors(), atATime(scenario));
         page.replace(scenario.name(), text);
+        summary.add(scenario, section);
         out.println("## " + scenario.name() + "\n\n" + text);
     }
 }

@@ -51,6 +51,14 @@ final class MatrixOptions {
     @Option(names = "--fast", description = "Uses the timings of the profile fast.")
     private boolean fast;
 
+    @Option(
+            names = "--summary",
+            description = {
+                "Runs each cut, kill and standstill once, with the settings of flip init.",
+                "Writes docs/internals/faults.md, too."
+            })
+    private boolean summary;
+
     @Option(names = "--resume", description = "Leaves out the cells that the page has already.")
     private boolean resume;
 
@@ -72,10 +80,7 @@ final class MatrixOptions {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = {
-                "The page. Default: docs/internals/faults.md.",
-                "With --runs, --only, --quick or --fast: lab/target/faults.md."
-            })
+            description = "The page with all measures. Default: lab/target/faults.md.")
     private Optional<Path> out = Optional.empty();
 
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
@@ -101,6 +106,15 @@ final class MatrixOptions {
     private void validate() {
         runs.ifPresent(it -> checkRange("--runs", it, MAX_RUNS));
         checkRange("--at-a-time", atATime, MAX_PARALLEL_CELLS);
+        checkArgument(
+                !summary
+                        || !(quick
+                                || fast
+                                || resume
+                                || runs.isPresent()
+                                || !scenarios.isEmpty()
+                                || !setupNames.isEmpty()),
+                "--summary chooses the cells, setups, runs and timings by itself");
         for (String name : scenarios) {
             checkArgument(
                     FaultScenarios.all(Scale.WHOLE).stream()
@@ -147,12 +161,22 @@ final class MatrixOptions {
     }
 
     private boolean isSelected(Setup setup) {
+        if (summary) {
+            return setup == Summary.SETUP;
+        }
         return setupNames.isEmpty()
                 || setupNames.contains(setup.option())
                 || (setup.isFlip() && setupNames.contains("flip"));
     }
 
+    boolean summary() {
+        return summary;
+    }
+
     Scale scale() {
+        if (summary) {
+            return Scale.SUMMARY;
+        }
         if (fast) {
             return Scale.FAST;
         }
@@ -161,18 +185,17 @@ final class MatrixOptions {
 
     /** Number of runs for each variant of a cell. */
     int runsOf(FaultScenario scenario) {
-        return runs.orElse(quick ? 1 : scenario.runs());
+        return runs.orElse(quick || summary ? 1 : scenario.runs());
     }
 
     boolean wants(FaultScenario scenario) {
-        return (scenarios.isEmpty() || scenarios.contains(scenario.name()))
+        return (!summary || Summary.includes(scenario))
+                && (scenarios.isEmpty() || scenarios.contains(scenario.name()))
                 && scenario.setups().stream().anyMatch(this::isSelected);
     }
 
-    /** Returns the page to write. By default, a trial does not go to the documents. */
+    /** Returns the page with all measures. */
     Path out() {
-        boolean isTrial = runs.isPresent() || quick || fast || !setupNames.isEmpty();
-        String page = isTrial ? "lab/target/faults.md" : "docs/internals/faults.md";
-        return out.orElseGet(() -> Repository.root().resolve(page));
+        return out.orElseGet(() -> Repository.root().resolve("lab/target/faults.md"));
     }
 }

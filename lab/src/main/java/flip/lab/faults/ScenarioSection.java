@@ -57,6 +57,11 @@ final class ScenarioSection {
         return violations;
     }
 
+    /** Median and worst value of a measure; empty if it was never measured. */
+    String words(Setup setup, Metric measure) {
+        return found(values.getOrDefault(setup, Map.of()), measure).words();
+    }
+
     private double movesARun(Setup setup) {
         Values moves = found(values.getOrDefault(setup, Map.of()), Metric.MOVES);
         return moves.sum() / Math.max(1, runs.getOrDefault(setup, 0));
@@ -79,7 +84,7 @@ final class ScenarioSection {
         text.append(scenario.size()).append("; ").append(scenario.timings());
         if (values.containsKey(Setup.KEEPALIVED)) {
             text.append("; keepalived with `advert_int ")
-                    .append(scenario.timings().equals(Timings.DOCUMENTED) ? "1`" : "0.1`");
+                    .append(scenario.timings().equals(Timings.LAN) ? "1`" : "0.1`");
         }
         text.append(". Measured ")
                 .append(day)

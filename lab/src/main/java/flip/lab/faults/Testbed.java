@@ -83,7 +83,7 @@ final class Testbed implements AutoCloseable {
         if (setup.isFlip()) {
             return new FlipCluster(lab, scenario, setup);
         }
-        return new KeepalivedPair(lab, scenario.timings().equals(Timings.DOCUMENTED) ? "1" : "0.1");
+        return new KeepalivedPair(lab, scenario.timings().equals(Timings.LAN) ? "1" : "0.1");
     }
 
     private static Duration period(int questions) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MatrixOptionsTest {
     private final FaultScenario crash = FaultScenarios.all(Scale.WHOLE).get(0);
@@ -18,11 +16,11 @@ class MatrixOptionsTest {
         assertThat(FaultScenarios.all(options.scale())).allMatch(options::wants);
         assertThat(options.runsOf(crash)).isEqualTo(20);
         assertThat(options.setups()).containsExactly(Setup.values());
-        assertThat(options.out()).endsWithRaw(Path.of("docs/internals/faults.md"));
+        assertThat(options.out()).endsWithRaw(Path.of("lab/target/faults.md"));
     }
 
     @Test
-    void oneCellGoesToTheDocsToo() {
+    void oneCellMayBeMeasured() {
         MatrixOptions options = MatrixOptions.read("--cell", "crash", "--seed", "-7", "--resume");
 
         assertThat(FaultScenarios.all(options.scale()))
@@ -31,13 +29,21 @@ class MatrixOptionsTest {
         assertThat(options.seed()).hasValue(-7L);
         assertThat(options.atATime()).isEqualTo(1);
         assertThat(options.resume()).isTrue();
-        assertThat(options.out()).endsWithRaw(Path.of("docs/internals/faults.md"));
+        assertThat(options.out()).endsWithRaw(Path.of("lab/target/faults.md"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"--runs 2", "--quick", "--only flip"})
-    void aTrialDoesNotTouchTheDocs(String words) {
-        assertThat(MatrixOptions.read(words.split(" ", -1)).out()).endsWithRaw(Path.of("target/faults.md"));
+    @Test
+    void theSummaryHasCutsKillsAndStandstillsWithTheSettingsOfInit() {
+        MatrixOptions options = MatrixOptions.read("--summary");
+
+        assertThat(options.setups()).containsExactly(Setup.STOP_DRIVER);
+        assertThat(options.runsOf(crash)).isEqualTo(1);
+        assertThat(FaultScenarios.all(options.scale()))
+                .filteredOn(options::wants)
+                .allMatch(it -> it.timings().toString().equals("250/1000/375"))
+                .extracting(FaultScenario::name)
+                .contains("cable pulled", "agent killed", "agent stopped")
+                .doesNotContain("flood");
     }
 
     @Test

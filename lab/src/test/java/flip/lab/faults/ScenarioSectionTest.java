@@ -18,7 +18,7 @@ class ScenarioSectionTest {
 
         assertThat(section.violations()).isEmpty();
         assertThat(section.markdown(DAY, 2, 1))
-                .contains("It is done.\n\n", "2 servers and an arbiter, 2 addresses; 1000/1500/375.")
+                .contains("It is done.\n\n", "2 servers and an arbiter, 2 addresses; 250/1000/375.")
                 .contains("| flip stop, driver | 1 |")
                 .endsWith("No violation.\n");
     }
