@@ -11,6 +11,7 @@ import flip.membership.protocol.Witness;
 import flip.membership.protocol.WitnessState;
 import flip.membership.protocol.WitnessState.Outcome;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -259,9 +260,10 @@ final class CastingVote {
         if (!known.hasWitness()) {
             return Optional.empty();
         }
+        // By the gateway, this server may have won after the other one.
         Optional<ServerId> winner = known.voters().stream()
                 .filter(it -> self.hasCastingVote(known, it) || (hasLost && !it.equals(self.id())))
-                .findFirst();
+                .max(Comparator.comparing(self.id()::equals));
         ImmutableSortedSet.Builder<ServerId> yielded = ImmutableSortedSet.naturalOrder();
         ImmutableSortedSet.Builder<ServerId> notReady = ImmutableSortedSet.naturalOrder();
         for (ServerId voter : known.voters()) {

@@ -99,7 +99,9 @@ final class LeaseHolder {
             if (view.serverStates().ofVoters().containsKey(grant.getKey())) {
                 ends[granted++] = grant.getValue().nanos();
                 // W3: the winner is in every quorum, so its grant is enough.
-                ofWinner = self.hasCastingVote(view, grant.getKey()) ? grant.getValue() : ofWinner;
+                if (self.hasCastingVote(view, grant.getKey())) {
+                    ofWinner = Moment.later(ofWinner, grant.getValue());
+                }
             }
         }
         if (granted < needed) {

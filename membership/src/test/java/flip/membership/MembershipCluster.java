@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,6 +42,7 @@ final class MembershipCluster {
     private final Violations violations = new Violations();
     private final TreeMap<String, ClusterConfig> files = new TreeMap<>();
     final Texts texts = new Texts();
+    final WriteOnceStore store = new WriteOnceStore();
     private final TreeMap<String, Membership> running = new TreeMap<>();
     final TreeMap<String, PersistentState> disks = new TreeMap<>();
     private final TreeMap<String, Long> durable = new TreeMap<>();
@@ -67,7 +69,7 @@ final class MembershipCluster {
         this(Files.of(1, timing, quorum, ids), rules);
     }
 
-    private MembershipCluster(ClusterConfig configuration, Rules rules) {
+    MembershipCluster(ClusterConfig configuration, Rules rules) {
         this.configuration = configuration;
         this.rules = rules;
         texts.write(configuration);
@@ -337,6 +339,13 @@ final class MembershipCluster {
                 later(DISK, () -> persisted(name, process, persist));
             } else if (effect instanceof Effect.ReleaseAll && !holding.contains(name)) {
                 later(Duration.ZERO, () -> perform(name, membership.released(now)));
+            } else if (effect instanceof Effect.AskWitness ask) {
+                later(store.delay(), () -> {
+                    WitnessAnswer answer = store.claim(name, (WitnessRequest.Claim) ask.request());
+                    if (Objects.equals(running.get(name), membership)) {
+                        perform(name, membership.witnessAnswered(now, answer));
+                    }
+                });
             } else if (effect instanceof Effect.Depart) {
                 crash(name);
             } else if (effect instanceof Effect.StartAnew anew) {

@@ -31,6 +31,7 @@ final class SimWitness {
     private final Set<ServerId> cutOff = new TreeSet<>();
     private double faultRate;
     private boolean overwrites;
+    private boolean losesAnswers;
     private boolean arpPasses = true;
 
     SimWitness(Cluster cluster, Simulation simulation) {
@@ -49,9 +50,9 @@ final class SimWitness {
         overwrites = it;
     }
 
-    /** Makes the store lose all objects. */
-    void wipe() {
-        stored.clear();
+    /** Makes the store apply each claim, and answer none. */
+    void losesAnswers(boolean it) {
+        losesAnswers = it;
     }
 
     /** Cuts or mends the way from a server to the witness. */
@@ -105,7 +106,7 @@ final class SimWitness {
         simulation.after(delay, () -> {
             String value = stored.merge(claim.name(), claim.value(), (first, next) -> overwrites ? next : first);
             simulation.trace().log(simulation.nowNanos(), server, () -> "claims " + claim.name() + ": " + value);
-            if (!failsEarly && !isFault()) {
+            if (!failsEarly && !isFault() && !losesAnswers) {
                 String printed = isFault() ? "<html>" : value;
                 simulation.after(delay(), () -> answers.accept(new WitnessAnswer.Stored(claim.id(), printed)));
             }

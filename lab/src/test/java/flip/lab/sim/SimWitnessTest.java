@@ -1,0 +1,56 @@
+package flip.lab.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.membership.Rules;
+import flip.membership.WitnessStatus;
+import flip.systems.NodeStatus;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pairs with a witness, and with data. */
+class SimWitnessTest {
+    private static SimFixture pair(String... data) {
+        SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), data);
+        return SimFixture.with(config.witnessedBy(SimWitness.STORE), Rules.ALL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aSeedWithAStoreKeepsAllInvariants(long seed) {
+        assertThat(Seed.run(seed, Swarm.ALL.withStore().chaos(20)).violation()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 194}) // In 194, a server wins after it has heard of the other one's win.
+    void aSeedWithTheGatewayKeepsItsPromise(long seed) {
+        assertThat(Seed.run(seed, Swarm.ALL.withGateway()).violation()).isEmpty();
+    }
+
+    @Test
+    void aStoreThatIgnoresTheConditionIsFoundOutBeforeAnyFailure() {
+        SimFixture pair = pair("x");
+
+        pair.cluster().witness().overwrites(true);
+        pair.run(Duration.ofSeconds(70).toMillis());
+
+        assertThat(Stream.of("a", "b")
+                        .flatMap(it -> pair.host(it).status().flatMap(NodeStatus::witness).stream())
+                        .map(WitnessStatus::state))
+                .containsExactly(WitnessStatus.State.SPLIT, WitnessStatus.State.SPLIT);
+    }
+
+    @Test
+    void aDownThatFailsAtTheStartHoldsUpNoOtherServer() {
+        SimFixture pair = pair("x", "y");
+        pair.host("a").kill();
+        pair.host("a").scripts().scriptBehavior(ScriptBehavior.good(1_000_000).withFaults(1, 0, 0));
+
+        pair.host("a").start();
+
+        pair.until(() -> pair.cluster().holds().byServer(pair.host("b").id()).size() == 2);
+    }
+}

@@ -1,0 +1,128 @@
+package flip.lab.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.lab.check.Violation;
+import flip.membership.Rules;
+import flip.systems.Event;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Controls for the rules of the witness. Each run breaks an invariant with the mistake, and none without it. */
+@Tag("slow")
+class WitnessControlsTest {
+    private static final String CASTING_VOTE = "flip.membership.CastingVote";
+
+    /** A mistake, and a run that returns the invariant which it breaks; empty if there is none. */
+    private record Control(String mistake, Mutant mutant, Mutant.Code<String> run, List<String> invariants) {
+        @Override
+        public String toString() {
+            return mistake;
+        }
+    }
+
+    static Stream<Control> controls() {
+        return Stream.of(
+                new Control(
+                        "W3: a win outlasts its generation",
+                        Mutant.of(
+                                "flip.membership.StateTracker",
+                                "witness(WitnessState.INITIAL.withSplit(isSplit));",
+                                ""),
+                        () -> scenario(pair -> {
+                            pair.part("a", "b", true);
+                            pair.run(3000);
+                            pair.part("a", "b", false);
+                            pair.run(3000);
+                            pair.cluster().witness().cut(pair.host("a").id(), true);
+                            pair.part("a", "b", true);
+                            pair.run(5000);
+                        }),
+                        List.of("I19")),
+                new Control(
+                        "W4: a server that has yielded takes the vote",
+                        Mutant.of(
+                                CASTING_VOTE,
+                                "outcome() == Outcome.OPEN && self.peerSays(Header.Problem.YIELDED)",
+                                "!outcome().hasWon() && self.peerSays(Header.Problem.YIELDED)"),
+                        () -> scenario(pair -> {
+                            pair.cluster().hosts().forEach(it -> it.deliver(new Event.Leave()));
+                            pair.run(5000);
+                        }),
+                        List.of("I19")),
+                new Control(
+                        "W6: a claim without an answer is forgotten",
+                        Mutant.of(
+                                CASTING_VOTE,
+                                "(mayHaveClaimed || outcome() != Outcome.OPEN)",
+                                "outcome() != Outcome.OPEN"),
+                        () -> scenario(pair -> {
+                            pair.cluster().witness().losesAnswers(true);
+                            pair.part("a", "b", true);
+                            pair.run(700);
+                            pair.part("a", "b", false);
+                            pair.run(1000);
+                            pair.cluster().witness().losesAnswers(false);
+                            pair.run(10_000);
+                            pair.host("a").crash();
+                            pair.run(10_000);
+                            pair.cluster().checks().noLoss().require(SimFixture.ids("b"), "10 s");
+                        }),
+                        List.of("I6")),
+                new Control(
+                        "W8: two winners do not notice each other",
+                        Mutant.of("flip.membership.LocalServer", "|| !isFromPeer(header)", "|| true"),
+                        () -> scenario(WitnessControlsTest::twoWinnersMeet),
+                        List.of("I20")));
+    }
+
+    /** One winner reaches a later generation, and the other one a higher epoch. */
+    private static void twoWinnersMeet(SimFixture pair) {
+        Cluster cluster = pair.cluster();
+        cluster.checks().disable();
+        cluster.witness().overwrites(true);
+        pair.part("a", "b", true);
+        pair.run(3000);
+        cluster.offer(
+                pair.host("a"),
+                SimConfig.of(
+                        2,
+                        cluster.simConfig().timing(),
+                        SimFixture.withOnlooker(cluster.simConfig()).servers(),
+                        cluster.simConfig().systems()));
+        for (int restarts = 0; restarts < 3; restarts++) {
+            pair.host("b").deliver(new Event.Leave());
+            pair.run(3000);
+        }
+
+        pair.part("a", "b", false);
+        pair.run(1000);
+
+        if (cluster.holds().all().size() > 1) {
+            throw new Violation("I20", "two owners: " + cluster.holds().all());
+        }
+    }
+
+    /** Runs a scenario on a pair in which a holds the only datum. */
+    private static String scenario(Consumer<SimFixture> steps) {
+        SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
+        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.STORE), Rules.ALL);
+        pair.run(3000);
+        assertThat(pair.cluster().holds().byServer(pair.host("a").id())).hasSize(1);
+        return pair.violatedBy(() -> steps.accept(pair))
+                .map(Violation::invariant)
+                .orElse("");
+    }
+
+    @ParameterizedTest
+    @MethodSource("controls")
+    void aMistakeIsCaught(Control control) throws Exception {
+        assertThat(control.run().get()).isEmpty();
+
+        assertThat(control.mutant().run(control.run())).isIn(control.invariants());
+    }
+}
