@@ -10,9 +10,12 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Collects what a node did in a step, and tells the checkers when the step is over. */
 final class StepObserver {
@@ -21,6 +24,10 @@ final class StepObserver {
     private final Holds holds;
     private final List<Run> begun = new ArrayList<>();
     private final List<Run> requested = new ArrayList<>();
+
+    /** Data whose connections a driver may have kept after their release. */
+    private final Set<DatumName> kept = new TreeSet<>();
+
     private boolean installed;
 
     StepObserver(ServerId id, Checks checks, Holds holds) {
@@ -46,6 +53,7 @@ final class StepObserver {
 
     /** The node is gone. */
     void forgets() {
+        kept.clear();
         requested.clear();
         begun.clear();
     }
@@ -72,6 +80,18 @@ final class StepObserver {
         checks.running(id, run, status);
     }
 
+    /** An {@code alive} that the driver has refused leaves no connections to keep. */
+    private void trackConnections(Core core, Run run) {
+        DatumStep step = DatumStep.of(run);
+        if (!core.isSuspended(step.datum())) {
+            kept.remove(step.datum());
+        } else if (run.verb() == Verb.DOWN && holds.of(id, step).isPresent()) {
+            kept.add(step.datum());
+        } else if (run.verb() == Verb.ALIVE && kept.contains(step.datum())) {
+            checks.resumes(id, step.datum());
+        }
+    }
+
     /** A step is over. */
     void stepped(Core core, Moment now) {
         if (requested.isEmpty() && !installed) {
@@ -82,11 +102,7 @@ final class StepObserver {
             installed = false;
             checks.installed(id, status);
         }
-        requested.stream()
-                .filter(run -> run.verb() == Verb.ALIVE)
-                .map(run -> DatumStep.of(run).datum())
-                .filter(core::isSuspended)
-                .forEach(datum -> checks.resumes(id, datum));
+        requested.forEach(run -> trackConnections(core, run));
         requested.forEach(run -> checks.requested(id, run, status));
         requested.clear();
         List<Run> runs = List.copyOf(begun);

@@ -210,6 +210,21 @@ class MutantControlsTest {
                         () -> SMALL,
                         1),
                 of("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 2),
+                of(
+                        "connections that outlive a move of their address",
+                        Mutant.of(
+                                        "flip.systems.Releaser",
+                                        "suspended.removeIf(name -> !desiredState.isGivenHere(name));",
+                                        "")
+                                .and("flip.systems.Releaser", "suspended.clear();", "")
+                                .and("flip.systems.Releaser", "suspended.remove(holding.name());", ""),
+                        () -> Swarm.ALL
+                                .sizes(3)
+                                .onlookers(0)
+                                .chaos(20)
+                                .only(ISOLATION)
+                                .always(ISOLATION),
+                        12),
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "a server that settles before down has ended",
