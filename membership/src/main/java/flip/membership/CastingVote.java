@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.Ownership;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -42,6 +43,9 @@ final class CastingVote {
     /** Whether the open probe leaves the addresses out, because this server is the senior. */
     private boolean asksAsSenior;
 
+    /** Whether the log says already that a probe has found an owner. */
+    private boolean hasSeenOwner;
+
     private Moment retryAt = Moment.NEVER;
 
     CastingVote(LocalServer self, LocalIncarnation local, Moment now) {
@@ -68,6 +72,7 @@ final class CastingVote {
     void generationEntered() {
         mayHaveClaimed = false;
         hasLost = false;
+        hasSeenOwner = false;
         retryAt = Moment.NEVER;
         client.forget();
         tester.generationEntered();
@@ -111,6 +116,10 @@ final class CastingVote {
     /** W2: the server that can serve best asks first. */
     private Duration claimDelay(boolean isGateway) {
         Duration lease = self.pingTimeout();
+        if (isGateway && self.peerSays(Header.Problem.CASTING_VOTE)) {
+            // If the peer lives, it takes the addresses after L + g, and then answers for them.
+            return lease.plus(self.timing().longestBinding());
+        }
         if (ownership == Ownership.DRAINED || isLessFit()) {
             return lease.plus(self.timing().guard());
         }
@@ -132,8 +141,20 @@ final class CastingVote {
                 || (ownership == Ownership.SOME && first.id().equals(self.id()));
     }
 
-    /** W8: returns whether this is the one of two winners that gives way. Their priorities may differ by then. */
-    boolean isOutranked() {
+    /**
+     * W8: returns whether this server gives way to the second winner that has sent this. One that serves stays, so that
+     * a server which returns takes nothing from it.
+     */
+    boolean givesWayTo(Header other) {
+        if (other.generation() > self.knownView().generation()) {
+            return true;
+        }
+        boolean isSuspended = outcome() == Outcome.SUSPENDED;
+        return isSuspended == other.problems().contains(Header.Problem.WIN_SUSPENDED) ? isOutranked() : isSuspended;
+    }
+
+    /** Ids decide between two winners. Their priorities may differ by then. */
+    private boolean isOutranked() {
         return self.id().compareTo(peer()) > 0;
     }
 
@@ -182,6 +203,12 @@ final class CastingVote {
             tester.claimFailed(WitnessClient.failure(probed), effects);
         } else if (asksAsSenior ? now.isBefore(local.leaseUntil()) : !probed.isAddressInUse()) {
             win("it reaches the gateway", effects);
+        } else if (probed.isAddressInUse() && !hasSeenOwner) {
+            hasSeenOwner = true;
+            effects.note(new Notice.Told(
+                            Notice.Code.WITNESS_DECIDED,
+                            "another host answers for an address of the cluster, so this server does not take over")
+                    .with("server", peer()));
         }
     }
 
@@ -244,6 +271,9 @@ final class CastingVote {
         Stream.Builder<Header.Problem> marks = Stream.builder();
         if (durable != Outcome.OPEN) {
             marks.add(durable.hasWon() ? Header.Problem.CASTING_VOTE : Header.Problem.YIELDED);
+        }
+        if (durable == Outcome.SUSPENDED) {
+            marks.add(Header.Problem.WIN_SUSPENDED);
         }
         if (local.isStopping()) {
             marks.add(Header.Problem.STOPPING);

@@ -67,8 +67,7 @@ final class ClusterSwitch {
      */
     void secondWinnerHeard(Moment now, Message message, CastingVote castingVote, Effects effects) {
         ServerId other = message.header().sender();
-        if (!castingVote.isOutranked()
-                && message.header().generation() == self.knownView().generation()) {
+        if (!castingVote.givesWayTo(message.header())) {
             if (message.body() instanceof Message.ViewWanted) {
                 effects.send(other, new Message.Chosen(self.knownView()));
             }

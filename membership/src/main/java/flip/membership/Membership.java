@@ -11,6 +11,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.Ownership;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerConditions;

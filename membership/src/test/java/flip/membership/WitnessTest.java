@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.Ownership;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;

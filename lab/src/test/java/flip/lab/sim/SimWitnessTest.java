@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pairs with a witness, and with data. */
@@ -41,6 +42,28 @@ class SimWitnessTest {
                         .flatMap(it -> pair.host(it).status().flatMap(NodeStatus::witness).stream())
                         .map(WitnessStatus::state))
                 .containsExactly(WitnessStatus.State.SPLIT, WitnessStatus.State.SPLIT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void aFormerWinnerThatReturnsGivesWayToTheOneThatServes(String former, String serving) {
+        SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
+        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.GATEWAY), Rules.ALL);
+        pair.cluster().checks().disable();
+        pair.host(serving).crash();
+        pair.run(5000);
+        pair.host(former).crash();
+        pair.host(serving).start();
+        pair.run(5000);
+
+        pair.host(former).start();
+        pair.run(5000);
+
+        assertThat(pair.lines())
+                .filteredOn(it -> it.contains("this server starts anew"))
+                .singleElement()
+                .asString()
+                .contains("both " + serving + " and this server");
     }
 
     @Test

@@ -59,6 +59,8 @@ public record Header(
         OUTDATED_SETTINGS,
         /** It has won the casting vote of its generation (W3). */
         CASTING_VOTE,
+        /** Its win does not count for now. It then gives way to a second winner (W8). */
+        WIN_SUSPENDED,
         /** It never takes the casting vote of its generation (W4). */
         YIELDED,
         /** It votes beside a witness, and its agent stops. */

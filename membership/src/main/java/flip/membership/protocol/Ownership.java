@@ -1,4 +1,4 @@
-package flip.membership;
+package flip.membership.protocol;
 
 /** What the plan gives to this server. It decides how soon the server asks the witness (W2). */
 public enum Ownership {

@@ -134,6 +134,7 @@ final class HeaderCodec {
             case YIELDED -> 1 << 13;
             case STOPPING -> 1 << 14;
             case WITNESS_NOT_READY -> 1 << 15;
+            case WIN_SUSPENDED -> 1 << 16;
         };
     }
 }

@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
-import flip.membership.Ownership;
+import flip.membership.protocol.Ownership;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
