@@ -8,6 +8,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
@@ -37,18 +38,22 @@ final class ClusterConfigReader {
                 .map(cluster -> new SystemsReader(cluster, servers, self).read())
                 .orElse(ImmutableSortedMap.of());
         Optional<Long> quorum = quorum(servers);
+        WitnessReader witnessReader = new WitnessReader(file, servers, systems.values());
+        Witness witness = witnessReader.read();
+        timing.ifPresent(witnessReader::checkHeartbeat);
         if (problems.hasErrors() || timing.isEmpty() || quorum.isEmpty()) {
             return Optional.empty();
         }
         String text = ClusterConfigText.of(file.object());
         try {
             ClusterConfig configuration = new ClusterConfig(
-                    version.orElse(0L),
-                    ClusterConfigText.digest(text),
-                    quorum.get().intValue(),
-                    Roster.of(servers.stream().map(ServerEntry::server).toList()),
-                    timing.get(),
-                    text);
+                            version.orElse(0L),
+                            ClusterConfigText.digest(text),
+                            quorum.get().intValue(),
+                            Roster.of(servers.stream().map(ServerEntry::server).toList()),
+                            timing.get(),
+                            text)
+                    .with(witness);
             ImmutableSortedMap<ServerId, Integer> weights = servers.stream()
                     .filter(entry -> entry.weight() != 1)
                     .collect(ImmutableSortedMap.toImmutableSortedMap(
@@ -97,7 +102,7 @@ final class ClusterConfigReader {
                     "quorum",
                     "quorum " + quorum + " is no majority of " + voters + " voters",
                     "Two halves of a partition would both decide. Leave it out; with two servers,"
-                            + " add a third that only votes.");
+                            + " add a witness, or a third that only votes.");
             return Optional.empty();
         }
         return Optional.of(quorum);

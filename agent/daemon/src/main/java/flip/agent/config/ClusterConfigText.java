@@ -21,6 +21,7 @@ final class ClusterConfigText {
     private static final ImmutableMap<String, ImmutableSortedSet<String>> KNOWN =
             ImmutableMap.<String, ImmutableSortedSet<String>>builder()
                     .put("", ConfigKeys.SHARED)
+                    .put("/witness", ConfigKeys.WITNESS.known())
                     .put("/servers/*", ConfigKeys.SERVER.known())
                     .put("/cluster", ConfigKeys.CLUSTER.known())
                     .put("/cluster/system/*", ConfigKeys.SYSTEM.known())

@@ -37,6 +37,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "version",
             "managed_by_file",
             "quorum",
+            "witness",
             "gossip_interval",
             "ping_per_interval",
             "ping_timeout",
@@ -49,6 +50,8 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "the configuration", ImmutableSortedSet.copyOf(Sets.union(OWN, SHARED)), ImmutableSortedSet.of());
 
     static final ConfigKeys SERVER = keys("a server", "ip", "port", "systems", "priority", "voter", "weight", "config");
+
+    static final ConfigKeys WITNESS = keys("witness", "program", "gateway", "accept_two_owners");
 
     static final ConfigKeys CLUSTER = keys("cluster", "config", "system");
 

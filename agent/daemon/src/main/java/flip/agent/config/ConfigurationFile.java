@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The configuration file, which describes the cluster and says which server this one is. */
 public final class ConfigurationFile {
@@ -300,9 +301,10 @@ public final class ConfigurationFile {
     }
 
     private static ImmutableSet<Program> programs(Json.ObjectNode file) {
-        return file.object("cluster").object("system").members().stream()
+        Stream<Json> ofSystems = file.object("cluster").object("system").members().stream()
                 .flatMap(system -> system.value().as(Json.ObjectNode.class).stream())
-                .flatMap(system -> SupervisionReader.programs(system).stream())
+                .flatMap(system -> SupervisionReader.programs(system).stream());
+        return Stream.concat(ofSystems, WitnessReader.program(file).stream())
                 .map(SupervisionReader::program)
                 .collect(ImmutableSet.toImmutableSet());
     }

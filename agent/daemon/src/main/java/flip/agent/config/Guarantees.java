@@ -7,6 +7,7 @@ import flip.agent.config.json.ProblemText;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
@@ -25,6 +26,10 @@ public record Guarantees(ImmutableList<String> sentences) {
     /** Maximum number of {@code down} scripts that an agent runs at a time. */
     public static final int MAX_PARALLEL_RELEASES = 1024;
 
+    /** The weaker promise of a gateway as witness, as a clause. It is the same wherever a user meets it. */
+    public static final String GATEWAY_RISK =
+            "with a gateway as witness, an address can have two owners while both servers reach the gateway, but not each other";
+
     /** Works out the guarantees of a configuration. */
     public static Guarantees of(ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
@@ -34,6 +39,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         List<String> sentences = new ArrayList<>();
         sentences.add(agreement(configuration));
         sentences.addAll(failover(clusterSpec));
+        sentences.addAll(witness(configuration));
         sentences.add("Planned stop of an agent: no wait, only the down script and then the alive" + " script.");
         Multimap<ImmutableList<String>, String> systems = LinkedHashMultimap.create();
         for (SystemSpec spec : clusterSpec.systems().values()) {
@@ -47,9 +53,10 @@ public record Guarantees(ImmutableList<String> sentences) {
                         spec.name());
             }
         }
+        String howLong = configuration.witness() instanceof Witness.Gateway ? "Apart from that, how long" : "How long";
         systems.asMap().forEach((owners, names) -> {
             sentences.add(
-                    "How long two servers may hold one address or job of " + ProblemText.list(names) + owners.get(0));
+                    howLong + " two servers may hold one address or job of " + ProblemText.list(names) + owners.get(0));
             owners.stream().skip(1).map(line -> "  " + line).forEach(sentences::add);
         });
         sentences.addAll(traffic(configuration));
@@ -57,6 +64,9 @@ public record Guarantees(ImmutableList<String> sentences) {
     }
 
     private static String agreement(ClusterConfig configuration) {
+        if (hasWitness(configuration)) {
+            return "Nothing moves unless both voters agree, or the witness lets one decide alone; any one of the three can be lost.";
+        }
         int voters = configuration.roster().voters().size();
         int spare = voters - configuration.quorum();
         return "Nothing moves unless "
@@ -72,11 +82,11 @@ public record Guarantees(ImmutableList<String> sentences) {
     private static List<String> failover(ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
         Set<ServerId> voters = configuration.roster().voters();
-        if (voters.size() > configuration.quorum()) {
+        if (hasWitness(configuration) || voters.size() > configuration.quorum()) {
             return List.of(failover("a server", configuration.timing()));
         }
         String none = "There is no failover when a voter is lost: the others are no quorum. "
-                + (voters.size() > 2 ? "Lower \"quorum\"." : "That takes three voters: add an arbiter.");
+                + (voters.size() > 2 ? "Lower \"quorum\"." : "That takes three votes: add a witness or an arbiter.");
         boolean onlyVoters = clusterSpec.systems().values().stream().allMatch(it -> voters.containsAll(it.servers()));
         return onlyVoters ? List.of(none) : List.of(none, failover("a server without a vote", configuration.timing()));
     }
@@ -86,6 +96,25 @@ public record Guarantees(ImmutableList<String> sentences) {
         Duration average = most.minus(timing.gossipInterval().dividedBy(2));
         return "Failover, when " + lost + " is lost: at most " + Durations.spelled(most) + ", on average "
                 + Durations.spelled(average) + ", then two round trips and the alive script.";
+    }
+
+    private static boolean hasWitness(ClusterConfig configuration) {
+        return !configuration.witness().equals(Witness.NONE);
+    }
+
+    private static List<String> witness(ClusterConfig configuration) {
+        if (configuration.witness() instanceof Witness.Gateway) {
+            return List.of("Weaker promise: " + GATEWAY_RISK + ".");
+        }
+        if (!hasWitness(configuration)) {
+            return List.of();
+        }
+        // W2: the owner claims after L/2 of silence, and the standby after L.
+        Timing timing = configuration.timing();
+        Duration spare = timing.pingTimeout().dividedBy(2);
+        return List.of(
+                "A claim may take %s when the standby is lost. After that, the owner has no lease until the witness answers. A claim longer than %s delays a failover."
+                        .formatted(Durations.spelled(spare), Durations.spelled(timing.guard())));
     }
 
     private static List<String> fence(SystemSpec spec) {
@@ -136,9 +165,11 @@ public record Guarantees(ImmutableList<String> sentences) {
         }
         // A lone voter has a lease only where the others have no quorum without it.
         String isolated = "no server reaches another: never, "
-                + (configuration.roster().voters().size() == configuration.quorum()
-                        ? "each voter keeps what it has"
-                        : "everything is released");
+                + (hasWitness(configuration)
+                        ? "only a server that reaches the witness can go on"
+                        : configuration.roster().voters().size() == configuration.quorum()
+                                ? "each voter keeps what it has"
+                                : "everything is released");
         if (hasKernelLease(spec)) {
             return ImmutableList.of(
                     " (stop):",

@@ -33,15 +33,23 @@ public final class HostRequirements {
      */
     public static List<Problem> of(Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
             throws IOException {
-        return inspect(file, settings, (system, problems) -> check(system, whyNot, problems));
+        return inspect(
+                file,
+                settings,
+                (root, problems) -> WitnessReader.program(root).ifPresent(it -> checkProgram(it, whyNot, problems)),
+                (system, problems) -> check(system, whyNot, problems));
     }
 
     /** Like {@link #of}, but only for the key "user". */
     public static List<Problem> ofUsers(Path file, Settings settings) throws IOException {
-        return inspect(file, settings, (system, problems) -> {});
+        return inspect(file, settings, (root, problems) -> {}, (system, problems) -> {});
     }
 
-    private static List<Problem> inspect(Path file, Settings settings, BiConsumer<Json.ObjectNode, Problems> moreChecks)
+    private static List<Problem> inspect(
+            Path file,
+            Settings settings,
+            BiConsumer<Json.ObjectNode, Problems> fileChecks,
+            BiConsumer<Json.ObjectNode, Problems> systemChecks)
             throws IOException {
         Problems problems = new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
         List<ServerId> here = settings.clusterSpec().configuration().roster().servers().stream()
@@ -49,11 +57,12 @@ public final class HostRequirements {
                 .map(Server::id)
                 .toList();
         Optional<Json.ObjectNode> root = JsonParser.parse(problems).flatMap(it -> it.as(Json.ObjectNode.class));
+        root.ifPresent(it -> fileChecks.accept(it, problems));
         for (SystemSpec spec : settings.clusterSpec().systems().values()) {
             if (root.isPresent() && (here.isEmpty() || !Collections.disjoint(here, spec.servers()))) {
                 Json.ObjectNode system =
                         root.get().object("cluster").object("system").object(spec.name());
-                moreChecks.accept(system, problems);
+                systemChecks.accept(system, problems);
                 new UserAccess(file, root.get(), settings.adminSocket(), problems).check(system);
             }
         }
@@ -63,8 +72,7 @@ public final class HostRequirements {
     private static void check(
             Json.ObjectNode system, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
         for (Json value : SupervisionReader.programs(system)) {
-            whyNot.apply(Kind.COMMAND, SupervisionReader.program(value).name())
-                    .ifPresent(why -> problems.error(value.position(), why, ""));
+            checkProgram(value, whyNot, problems);
         }
         for (Json value : SupervisionReader.checkValues(system, "ca_file")) {
             String path = value.scalar().orElse("");
@@ -82,5 +90,10 @@ public final class HostRequirements {
                         .ifPresent(why -> problems.error(value.position(), why, ""));
             }
         }
+    }
+
+    private static void checkProgram(Json value, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+        whyNot.apply(Kind.COMMAND, SupervisionReader.program(value).name())
+                .ifPresent(why -> problems.error(value.position(), why, ""));
     }
 }

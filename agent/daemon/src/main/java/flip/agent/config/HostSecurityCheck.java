@@ -73,11 +73,16 @@ final class HostSecurityCheck {
                         .ifPresent(this::unlisted);
             }
             for (Json value : SupervisionReader.programs((Json.ObjectNode) system.value())) {
-                Program program = SupervisionReader.program(value);
-                if (program.arguments().isEmpty() && !offered.offers(program.name())) {
-                    unlisted(new Json.TextNode(value.position(), program.name()));
-                }
+                checkProgram(value, offered);
             }
+        }
+        WitnessReader.program(file.object()).ifPresent(value -> checkProgram(value, offered));
+    }
+
+    private void checkProgram(Json value, ScriptsDirs offered) {
+        Program program = SupervisionReader.program(value);
+        if (program.arguments().isEmpty() && !offered.offers(program.name())) {
+            unlisted(new Json.TextNode(value.position(), program.name()));
         }
     }
 

@@ -31,7 +31,7 @@ import org.slf4j.event.Level;
  * @param warnings problems that do not stop the agent
  * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the file: it is the
  *     configuration that was in force at the start
- * @param programsInFile checks, jobs and hooks that the file names, even if it is refused
+ * @param programsInFile checks, jobs, hooks and the witness that the file names, even if it is refused
  */
 public record Settings(
         ServerId self,

@@ -280,7 +280,8 @@ final class SupervisionReader {
         }
     }
 
-    private static Program program(JsonFields of, String key) {
+    /** Reads the program that a key names, and refuses one that cannot be run. */
+    static Program program(JsonFields of, String key) {
         Optional<Json> value = of.object().find(key);
         if (value.isEmpty()) {
             return Program.NONE;

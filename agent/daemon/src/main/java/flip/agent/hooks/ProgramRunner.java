@@ -28,9 +28,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Runs the programs of checks and hooks, apart from {@code alive} and {@code down}. Thread-safe.
+ * Runs the programs of checks, hooks and the witness, apart from {@code alive} and {@code down}. Thread-safe.
  *
  * <p>A program with arguments runs only if the file of this host has exactly these words. Otherwise whoever has the key
  * could make any program do anything.
@@ -123,6 +124,29 @@ public final class ProgramRunner implements AutoCloseable {
                 false,
                 ScriptRun.NO_LEASE,
                 user);
+        return submit(program, run, sink);
+    }
+
+    /**
+     * Runs a program that is not about a datum, until the result is cancelled.
+     *
+     * @param arguments follow those of the program
+     * @param sink takes each line that the program prints
+     */
+    CompletableFuture<RunOutcome> run(Program program, List<String> arguments, Duration limit, Consumer<String> sink) {
+        ScriptRun run = new ScriptRun(
+                runs.incrementAndGet(),
+                program.name(),
+                Stream.concat(program.arguments().stream(), arguments.stream()).toList(),
+                Map.of(),
+                workingDirectory,
+                limit,
+                false,
+                ScriptRun.NO_LEASE);
+        return submit(program, run, sink);
+    }
+
+    private CompletableFuture<RunOutcome> submit(Program program, ScriptRun run, Consumer<String> sink) {
         CompletableFuture<RunOutcome> result = new CompletableFuture<>();
         Threads.reportIfFails(Threads.supplyAsync(() -> whyNotOffered(program))
                 .thenCompose(refusal -> refusal.isPresent()

@@ -7,7 +7,6 @@ import flip.agent.net.PayloadReceiver;
 import flip.agent.net.SealedEndpoint;
 import flip.agent.net.ServerAddresses;
 import flip.membership.Notice;
-import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -122,6 +121,7 @@ public final class NodeLoop {
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
         reachability = new ReachabilityAdapter(self, node, input, loop, clock, addresses::of);
+        WitnessAdapter witness = new WitnessAdapter(input, services.programs());
         adapters = List.of(
                 drivers,
                 watch,
@@ -131,13 +131,14 @@ public final class NodeLoop {
                 host,
                 links,
                 reachability,
+                witness,
                 new ElectionAdapter(
                         node,
                         input,
                         clock,
                         services.elections(),
                         (to, packet) -> port.addresses().send(port.endpoint(), self, to, packet)));
-        world = services.stepRecorder().recorded(new AgentWorld(drivers, runs, services.unsafe(settings)));
+        world = services.stepRecorder().recorded(new AgentWorld(drivers, runs, witness, services.unsafe(settings)));
         snapshots = new SnapshotPublisher(loop, this::capture);
     }
 
@@ -452,13 +453,15 @@ public final class NodeLoop {
     private final class AgentWorld implements World {
         private final DriverAdapter drivers;
         private final RunDispatcher runs;
+        private final WitnessAdapter witness;
 
         /** Reasons why this server forms no new cluster. */
         private final List<String> unsafe;
 
-        AgentWorld(DriverAdapter drivers, RunDispatcher runs, List<String> unsafe) {
+        AgentWorld(DriverAdapter drivers, RunDispatcher runs, WitnessAdapter witness, List<String> unsafe) {
             this.drivers = drivers;
             this.runs = runs;
+            this.witness = witness;
             this.unsafe = unsafe;
         }
 
@@ -509,8 +512,7 @@ public final class NodeLoop {
 
         @Override
         public void askWitness(WitnessRequest request) {
-            inbox.add(
-                    new Event.WitnessAnswered(new WitnessAnswer.Unknown(request.id(), "this version asks no witness")));
+            witness.ask(request);
         }
 
         @Override

@@ -10,6 +10,7 @@ import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.Witness;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import flip.systems.catalog.ClusterSpec;
@@ -144,7 +145,7 @@ public final class ProgramAllowlist {
         return needed;
     }
 
-    /** Absolute paths among the scripts and drivers of a configuration. */
+    /** Absolute paths among the scripts, the drivers and the witness of a configuration. */
     public static Set<String> pathsIn(ClusterSpec clusterSpec) {
         Set<String> paths = new TreeSet<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
@@ -152,6 +153,10 @@ public final class ProgramAllowlist {
             spec.supervision().programs().stream()
                     .filter(it -> it.arguments().isEmpty())
                     .forEach(it -> paths.add(it.name()));
+        }
+        if (clusterSpec.configuration().witness() instanceof Witness.Store store
+                && store.program().size() == 1) {
+            paths.addAll(store.program());
         }
         paths.removeIf(name -> !name.startsWith("/") || name.endsWith("/"));
         return paths;

@@ -67,6 +67,7 @@ class SchemaTest {
         JsonElement schema = JsonParser.parseString(Fixtures.text(Fixtures.resource("flip-configuration.schema.json")));
 
         assertThat(keys(schema, "properties")).isEqualTo(ConfigKeys.FILE.known());
+        assertThat(keys(schema, "properties", "witness", "properties")).isEqualTo(ConfigKeys.WITNESS.known());
         assertThat(keys(schema, "$defs", "server", "properties")).isEqualTo(ConfigKeys.SERVER.known());
         assertThat(keys(schema, "properties", "cluster", "properties")).isEqualTo(ConfigKeys.CLUSTER.known());
         assertThat(keys(schema, "$defs", "system", "properties")).isEqualTo(ConfigKeys.SYSTEM.known());

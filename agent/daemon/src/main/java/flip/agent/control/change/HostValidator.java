@@ -14,6 +14,7 @@ import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver.Found;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.ResourceAgent;
@@ -123,9 +124,14 @@ public record HostValidator(Settings settings, ProgramAllowlist allowlist, Funct
     }
 
     private ImmutableSet<String> missingPrograms(ClusterSpec of) {
-        return of.systems().values().stream()
+        Stream<Program> ofSystems = of.systems().values().stream()
                 .filter(spec -> spec.servers().contains(self()))
-                .flatMap(HostValidator::programsOf)
+                .flatMap(HostValidator::programsOf);
+        Stream<Program> ofWitness = of.configuration().witness() instanceof Witness.Store store
+                        && of.configuration().roster().voters().contains(self())
+                ? Stream.of(new Program(store.program()))
+                : Stream.empty();
+        return Stream.concat(ofSystems, ofWitness)
                 .flatMap(it -> programs.apply(it) instanceof Found.Missing nothing
                         ? Stream.of(nothing.reason())
                         : Stream.empty())
