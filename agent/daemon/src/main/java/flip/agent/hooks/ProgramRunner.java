@@ -128,7 +128,7 @@ public final class ProgramRunner implements AutoCloseable {
     }
 
     /**
-     * Runs a program that is not about a datum, until the result is cancelled.
+     * Runs a program that is not about a datum, in the root folder, until the result is cancelled.
      *
      * @param arguments follow those of the program
      * @param sink takes each line that the program prints
@@ -139,7 +139,7 @@ public final class ProgramRunner implements AutoCloseable {
                 program.name(),
                 Stream.concat(program.arguments().stream(), arguments.stream()).toList(),
                 Map.of(),
-                workingDirectory,
+                Path.of("/"),
                 limit,
                 false,
                 ScriptRun.NO_LEASE);

@@ -1,0 +1,19 @@
+#!/bin/sh
+# Uses a folder that both servers have mounted as witness: witness_dir NAME VALUE
+#
+# It stores VALUE under NAME unless something is there, and prints what is there. /etc/flip/witness_dir.conf has:
+#
+#   directory=/mnt/flip/share/claims
+#
+# Name a folder below the mount point. Then a missing mount is an error, and no second store.
+set -uf
+program=witness_dir
+lib=$(cd "$(dirname "$0")/lib" && pwd) || exit 1
+# shellcheck source-path=SCRIPTDIR source=lib/witness.sh
+. "$lib/witness.sh"
+
+directory=
+read_conf
+case $directory in /*) ;; *) fail "$conf needs directory=/ABSOLUTE/PATH" ;; esac
+cd "$directory" 2>/dev/null || fail "the directory of $conf cannot be entered: is it mounted?"
+exec "$lib/witness_claim.sh" "$1" "$2"

@@ -1,0 +1,61 @@
+#!/bin/sh
+# Uses a bucket as witness: witness_s3 NAME VALUE
+#
+# It stores VALUE under NAME unless something is there, and prints what is there.
+# The store must obey `If-None-Match: *` in a PUT. This needs curl 7.75 or later. /etc/flip/witness_s3.conf has:
+#
+#   url=https://BUCKET.s3.eu-central-1.amazonaws.com
+#   region=eu-central-1
+#   access_key='...'
+#   secret_key='...'
+set -uf
+program=witness_s3
+# shellcheck source-path=SCRIPTDIR source=lib/witness.sh
+. "$(dirname "$0")/lib/witness.sh"
+
+name=$1 value=$2
+url='' region=us-east-1 access_key='' secret_key=''
+
+# Sends one request with the body $1 and further options of curl. Sets $status and $body.
+request() {
+	digest=$(printf %s "$1" | sha256sum)
+	shift
+	# Any user can read a command line, so the place and the credentials go through a pipe.
+	answer=$(printf 'url = "%s"\nuser = "%s"\naws-sigv4 = "%s"\n' "${url%/}/$name" "$access_key:$secret_key" "aws:amz:$region:s3" |
+		curl --disable --config - --silent --max-time 4 --max-filesize 65536 --write-out '%{http_code}' \
+			--header "x-amz-content-sha256: ${digest%% *}" "$@") || curl_failed $?
+	body=${answer%???}
+	status=${answer#"$body"}
+}
+
+curl_failed() {
+	case $1 in
+	6) fail "the name of the store is not resolved" ;;
+	7) fail "the store accepts no connection" ;;
+	28) fail "the store does not answer" ;;
+	60) fail "the certificate of the store is not trusted" ;;
+	127) fail "curl is not installed" ;;
+	*) fail "curl failed with exit code $1" ;;
+	esac
+}
+
+# The rest of an error document may quote the access key.
+refused() {
+	fail "the store answers a $1 with HTTP $status$(printf %s "$body" | sed -n 's,.*<Code>\([A-Za-z]*\)</Code>.*, \1,p')"
+}
+
+read_conf
+if [ -z "$url" ] || [ -z "$access_key" ] || [ -z "$secret_key" ]; then
+	fail "$conf needs url, access_key and secret_key"
+fi
+
+request "$value" --request PUT --header 'If-None-Match: *' --header 'Content-Type: text/plain' --data-binary "$value"
+case $status in
+200) echo "$value" ;;
+412)
+	request ''
+	[ "$status" = 200 ] || refused GET
+	printf '%s\n' "$body"
+	;;
+*) refused PUT ;;
+esac

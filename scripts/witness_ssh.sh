@@ -1,0 +1,25 @@
+#!/bin/sh
+# Uses an account on any third host as witness: witness_ssh NAME VALUE
+#
+# It stores VALUE under NAME unless something is there, and prints what is there.
+# The account runs lib/witness_claim.sh as a forced command. /etc/flip/witness_ssh.conf is an ssh_config:
+#
+#   HostName nas.example.com
+#   User flip-witness
+#   IdentityFile /etc/flip/witness_key
+#   UserKnownHostsFile /etc/flip/witness_known_hosts
+#
+# Keep these files out of /root. The sandbox of flip.service hides that folder.
+set -uf
+program=witness_ssh
+# shellcheck source-path=SCRIPTDIR source=lib/witness.sh
+. "$(dirname "$0")/lib/witness.sh"
+
+command -v ssh >/dev/null || fail "ssh is not installed"
+if output=$(ssh -F "$conf" -nT -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes \
+	-o UpdateHostKeys=no -o ConnectTimeout=4 -o LogLevel=ERROR witness "$1 $2" 2>&1); then
+	printf '%s\n' "$output"
+else
+	# The end of the last line has the cause, without the account and the host.
+	fail "ssh failed: $(printf '%s\n' "$output" | sed -n '$ { s/.*: //; s/^\(Connection [a-z]*\) by .*/\1/; s/^Connection to .* port [0-9]* //; p; }')"
+fi
