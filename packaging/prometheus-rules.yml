@@ -68,6 +68,15 @@ groups:
           summary: "One more failure in {{ $labels.job }} can cause an outage."
           runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipnostandby
 
+      - alert: FlipWitnessFailed
+        expr: max by (job) (flip_problems{code=~"witness_unreached|witness_split"}) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The witness of {{ $labels.job }} cannot be used. If a server crashes now, nothing fails over."
+          runbook_url: file:///usr/share/doc/flip/docs/on-call/problems.md#flipwitnessfailed
+
       - alert: FlipAgentDown
         expr: up{job=~"flip.*"} == 0
         for: 5m

@@ -58,6 +58,25 @@ class MonitoringTest {
     }
 
     @Test
+    void onlyAWitnessThatStaysAwayRaisesItsAlert(@TempDir Path folder) throws IOException {
+        Path test = Files.writeString(folder.resolve("test.yml"), """
+            rule_files: [%s]
+            tests:
+              - interval: 1m
+                input_series:
+                  - {series: 'flip_problems{job="j",instance="a",code="witness_decided"}', values: 1x7}
+                  - {series: 'flip_problems{job="j",instance="a",code="witness_unreached"}', values: 0 1 0 0 1 1 1 1}
+                promql_expr_test:
+                  - {eval_time: 3m, expr: 'count(ALERTS{alertname="FlipWitnessFailed"})', exp_samples: []}
+                  - eval_time: 7m
+                    expr: 'count(ALERTS{alertname="FlipWitnessFailed",alertstate="firing"})'
+                    exp_samples: [{value: 1}]
+            """.formatted(PrometheusServer.RULES));
+
+        Command.run("promtool", "test", "rules", test.toString());
+    }
+
+    @Test
     void eachFailureShowsInAlertsAndSyslog() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         PrometheusServer prometheus =

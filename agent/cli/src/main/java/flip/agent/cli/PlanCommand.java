@@ -2,6 +2,7 @@ package flip.agent.cli;
 
 import flip.agent.api.PlanPreview;
 import flip.agent.api.StatusReport;
+import flip.agent.api.WitnessReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
@@ -13,6 +14,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import java.io.PrintWriter;
 import java.net.URLEncoder;
@@ -75,7 +77,10 @@ final class PlanCommand implements Callable<Integer> {
             then = answer(clusterSpec, down, up);
             now = answer(clusterSpec, List.of(), List.of());
             ClusterConfig configuration = clusterSpec.configuration();
-            warnWithoutQuorum(configuration.roster().voters().stream().map(ServerId::value), configuration.quorum());
+            warnWithoutQuorum(
+                    configuration.roster().voters().stream().map(ServerId::value),
+                    !configuration.witness().equals(Witness.NONE),
+                    configuration.quorum());
         } else {
             then = asked(path());
             now = json ? then : asked("/v1/plan");
@@ -83,10 +88,9 @@ final class PlanCommand implements Callable<Integer> {
             warnWithoutQuorum(
                     status.servers().entrySet().stream()
                             .filter(it -> it.getValue().voter())
-                            .filter(it -> it.getValue().reached()
-                                    || it.getKey().equals(status.server())
-                                    || up.contains(it.getKey()))
+                            .filter(it -> answers(status, it.getKey()))
                             .map(Map.Entry::getKey),
+                    witnessVotes(status),
                     status.quorum().need());
         }
         if (json) {
@@ -98,9 +102,26 @@ final class PlanCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** A witness that has decided votes only with its winner. */
+    private boolean witnessVotes(StatusReport status) {
+        WitnessReport witness = status.witness();
+        if (witness == null) {
+            return false;
+        }
+        String winner = witness.winner();
+        return winner.isEmpty()
+                ? witness.state().equals(WitnessReport.READY)
+                : answers(status, winner) && !down.contains(winner);
+    }
+
+    private boolean answers(StatusReport status, String id) {
+        StatusReport.ServerReport server = status.servers().get(id);
+        return (server != null && server.reached()) || id.equals(status.server()) || up.contains(id);
+    }
+
     /** A plan assumes that a quorum agrees to it. */
-    private void warnWithoutQuorum(Stream<String> voters, int quorum) {
-        long left = voters.filter(it -> !down.contains(it)).count();
+    private void warnWithoutQuorum(Stream<String> voters, boolean witnessVotes, int quorum) {
+        long left = voters.filter(it -> !down.contains(it)).count() + (witnessVotes ? 1 : 0);
         if (left < quorum) {
             String warning =
                     "warning: there would be no quorum for this plan (%d of %d needed voters). Nothing would fail over, and under the policy `stop` no server would hold anything"

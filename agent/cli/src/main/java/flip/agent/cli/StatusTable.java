@@ -11,6 +11,7 @@ import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.api.StatusReport.OutageReport;
 import flip.agent.api.StatusReport.ServerReport;
+import flip.agent.api.WitnessReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.cli.common.Table;
 import flip.agent.cli.common.Terminal;
@@ -18,6 +19,7 @@ import flip.agent.cli.common.TextColors;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ final class StatusTable {
         addProblems(lines, report.warnings(), textColors::faint);
         add(lines, data(report));
         add(lines, servers(report));
+        Optional.ofNullable(report.witness()).ifPresent(it -> addWitness(lines, it));
         if (usesElections(report)) {
             addElections(lines, report);
         }
@@ -63,6 +66,23 @@ final class StatusTable {
             addElections(lines, report);
         }
         return lines;
+    }
+
+    private void addWitness(List<String> lines, WitnessReport witness) {
+        String state = switch (witness.state()) {
+            case WitnessReport.READY -> textColors.good("ready");
+            case WitnessReport.UNTESTED -> "its test is under way";
+            case WitnessReport.DECIDED ->
+                witness.winner().isEmpty() ? "a server has yielded" : witness.winner() + " decides alone";
+            case WitnessReport.UNREACHED -> textColors.bad("not reached");
+            case WitnessReport.SPLIT -> textColors.bad("names two winners");
+            default -> witness.state();
+        };
+        lines.add("");
+        lines.add(Terminal.wrapped("witness: %s %s, %s".formatted(witness.kind(), witness.name(), state), columns));
+        if (!witness.risk().isEmpty()) {
+            lines.add(textColors.faint(Terminal.wrapped("  " + witness.risk(), columns)));
+        }
     }
 
     /** A cluster without systems has no other use. */

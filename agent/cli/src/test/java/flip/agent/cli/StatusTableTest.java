@@ -176,4 +176,14 @@ class StatusTableTest {
 
         assertThat(text).containsPattern("(?s)SERVER +STATE.*\nflip2 +" + shown + " .*AGREED.*\nflip2 +" + agreed);
     }
+
+    @Test
+    void aWitnessHasALineWithItsStateAndItsRisk() {
+        String gateway =
+                "\"witness\": {kind: gateway, name: '10.0.0.1', state: decided, winner: flip1, risk: 'Two owners.'}";
+
+        assertThat(shown()).doesNotContain("witness");
+        assertThat(shown("\"witness\": null", gateway))
+                .contains("witness: gateway 10.0.0.1, flip1 decides alone\n  Two owners.");
+    }
 }

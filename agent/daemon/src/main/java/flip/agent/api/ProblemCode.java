@@ -31,6 +31,13 @@ public enum ProblemCode {
     PAUSED(Severity.ERROR, "Run `flip resume` when the work is done."),
     ORDER_IN_FORCE(Severity.NOTICE, "End the order when it is no longer needed."),
 
+    WITNESS_UNREACHED(
+            Severity.ERROR, "Repair the store, or the way to it. `flip doctor` on that server tries a claim."),
+    WITNESS_SPLIT(
+            Severity.ERROR,
+            "Name the same store on both servers. It must write each name only once: `flip doctor` checks that."),
+    WITNESS_DECIDED(Severity.NOTICE, "That ends by itself when both servers reach each other."),
+
     // Servers.
     SERVER_DOWN(Severity.ERROR, "Start its agent. If that runs already, run `flip doctor` there."),
     SERVER_SUSPECTED(Severity.ERROR, "Check that server, and the network to it."),

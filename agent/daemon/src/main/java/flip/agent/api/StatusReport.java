@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param counters of events since the start, by name
  * @param disk whether the persistent state can be written
  * @param elections of the programs on this server
+ * @param witness third vote of a pair; null without one
  */
 public record StatusReport(
         String server,
@@ -69,7 +70,8 @@ public record StatusReport(
         Map<String, LayersReport> layers,
         Map<String, Long> counters,
         Disk disk,
-        ElectionReport elections) {
+        ElectionReport elections,
+        @Nullable WitnessReport witness) {
     public StatusReport {
         // After an upgrade, the commands are newer than the running agent.
         elections = Objects.requireNonNullElse(elections, ElectionReport.NONE);
@@ -340,7 +342,8 @@ public record StatusReport(
                 layers,
                 counters,
                 disk,
-                elections);
+                elections,
+                witness);
     }
 
     /** The text that is sent. */

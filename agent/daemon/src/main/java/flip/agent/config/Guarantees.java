@@ -30,6 +30,9 @@ public record Guarantees(ImmutableList<String> sentences) {
     public static final String GATEWAY_RISK =
             "with a gateway as witness, an address can have two owners while both servers reach the gateway, but not each other";
 
+    /** The same as a sentence. */
+    public static final String GATEWAY_PROMISE = "Weaker promise: " + GATEWAY_RISK + ".";
+
     /** Works out the guarantees of a configuration. */
     public static Guarantees of(ClusterSpec clusterSpec) {
         ClusterConfig configuration = clusterSpec.configuration();
@@ -104,7 +107,7 @@ public record Guarantees(ImmutableList<String> sentences) {
 
     private static List<String> witness(ClusterConfig configuration) {
         if (configuration.witness() instanceof Witness.Gateway) {
-            return List.of("Weaker promise: " + GATEWAY_RISK + ".");
+            return List.of(GATEWAY_PROMISE);
         }
         if (!hasWitness(configuration)) {
             return List.of();

@@ -9,10 +9,15 @@ import com.google.common.collect.ImmutableList;
 enum Metric {
     HEALTH(Scope.CLUSTER, Type.GAUGE, "1 for the verdict of flip status: healthy, degraded or critical.", "state"),
     PROBLEMS(Scope.CLUSTER, Type.GAUGE, "Problems and warnings in flip status.", "code", "severity"),
-    VOTERS(Scope.CLUSTER, Type.GAUGE, "Voters of the cluster."),
+    VOTERS(Scope.CLUSTER, Type.GAUGE, "Voters of the cluster. A witness counts as one."),
     QUORUM_NEEDED(Scope.CLUSTER, Type.GAUGE, "Voters that must agree."),
     QUORUM_REACHED(Scope.CLUSTER, Type.GAUGE, "Voters that this server reaches, with itself."),
     FAILURES_TOLERATED(Scope.CLUSTER, Type.GAUGE, "Servers that may still fail without an outage."),
+    WITNESS_STATE(
+            Scope.CLUSTER,
+            Type.GAUGE,
+            "1 for the state of the witness: ready, untested, decided, unreached or split. Absent without one.",
+            "state"),
     SERVERS(Scope.CLUSTER, Type.GAUGE, "Servers by their agreed state: up, down, out or unknown.", "state"),
     SERVER_UP(Scope.CLUSTER, Type.GAUGE, "1 if the server is up by agreement.", "server"),
     DATA(Scope.CLUSTER, Type.GAUGE, "Addresses, jobs or other data of the system.", "system"),

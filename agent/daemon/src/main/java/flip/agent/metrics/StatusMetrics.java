@@ -8,6 +8,7 @@ import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.SystemReport;
+import flip.agent.api.WitnessReport;
 import flip.agent.net.NetworkEvent;
 import java.util.Collection;
 import java.util.List;
@@ -54,6 +55,10 @@ final class StatusMetrics {
         out.add(Metric.QUORUM_REACHED, status.quorum().have());
         out.add(Metric.QUORUM_NEEDED, status.quorum().need());
         out.add(Metric.FAILURES_TOLERATED, status.failuresTolerated());
+        WitnessReport witness = status.witness();
+        if (witness != null) {
+            WitnessReport.STATES.forEach(state -> out.add(Metric.WITNESS_STATE, state.equals(witness.state()), state));
+        }
         out.add(Metric.LEASE_REMAINING_SECONDS, status.lease().leftMs() / 1e3);
     }
 

@@ -64,6 +64,7 @@ public final class NodeLoop {
     private final SlowReleases slowReleases;
     private final HostAdapter host;
     private final ReachabilityAdapter reachability;
+    private final WitnessAdapter witness;
     private final List<NodeAdapter> adapters;
     private final World world;
     private final SnapshotPublisher snapshots;
@@ -121,7 +122,7 @@ public final class NodeLoop {
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
         reachability = new ReachabilityAdapter(self, node, input, loop, clock, addresses::of);
-        WitnessAdapter witness = new WitnessAdapter(input, services.programs());
+        witness = new WitnessAdapter(node, input, clock, services.programs());
         adapters = List.of(
                 drivers,
                 watch,
@@ -138,7 +139,7 @@ public final class NodeLoop {
                         clock,
                         services.elections(),
                         (to, packet) -> port.addresses().send(port.endpoint(), self, to, packet)));
-        world = services.stepRecorder().recorded(new AgentWorld(drivers, runs, witness, services.unsafe(settings)));
+        world = services.stepRecorder().recorded(new AgentWorld(drivers, runs, services.unsafe(settings)));
         snapshots = new SnapshotPublisher(loop, this::capture);
     }
 
@@ -289,7 +290,8 @@ public final class NodeLoop {
                         addresses.withOtherKey(endpoint, OTHER_KEY_RETENTION),
                         node.staleStates(),
                         reachability.silences(),
-                        reachability.brokenPaths()));
+                        reachability.brokenPaths(),
+                        witness.generationAge()));
     }
 
     // Steps.
@@ -453,15 +455,13 @@ public final class NodeLoop {
     private final class AgentWorld implements World {
         private final DriverAdapter drivers;
         private final RunDispatcher runs;
-        private final WitnessAdapter witness;
 
         /** Reasons why this server forms no new cluster. */
         private final List<String> unsafe;
 
-        AgentWorld(DriverAdapter drivers, RunDispatcher runs, WitnessAdapter witness, List<String> unsafe) {
+        AgentWorld(DriverAdapter drivers, RunDispatcher runs, List<String> unsafe) {
             this.drivers = drivers;
             this.runs = runs;
-            this.witness = witness;
             this.unsafe = unsafe;
         }
 

@@ -38,6 +38,7 @@ public record NodeSnapshot(
      * @param staleStates servers that are refused for an old copy of their state
      * @param silences addresses that no longer answer a ping
      * @param brokenPaths for each server that long messages do not reach, their senders
+     * @param generationAge time for which this agent has run in the present generation
      */
     public record Probes(
             ImmutableListMultimap<String, HealthCondition> failingChecks,
@@ -47,7 +48,8 @@ public record NodeSnapshot(
             List<ServerId> withOtherKey,
             List<StaleState> staleStates,
             List<AddressPings.Silence> silences,
-            ImmutableSetMultimap<ServerId, ServerId> brokenPaths) {}
+            ImmutableSetMultimap<ServerId, ServerId> brokenPaths,
+            Duration generationAge) {}
 
     public Duration age() {
         return Duration.ofNanos(System.nanoTime() - nanos);

@@ -17,8 +17,22 @@ export function Servers({ tools }) {
   return html`
     <${Section} title="Servers" tools=${tools}>
       <ul class=${layout}>${servers.map((server) => html`<${Item} key=${server.id} server=${server} />`)}</ul>
+      <${Witness} />
     <//>
   `;
+}
+
+function Witness() {
+  const { witness } = usePage().status;
+  if (!witness) return null;
+  const [tone, words] = {
+    ready: ["good", "ready"],
+    untested: ["idle", "its test is under way"],
+    decided: ["warn", witness.winner ? `${witness.winner} decides alone` : "a server has yielded"],
+    unreached: ["bad", "not reached"],
+    split: ["bad", "names two winners"],
+  }[witness.state];
+  return html`<${Note} tone=${tone} text="Witness: ${witness.kind} ${witness.name}, ${words}. ${witness.risk}" />`;
 }
 
 function Card({ server }) {
@@ -148,7 +162,9 @@ function WhatIf({ server: { id } }) {
   const { api, status, cluster } = usePage();
   const { answer, error } = useRequest(() => api.get("v1/plan", { down: id }), [id, status.epoch]);
   const { voter, reached } = status.servers[id] ?? {};
-  const left = status.quorum.have - (voter && reached ? 1 : 0);
+  // The witness votes only with its winner.
+  const weight = status.witness?.winner === id ? 2 : 1;
+  const left = status.quorum.have - (voter && reached ? weight : 0);
   const votes = `${count(left, "vote")} left, ${status.quorum.need} needed`;
 
   // The plan assumes a quorum, and no pause.

@@ -101,6 +101,7 @@ public final class Reports {
                         "jobs", new LayersReport("", false, "")),
                 Map.of("datagram_sent", 12L),
                 new StatusReport.Disk(0, ""),
-                ElectionReport.NONE);
+                ElectionReport.NONE,
+                null);
     }
 }

@@ -68,6 +68,14 @@ class MetricsExporterTest {
         assertThat(scrape("")).contains("flip_data_unfit{system=\"web\"} 1", "flip_data_unfit{system=\"db\"} 0");
     }
 
+    @Test
+    void aWitnessHasOneSeriesForEachState() {
+        status.add("witness", JsonParser.parseString("{state: split}"));
+
+        assertThat(scrape(""))
+                .contains("flip_witness_state{state=\"split\"} 1", "flip_witness_state{state=\"ready\"} 0");
+    }
+
     private StatusReport read() {
         reads.incrementAndGet();
         return StatusReport.fromJson(status.toString());

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         description = {
             "Checks whether this host is ready for its configuration.",
-            "Each check has a line, and below it what to do if something is wrong. Nothing is changed."
+            "Each check has a line, and below it what to do if something is wrong. Nothing is changed, except that a store that is the witness gets a small object."
                     + " Run it as the agent's user, and if possible while the agent runs."
                     + " Only the agent knows whether it reaches the other servers."
         },
@@ -135,6 +135,8 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.addAll(NeighboursCheck.findings(systems));
         }
         findings.addAll(new MembersCheck(settings, StartSettings.inForce(settings), agent).findings());
+        findings.addAll(StoreCheck.ofFile(server.config(), settings));
+        agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
         if (!settings.isTrial()) {
             findings.addAll(MtuCheck.findings());
         }

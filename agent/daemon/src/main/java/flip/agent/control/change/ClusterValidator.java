@@ -103,6 +103,11 @@ public final class ClusterValidator {
                 .filter(it -> !before.servers().contains(it))
                 .map(Server::id)
                 .forEach(asked::add);
+        if (!next.configuration()
+                .witness()
+                .equals(agreed.clusterSpec().configuration().witness())) {
+            asked.addAll(next.configuration().roster().voters()); // Each runs the witness, also one without a system.
+        }
         asked.removeIf(it -> it.equals(host.self())
                 || before.find(it).isEmpty()
                 || !(atStart || agreed.view().isUp(it)));

@@ -378,7 +378,11 @@ public final class ClusterKeys implements KeyService {
     private void require(KeyChange request, Agreed agreed, Predicate<List<String>> test, String otherwise) {
         Set<ServerId> servers = concerned(request, agreed);
         int voters = Sets.intersection(agreed.view().voters(), servers).size();
-        if (voters < agreed.view().quorum()) {
+        // With a witness, a voter whose peer is not up decides alone already.
+        boolean decidesAlone = agreed.view().hasWitness()
+                && voters == 1
+                && Sets.difference(agreed.view().voters(), servers).stream().noneMatch(agreed.view()::isUp);
+        if (voters < agreed.view().quorum() && !decidesAlone) {
             throw new RefusedChangeException("no quorum would be left: %d of %d voters, %d needed"
                     .formatted(
                             voters, agreed.view().countVoters(), agreed.view().quorum()));

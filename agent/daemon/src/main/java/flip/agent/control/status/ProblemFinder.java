@@ -65,6 +65,7 @@ final class ProblemFinder {
     private final AgentPart agent;
     private final Map<String, Resource> resources;
     private final ServiceFaults faults;
+    private final Optional<WitnessReporter> witness;
     private final List<Problem> problems = new ArrayList<>();
     private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
 
@@ -77,6 +78,7 @@ final class ProblemFinder {
         this.agent = agent;
         this.resources = resources;
         this.faults = faults;
+        witness = WitnessReporter.of(status, agent.probes().generationAge());
     }
 
     /** Returns all problems and warnings, with those of the agent. The worst come first. */
@@ -88,6 +90,7 @@ final class ProblemFinder {
     private List<Problem> find() {
         agent.orders().forEach(this::addOrder);
         addQuorum();
+        witness.ifPresent(it -> it.problems().forEach(this::add));
         if (status.view().isFormed()) {
             addServers();
         }
@@ -160,10 +163,11 @@ final class ProblemFinder {
                                         "Stop this agent and delete its file, or run `flip server add` on another server.")
                                 : it));
         if (!hasQuorum()) {
-            add(Problem.of(
-                    ProblemCode.NO_QUORUM,
-                    "no quorum: %d of %d voters reached, %d needed"
-                            .formatted(status.reachedVoters(), status.voters(), status.quorum())));
+            add(witness.flatMap(WitnessReporter::missingQuorum)
+                    .orElseGet(() -> Problem.of(
+                            ProblemCode.NO_QUORUM,
+                            "no quorum: %d of %d voters reached, %d needed"
+                                    .formatted(status.reachedVoters(), status.voters(), status.quorum()))));
         } else if (!status.leased() && status.view().isUp(self)) {
             add(ProblemCode.NO_LEASE, self, "has no lease");
         }
@@ -236,6 +240,7 @@ final class ProblemFinder {
         boolean own = id.equals(self);
         switch (told) {
             case DATA_MISSING -> {} // Each datum gets a problem of its own.
+            case CASTING_VOTE, YIELDED, STOPPING, WITNESS_NOT_READY -> {} // WitnessReporter has these.
             case DISK -> {
                 if (!own) {
                     add(ProblemCode.DISK_FAILED, id, "cannot write to its disk: its vote is missing");

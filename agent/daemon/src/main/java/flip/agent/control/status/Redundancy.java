@@ -1,9 +1,12 @@
 package flip.agent.control.status;
 
+import flip.agent.config.Guarantees;
+import flip.membership.WitnessStatus;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
@@ -29,7 +32,9 @@ public final class Redundancy {
         long voters = status.servers().entrySet().stream()
                 .filter(it -> status.view().voters().contains(it.getKey()) && canVote(it.getValue()))
                 .count();
-        long spare = voters - status.quorum();
+        // W7: a witness counts only after its test, and while either voter can still win.
+        long witnesses = status.witness().filter(WitnessStatus::isReady).isPresent() ? 1 : 0;
+        long spare = voters + witnesses - status.quorum();
         for (SystemSpec spec : systems) {
             List<ServerId> working = spec.servers().stream()
                     .filter(id -> isWorking(id, spec, status))
@@ -71,6 +76,10 @@ public final class Redundancy {
             losses.add("after this change, the quorum tolerates %d failed %s instead of %d"
                     .formatted(spare, spare == 1 ? "voter" : "voters", spareVoters(before)));
         }
+        if (next.configuration().witness() instanceof Witness.Gateway
+                && !(before.configuration().witness() instanceof Witness.Gateway)) {
+            losses.add(Guarantees.GATEWAY_RISK);
+        }
         for (SystemSpec spec : next.systems().values()) {
             SystemSpec former = before.systems().get(spec.name());
             if (former != null && former.servers().size() > 1 && spec.servers().size() <= 1) {
@@ -81,7 +90,9 @@ public final class Redundancy {
     }
 
     private static int spareVoters(ClusterSpec spec) {
+        int witnesses = spec.configuration().witness().equals(Witness.NONE) ? 0 : 1;
         return spec.configuration().roster().voters().size()
+                + witnesses
                 - spec.configuration().quorum();
     }
 }

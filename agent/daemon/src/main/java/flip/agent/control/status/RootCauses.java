@@ -147,7 +147,7 @@ final class RootCauses {
         Condition reason =
                 new Condition(Kind.REASON, field(problem, "reason").isEmpty() ? "" : server, field(problem, "reason"));
         return switch (problem.code()) {
-            case NO_QUORUM, NO_CLUSTER, PATH_LOST -> List.of(cutOff);
+            case NO_QUORUM, NO_CLUSTER, PATH_LOST, WITNESS_UNREACHED -> List.of(cutOff);
             case LINK_SILENT -> List.of(cutOff, new Condition(Kind.NO_CARRIER, server, ""));
             case SERVER_DOWN, NOT_JOINED -> server.equals(self) ? List.of(cutOff, hindered) : List.of(hindered);
             case SERVER_SUSPECTED -> List.of(cutOff, hindered);

@@ -2,6 +2,7 @@ package flip.agent.control.status;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableCollection;
+import com.google.common.collect.Sets;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
 import flip.agent.api.Resource;
@@ -24,6 +25,7 @@ import flip.agent.net.NetworkPaths;
 import flip.agent.os.IpAddress;
 import flip.agent.runtime.NodeSnapshot;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -42,10 +44,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Builds the status report from the status of the node and what only the agent knows. */
 public final class StatusReportBuilder {
+
+    /** These are no problems of a server. The report of the witness has what they say. */
+    private static final Set<Header.Problem> WITNESS_MARKS = Sets.immutableEnumSet(
+            Header.Problem.CASTING_VOTE,
+            Header.Problem.YIELDED,
+            Header.Problem.STOPPING,
+            Header.Problem.WITNESS_NOT_READY);
 
     private StatusReportBuilder() {}
 
@@ -126,7 +136,10 @@ public final class StatusReportBuilder {
                 Collections.unmodifiableMap(agentPart.layers()),
                 Collections.unmodifiableMap(counters),
                 new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")),
-                agentPart.elections());
+                agentPart.elections(),
+                WitnessReporter.of(status, agentPart.probes().generationAge())
+                        .map(WitnessReporter::report)
+                        .orElse(null));
     }
 
     private static Health health(List<Problem> problems) {
@@ -225,7 +238,10 @@ public final class StatusReportBuilder {
                 server.silent().toMillis(),
                 server.roundTrip().toNanos() / 1000,
                 server.leased(),
-                server.problems().stream().map(StatusReportBuilder::lower).toList(),
+                server.problems().stream()
+                        .filter(it -> !WITNESS_MARKS.contains(it))
+                        .map(StatusReportBuilder::lower)
+                        .toList(),
                 server.settled(),
                 server.suspected(),
                 server.voter() && checks.isEmpty() && !agentPart.systems().isEmpty(),

@@ -17,9 +17,11 @@ import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
+import flip.agent.api.WitnessReport;
 import flip.agent.control.command.StepsCommandsTest;
 import flip.agent.runtime.NodeSnapshot;
 import flip.membership.StaleState;
+import flip.membership.WitnessStatus;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
@@ -30,6 +32,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.DatumStatus;
 import flip.systems.NodeStatus.GroupStatus;
@@ -45,6 +48,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -64,6 +68,8 @@ class StatusReportBuilderTest {
     private List<AddressPings.Silence> silences = List.of();
     private ImmutableSetMultimap<ServerId, ServerId> brokenPaths = ImmutableSetMultimap.of();
     private final Map<ServerId, ServerConditions> conditions = new TreeMap<>();
+    private Optional<WitnessStatus> witness = Optional.empty();
+    private Duration generationAge = Duration.ofMinutes(1);
     private boolean formed = true;
     private boolean othersLeased = true;
     private Duration since = Duration.ofSeconds(4);
@@ -122,7 +128,7 @@ class StatusReportBuilderTest {
                 0,
                 4,
                 rivals,
-                Optional.empty());
+                witness);
         return StatusReportBuilder.report(
                 status,
                 new StatusReportBuilder.AgentPart(
@@ -140,7 +146,8 @@ class StatusReportBuilderTest {
                                 List.of(),
                                 staleStates,
                                 silences,
-                                brokenPaths),
+                                brokenPaths,
+                                generationAge),
                         List.of(),
                         Instant.EPOCH,
                         status.configurationVersion(),
@@ -173,7 +180,7 @@ class StatusReportBuilderTest {
                 true,
                 5,
                 true,
-                true,
+                !suspected,
                 Duration.ofMillis(12),
                 Duration.ofNanos(345_678),
                 othersLeased,
@@ -625,5 +632,79 @@ class StatusReportBuilderTest {
 
         assertThat(tree()).isEqualTo("unfit -no_answer");
         assertThat(report().problems()).allMatch(it -> it.remedy().contains("address or route"));
+    }
+
+    private void witnessIs(
+            WitnessStatus.State state, List<ServerId> notReadyOn, List<ServerId> winner, ServerId... yielded) {
+        witness = Optional.of(new WitnessStatus(
+                new Witness.Store(ImmutableList.of("witness_s3")),
+                state,
+                "HTTP 403",
+                ImmutableSortedSet.copyOf(notReadyOn),
+                winner.stream().findFirst(),
+                ImmutableSortedSet.copyOf(yielded)));
+    }
+
+    private String witnessState() {
+        return Objects.requireNonNull(report().witness()).state();
+    }
+
+    @Test
+    void aPairToleratesAFailureOnlyAfterItsTestAndRaisesNoAlarmBefore() {
+        generationAge = Duration.ofSeconds(1);
+        told = ImmutableSet.of(Header.Problem.WITNESS_NOT_READY);
+        witnessIs(WitnessStatus.State.UNTESTED, List.of(OTHER), List.of());
+        assertThat(report().health()).isEqualTo(Health.HEALTHY);
+        assertThat(report().failuresTolerated()).isZero();
+        assertThat(witnessState()).isEqualTo(WitnessReport.UNTESTED);
+        assertThat(report().servers().values()).allMatch(it -> it.problems().isEmpty());
+
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of());
+        assertThat(report().failuresTolerated()).isOne();
+        assertThat(witnessState()).isEqualTo(WitnessReport.READY);
+    }
+
+    @Test
+    void aWitnessThatEitherServerCannotUseIsOneProblem() {
+        witnessIs(WitnessStatus.State.UNREACHED, List.of(OTHER), List.of());
+        assertThat(report().problems())
+                .extracting(Problem::message)
+                .containsExactly("flip cannot use the witness: HTTP 403");
+
+        witnessIs(WitnessStatus.State.UNTESTED, List.of(OTHER), List.of());
+        assertThat(tree()).isEqualTo("witness_unreached");
+        assertThat(report().problems().get(0).fields()).containsEntry("server", "flip1");
+
+        witnessIs(WitnessStatus.State.SPLIT, List.of(OTHER), List.of());
+        assertThat(tree()).isEqualTo("witness_split");
+        assertThat(report().health()).isEqualTo(Health.DEGRADED);
+        assertThat(report().failuresTolerated()).isZero();
+    }
+
+    @Test
+    void aWinnerIsNamedAndIsNoFault() {
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of(SELF), OTHER);
+
+        assertThat(report().health()).isEqualTo(Health.HEALTHY);
+        assertThat(report().warnings()).extracting(Problem::message).containsExactly("flip decides alone");
+        assertThat(report().failuresTolerated()).isZero();
+        assertThat(witnessState()).isEqualTo(WitnessReport.DECIDED);
+    }
+
+    @Test
+    void aMissingQuorumNamesTheServerThatMustReturn() {
+        reached = 1;
+        suspected = true;
+
+        witnessIs(WitnessStatus.State.READY, List.of(OTHER), List.of(OTHER));
+        assertThat(tree()).isEqualTo("no_quorum server_suspected");
+        assertThat(report().problems().get(0).line())
+                .contains("flip1 decides alone, and is not reached", "Start flip1");
+
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of(), SELF);
+        assertThat(report().problems().get(0).line()).contains("flip has yielded the casting vote to flip1");
+
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of(), SELF, OTHER);
+        assertThat(report().problems().get(0).line()).contains("both servers have yielded", "flip recover");
     }
 }

@@ -1,0 +1,133 @@
+package flip.agent.control.status;
+
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
+import flip.agent.api.WitnessReport;
+import flip.agent.config.Guarantees;
+import flip.membership.WitnessStatus;
+import flip.membership.WitnessStatus.State;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
+import flip.systems.NodeStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns what a node knows of its witness into a report and problems. */
+final class WitnessReporter {
+    /** Time in which both servers end the first test of a generation. One claim may take 5 s. */
+    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(7);
+
+    private final NodeStatus status;
+    private final WitnessStatus witness;
+    private final boolean isTestOverdue;
+
+    private WitnessReporter(NodeStatus status, WitnessStatus witness, Duration generationAge) {
+        this.status = status;
+        this.witness = witness;
+        isTestOverdue = generationAge.compareTo(TEST_TIMEOUT) > 0;
+    }
+
+    /**
+     * Makes a reporter. The result is empty if the generation has no witness.
+     *
+     * @param generationAge time for which this agent has run in this generation
+     */
+    static Optional<WitnessReporter> of(NodeStatus status, Duration generationAge) {
+        return status.witness().map(it -> new WitnessReporter(status, it, generationAge));
+    }
+
+    WitnessReport report() {
+        String winner = witness.winner().map(ServerId::value).orElse("");
+        if (witness.witness() instanceof Witness.Gateway gateway) {
+            return new WitnessReport("gateway", gateway.address(), state(), winner, Guarantees.GATEWAY_PROMISE);
+        }
+        // The configuration may arrive later than its view.
+        String program = witness.witness() instanceof Witness.Store store
+                ? store.program().get(0)
+                : "";
+        return new WitnessReport("store", program, state(), winner, "");
+    }
+
+    private String state() {
+        if (witness.state() == State.SPLIT) {
+            return WitnessReport.SPLIT;
+        }
+        if (witness.state() == State.UNREACHED || !failingPeers().isEmpty()) {
+            return WitnessReport.UNREACHED;
+        }
+        if (witness.winner().isPresent() || !witness.yielded().isEmpty()) {
+            return WitnessReport.DECIDED;
+        }
+        return witness.isReady() ? WitnessReport.READY : WitnessReport.UNTESTED;
+    }
+
+    List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        if (witness.state() == State.SPLIT) {
+            problems.add(Problem.of(
+                    ProblemCode.WITNESS_SPLIT, "the witness names another winner to each server, so it is not used"));
+        } else if (witness.state() == State.UNREACHED) {
+            // The other server's test cannot end without this one's, so its mark tells nothing more.
+            problems.add(unreached(status.self(), "cannot use the witness: " + witness.reason()));
+        } else {
+            failingPeers()
+                    .forEach(it -> problems.add(
+                            unreached(it, "has not passed its test of the witness: `flip status` there says why")));
+        }
+        witness.winner()
+                .filter(this::isReached)
+                .ifPresent(it -> problems.add(Problem.of(ProblemCode.WITNESS_DECIDED, it + " decides alone")
+                        .with("server", it)));
+        return problems;
+    }
+
+    /** Says why the witness does not make up for the missing voter, if a win or a yield is the reason. */
+    Optional<Problem> missingQuorum() {
+        Optional<ServerId> peer = status.view().voters().stream()
+                .filter(it -> !it.equals(status.self()) && !isReached(it))
+                .findFirst();
+        Optional<ServerId> winner = witness.winner().filter(it -> !isReached(it));
+        if (winner.isPresent()) {
+            return winner.map(it -> noQuorum(it + " decides alone, and is not reached", it));
+        }
+        if (!witness.yielded().contains(status.self())) {
+            return Optional.empty();
+        }
+        return peer.map(it -> noQuorum(
+                witness.yielded().contains(it)
+                        ? "both servers have yielded the casting vote, and %s is not reached".formatted(it)
+                        : "%s has yielded the casting vote to %s, which is not reached".formatted(status.self(), it),
+                it));
+    }
+
+    private static Problem noQuorum(String why, ServerId missing) {
+        return Problem.of(ProblemCode.NO_QUORUM, "no quorum: " + why)
+                .withRemedy("Start %s, or repair the network. If it is lost for good, see `flip recover --help`."
+                        .formatted(missing))
+                .with("server", missing)
+                .with("cause", "witness");
+    }
+
+    private Problem unreached(ServerId server, String predicate) {
+        Problem problem = Problem.of(ProblemCode.WITNESS_UNREACHED, server + " " + predicate)
+                .with("server", server);
+        return witness.witness() instanceof Witness.Gateway
+                ? problem.withRemedy("Check that the gateway is up, and on the link of the addresses.")
+                : problem;
+    }
+
+    /** The last word of a server that is gone says nothing about the witness. */
+    private List<ServerId> failingPeers() {
+        return witness.notReadyOn().stream()
+                .filter(it ->
+                        isTestOverdue && isReached(it) && !witness.yielded().contains(it))
+                .toList();
+    }
+
+    private boolean isReached(ServerId id) {
+        NodeStatus.ServerStatus server = status.servers().get(id);
+        return id.equals(status.self()) || (server != null && server.reached());
+    }
+}
