@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.HostAddress;
 import flip.agent.config.LocalIdSource;
@@ -16,6 +17,7 @@ import flip.agent.config.json.Problem;
 import flip.agent.os.FileAccess;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.IpAddress;
+import flip.membership.protocol.Witness;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,8 +32,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -45,12 +49,13 @@ import picocli.CommandLine.Spec;
             "Writes the configuration of a new cluster.",
             "The file is the same for all servers, and has a fresh key in it. On a terminal, flip asks"
                     + " for what the command line leaves out.",
-            "A cluster needs at least three servers. The last one only votes, so it may be small: two"
-                    + " servers alone cannot tell a dead neighbour from a cut cable."
+            "Two servers alone cannot tell a dead neighbour from a cut cable. They need a witness, or a third server that only votes."
         },
         exitCodeList = {"0:The file is written.", "1:It could not be written, or is there already."},
         footer = {
             "  flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 \\",
+            "      --address 10.0.0.50 --interface eth0",
+            "  flip init web1=10.0.0.1 web2=10.0.0.2 --witness s3 \\",
             "      --address 10.0.0.50 --interface eth0",
             "  flip init app1=10.0.0.1 app2=10.0.0.2 app3=10.0.0.3 --elections-only"
         })
@@ -58,7 +63,14 @@ public final class InitCommand implements Callable<Integer> {
     private static final String EXAMPLE =
             "flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 --address 10.0.0.50 --interface eth0";
 
-    private static final int MIN_SERVERS = 3;
+    private static final int PAIR = 2;
+    private static final String WITNESS_QUESTION = """
+            Two servers need a third vote. Which one can you give them?
+              s3          a bucket                         one owner at all times
+              ssh         an account on any third host     one owner at all times
+              dir         a folder that both have mounted  one owner at all times
+              gateway=IP  their router, and nothing else   two owners are possible
+            Or name a small third server that only votes, as in arbiter=10.0.0.3.""";
 
     private static final Splitter WORDS = Splitter.on(CharMatcher.anyOf(" ,\t")).omitEmptyStrings();
 
@@ -76,7 +88,7 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "NAME=IP",
             arity = "0..*",
             description =
-                    "The servers, at least three. The last one only votes, and may be small. For several networks: web1=10.0.0.1,10.1.0.1.")
+                    "The servers. Of three or more, the last one only votes, and may be small. For several networks: web1=10.0.0.1,10.1.0.1.")
     private List<String> servers = List.of();
 
     @Option(
@@ -101,6 +113,9 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(names = "--port", paramLabel = "PORT", description = "The port of the servers, for UDP and TCP (2200).")
     private int port = 2200;
+
+    @Option(names = "--witness", paramLabel = "KIND", description = WitnessOption.DESCRIPTION)
+    private String witness = "";
 
     @Option(names = "--no-arbiter", description = "All servers hold addresses, the last one, too.")
     private boolean allHold;
@@ -205,13 +220,14 @@ public final class InitCommand implements Callable<Integer> {
         }
         List<String> device = networkInterface.isEmpty() ? List.of() : List.of(networkInterface);
         BufferedReader typed = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
-        List<String> all = answer(
+        List<String> named = answer(
                 servers,
                 typed,
                 "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2"
                         + " arbiter=10.0.0.3?"
-                        + (electionsOnly || allHold ? "" : " The last one only votes."),
-                words -> checked(words, List.of(), ""));
+                        + (electionsOnly || allHold ? "" : " Of three or more, the last one only votes."),
+                words -> checked(new Votes(words, Witness.NONE), List.of(), ""));
+        Votes all = votes(named, typed);
         if (electionsOnly) {
             return checked(all, List.of(), "");
         }
@@ -226,6 +242,67 @@ public final class InitCommand implements Callable<Integer> {
                 "Which network interface has these addresses, as in eth0?",
                 words -> checked(all, moving, String.join(" ", words)));
         return checked(all, moving, name.get(0));
+    }
+
+    /** The servers as NAME=IP, and their witness. */
+    private record Votes(List<String> servers, Witness witness) {}
+
+    /** Finds the third vote of two servers: in the option, or else by a question. */
+    private Votes votes(List<String> named, BufferedReader typed) throws CliException, IOException {
+        if (named.size() > PAIR) {
+            if (!witness.isEmpty()) {
+                throw refused("a witness is for two servers, not for " + named.size() + ": leave --witness out");
+            }
+            return new Votes(named, Witness.NONE);
+        }
+        if (!witness.isEmpty()) {
+            return withWitness(named, witness);
+        }
+        if (!isTerminal.getAsBoolean()) {
+            throw refused("two servers alone cannot tell a dead neighbour from a cut cable: add --witness "
+                    + WitnessOption.CHOICES + ". Or add a small third server last, as in arbiter=10.0.0.3");
+        }
+        return withThirdVote(
+                named,
+                answer(
+                        List.of(),
+                        typed,
+                        WITNESS_QUESTION,
+                        words -> checked(withThirdVote(named, words), List.of(), "")));
+    }
+
+    private Votes withThirdVote(List<String> pair, List<String> answer) throws CliException {
+        String first = answer.get(0);
+        if (first.contains("=") && !first.startsWith("gateway=")) {
+            return new Votes(Stream.concat(pair.stream(), answer.stream()).toList(), Witness.NONE);
+        }
+        return withWitness(pair, String.join(" ", answer));
+    }
+
+    private Votes withWitness(List<String> pair, String kind) throws CliException {
+        Witness chosen = WitnessOption.parse(kind);
+        if (chosen instanceof Witness.Gateway gateway) {
+            if (electionsOnly) {
+                throw refused("elections need one leader at all times, and a gateway cannot promise that: use a store");
+            }
+            // Here, or the question for the addresses would refuse each answer.
+            Optional<IpAddress> address = IpAddress.parseVirtual(gateway.address());
+            if (address.isEmpty()
+                    || address.get().isLoopback()
+                    || pair.stream().anyMatch(it -> hasHost(it, address.get()))) {
+                throw refused(
+                        gateway.address() + " is no gateway: name the address of the router, as in gateway=10.0.0.254");
+            }
+        }
+        return new Votes(pair, chosen);
+    }
+
+    private static boolean hasHost(String server, IpAddress address) {
+        return Splitter.on(CharMatcher.anyOf("=,"))
+                .splitToStream(server)
+                .skip(1)
+                .map(IpAddress::parse)
+                .anyMatch(Optional.of(address)::equals);
     }
 
     /** Makes a cluster of some words, or says in one sentence why they cannot be used. */
@@ -262,9 +339,9 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     /** The cluster, if its configuration has no error. */
-    private NewCluster checked(List<String> servers, List<String> addresses, String device) throws CliException {
+    private NewCluster checked(Votes votes, List<String> addresses, String device) throws CliException {
         Map<String, String> all = new LinkedHashMap<>();
-        for (String server : servers) {
+        for (String server : votes.servers()) {
             List<String> parts = Splitter.on('=').limit(2).splitToList(server);
             if (parts.size() < 2) {
                 throw refused("\"" + server + "\" is no server: write NAME=IP, as in web1=10.0.0.1");
@@ -273,14 +350,19 @@ public final class InitCommand implements Callable<Integer> {
                 throw refused("two servers have the name " + parts.get(0) + ": give each its own");
             }
         }
-        if (all.size() < MIN_SERVERS) {
-            throw refused("a cluster needs at least three servers, not "
-                    + all.size()
-                    + ": two alone cannot tell a dead neighbour from a cut cable. The third may"
-                    + " be small, because it only votes: add it last, as in arbiter=10.0.0.3");
+        if (all.size() < PAIR) {
+            throw refused("a cluster needs at least two servers, not " + all.size());
         }
+        // A gateway is refused without an address, and that may still be asked for.
+        boolean isEarly = addresses.isEmpty() && votes.witness() instanceof Witness.Gateway;
         NewCluster cluster = new NewCluster(
-                ImmutableMap.copyOf(all), !allHold, port, ImmutableList.copyOf(addresses), device, checkUrl);
+                ImmutableMap.copyOf(all),
+                !allHold && all.size() > PAIR,
+                port,
+                ImmutableList.copyOf(addresses),
+                device,
+                checkUrl,
+                isEarly ? Witness.NONE : votes.witness());
         String json = cluster.toJson(SharedSecrets.random());
         for (Problem problem : ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true)
                 .problems()) {

@@ -6,10 +6,12 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.gson.JsonPrimitive;
+import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.HttpSettings;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.Roster;
+import flip.membership.protocol.Witness;
 import java.util.List;
 
 /**
@@ -21,6 +23,7 @@ import java.util.List;
  * @param addresses that move between the servers that hold some; none in a cluster for elections only
  * @param networkInterface that the addresses are put on
  * @param checkUrl of an {@code http} health check; empty for none
+ * @param witness third vote of two servers
  */
 public record NewCluster(
         ImmutableMap<String, String> servers,
@@ -28,9 +31,21 @@ public record NewCluster(
         int port,
         ImmutableList<String> addresses,
         String networkInterface,
-        String checkUrl) {
+        String checkUrl,
+        Witness witness) {
     private static final String ADMIN = "\n  \"admin\": {\"http\": {\"ip\": \"%s\", \"port\": %s}},"
             .formatted(HttpSettings.DEFAULT_IP, HttpSettings.DEFAULT_PORT);
+
+    /** Makes a cluster without a witness. */
+    public NewCluster(
+            ImmutableMap<String, String> servers,
+            boolean isArbiterLast,
+            int port,
+            ImmutableList<String> addresses,
+            String networkInterface,
+            String checkUrl) {
+        this(servers, isArbiterLast, port, addresses, networkInterface, checkUrl, Witness.NONE);
+    }
 
     /** Tells whether the port for HTTP is free. Servers on loopback share a host, and would compete for it. */
     boolean servesHttp() {
@@ -51,6 +66,12 @@ public record NewCluster(
 
     /** Sentences for the operator: who holds what, and how many servers may fail. */
     String summary() {
+        if (witness instanceof Witness.Gateway) {
+            return roles() + " Either server, or the gateway, may fail.\n" + WitnessOption.advice(witness);
+        }
+        if (witness instanceof Witness.Store) {
+            return roles() + " Either server, or the store, may fail.";
+        }
         int spare = (voters().size() - 1) / 2;
         String votes = voters().size() < servers.size() ? " The voters are " + ProblemText.list(voters()) + "." : "";
         return "%s%s Any %s may fail.".formatted(roles(), votes, spare == 1 ? "one server" : spare + " servers");
@@ -59,6 +80,9 @@ public record NewCluster(
     /** The first servers vote, and the last one, which may be the arbiter. */
     private ImmutableList<String> voters() {
         ImmutableList<String> all = servers.keySet().asList();
+        if (all.size() == 2) {
+            return all;
+        }
         return ImmutableList.<String>builder()
                 .addAll(all.subList(0, Roster.advisedVoters(all.size()) - 1))
                 .add(all.get(all.size() - 1))
@@ -82,7 +106,7 @@ public record NewCluster(
     public String toJson(String key) {
         return """
                {
-                 "key": %s,%s
+                 "key": %s,%s%s
                  "servers": {
                %s
                  }%s
@@ -90,8 +114,22 @@ public record NewCluster(
                """.formatted(
                         quoted(key),
                         servesHttp() ? ADMIN : "",
+                        witnessKeys(),
                         servers.keySet().stream().map(this::server).collect(joining(",\n")),
                         addresses.isEmpty() ? "" : systems());
+    }
+
+    private String witnessKeys() {
+        if (witness.equals(Witness.NONE)) {
+            return "";
+        }
+        String members = WitnessOption.toJson(witness).entrySet().stream()
+                .map(it -> quoted(it.getKey()) + ": " + it.getValue())
+                .collect(joining(", "));
+        String timing = witness instanceof Witness.Store
+                ? "\n  \"ping_timeout\": " + WitnessOption.STORE_PING_TIMEOUT_MILLIS + ","
+                : "";
+        return "\n  \"witness\": {" + members + "}," + timing;
     }
 
     private String systems() {

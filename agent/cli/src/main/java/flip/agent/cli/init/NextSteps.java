@@ -1,8 +1,10 @@
 package flip.agent.cli.init;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.HttpSettings;
+import flip.membership.protocol.Witness;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +45,9 @@ final class NextSteps {
         List<String> copies = ips.stream().flatMap(ip -> copy(ip).stream()).toList();
         if (!copies.isEmpty()) {
             lines.add("Copy the file to each server:").addAll(copies);
+        }
+        if (cluster.witness() instanceof Witness.Store) {
+            lines.add(WitnessOption.advice(cluster.witness()));
         }
         if (!cluster.addresses().isEmpty()) {
             lines.add("If a server has such an address already, name it in `prefer` first"

@@ -3,11 +3,13 @@ package flip.agent.cli.migrate;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
+import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.json.Problem;
 import flip.agent.dump.PrivateFile;
 import flip.agent.os.TextSanitizer;
+import flip.membership.protocol.Witness;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,7 +42,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Writes a configuration from one of keepalived or vippy.",
             "Whatever has no counterpart is named, with what to do instead. Import once, and copy the result to all servers.",
-            "Two servers are no quorum. They need a third that only votes: an arbiter."
+            "Two servers are no quorum. They need a witness, or a third server that only votes: an arbiter."
         },
         exitCodeList = {
             "0:The file is written.",
@@ -50,7 +52,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  flip import keepalived lb1.conf lb2.conf \\",
             "      lb1=10.0.0.1 lb2=10.0.0.2 --arbiter arbiter=10.0.0.3",
-            "  flip import vippy /etc/vippy.conf --arbiter arbiter=10.0.0.3"
+            "  flip import vippy /etc/vippy.conf --witness gateway=10.0.0.254"
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MIN_VOTERS = 3;
@@ -85,9 +87,13 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--arbiter", paramLabel = "NAME=IP", description = "A server that only votes, and may be small.")
     private Map<String, String> arbiters = new LinkedHashMap<>();
 
+    @Option(names = "--witness", paramLabel = "KIND", description = WitnessOption.DESCRIPTION)
+    private String witness = "";
+
     @Option(
             names = "--unsafe",
-            description = "Write a file for two servers. When one of them is lost, nothing fails over.")
+            description =
+                    "Write a file for two servers without a witness. When one of them is lost, nothing fails over.")
     private boolean unsafe;
 
     @Option(
@@ -106,10 +112,16 @@ public final class ImportCommand implements Callable<Integer> {
         if (!Collections.disjoint(translation.servers().keySet(), arbiters.keySet())) {
             throw failed("the arbiter has the name of another server: give it its own");
         }
-        if (translation.servers().size() + arbiters.size() < MIN_VOTERS) {
+        int voters = translation.servers().size() + arbiters.size();
+        if (!witness.isEmpty()) {
+            if (voters != 2) {
+                throw failed("a witness is for two servers, not for " + voters + ": leave --witness out");
+            }
+            translation.useWitness(parsedWitness());
+        } else if (voters < MIN_VOTERS) {
             if (!unsafe) {
-                throw failed(NO_QUORUM
-                        + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --unsafe to go without");
+                throw failed(NO_QUORUM + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --witness "
+                        + WitnessOption.CHOICES + ", or --unsafe to go without");
             }
             translation.note(Rank.CHANGED, "--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
         }
@@ -134,6 +146,15 @@ public final class ImportCommand implements Callable<Integer> {
             out.printf("Copy %s too, into /etc/flip/scripts. It calls the notify scripts.%n", translation.scriptFile());
         }
         return translation.notes().containsKey(Rank.CHANGED) ? BEHAVIOUR_CHANGES : 0;
+    }
+
+    /** Here the exit code of a wrong usage would also mean that the file is written. */
+    private Witness parsedWitness() throws CliException {
+        try {
+            return WitnessOption.parse(witness);
+        } catch (CliException e) {
+            throw failed(String.valueOf(e.getMessage()));
+        }
     }
 
     private Translation translated() throws CliException {

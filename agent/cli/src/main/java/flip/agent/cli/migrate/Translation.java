@@ -4,8 +4,10 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import flip.agent.cli.common.WitnessOption;
 import flip.agent.config.SharedSecrets;
 import flip.agent.os.TextSanitizer;
+import flip.membership.protocol.Witness;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -19,6 +21,7 @@ import java.util.Set;
 /** A configuration that is made from that of another program, and what could not be carried over. */
 final class Translation {
     private static final int PORT = 2200;
+    private static final long DEFAULT_INTERVAL_MILLIS = 250;
     private static final Gson GSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
@@ -43,6 +46,21 @@ final class Translation {
     /** Sets a key at the top of the file. */
     void put(String key, Object value) {
         keys.put(key, value);
+    }
+
+    /** Adds a witness, after the timings are known. The heartbeat is shortened to what a witness needs. */
+    void useWitness(Witness witness) {
+        put("witness", WitnessOption.toJson(witness));
+        note(Rank.REVIEW, "--witness", WitnessOption.advice(witness));
+        long interval = keys.get("gossip_interval") instanceof Long written ? written : DEFAULT_INTERVAL_MILLIS;
+        long timeout = keys.get("ping_timeout") instanceof Long written
+                ? written
+                : Math.max(WitnessOption.STORE_PING_TIMEOUT_MILLIS, 3 * interval);
+        put("ping_timeout", timeout);
+        if (3 * interval > timeout) {
+            put("gossip_interval", timeout / 3);
+            note(Rank.REVIEW, "gossip_interval", "a witness needs a heartbeat every " + timeout / 3 + " ms");
+        }
     }
 
     /** Address or host name of each server that holds addresses, the preferred one first. */

@@ -31,6 +31,7 @@ import picocli.CommandLine;
 /** The configuration of a new cluster: how an operator asks for it, and what is written. */
 class InitCommandTest {
     private static final String SERVERS = "web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3";
+    private static final String PAIR = "web1=10.0.0.1 web2=10.0.0.2";
     private static final String REST = " --address 10.0.0.50 --interface eth0";
 
     @TempDir
@@ -105,6 +106,9 @@ class InitCommandTest {
             strings = {
                 SERVERS + REST,
                 SERVERS + " --elections-only",
+                PAIR + " --witness ssh" + REST,
+                PAIR + " --witness dir --elections-only",
+                PAIR + " --witness gateway=10.0.0.254" + REST,
                 "a=a.example b=b.example c=c.example --no-arbiter --port 1" + REST,
                 "a=fd00::1 b=fd00::2 c=fd00::3 d=fd00::4 --address fd00::50/64,10.0.0.9/24" + " --interface bond0.7",
                 "\"=10.0.0.1 \\=10.0.0.2 \u00e9=10.0.0.3" + REST
@@ -116,6 +120,34 @@ class InitCommandTest {
 
         assertThat(reading).isInstanceOf(ReadResult.Accepted.class);
         assertThat(reading.problems()).isEmpty();
+    }
+
+    @Test
+    void aPairWithAStoreHasTimeForASlowClaim() throws IOException {
+        Ended ended = init(PAIR + " --witness s3" + REST);
+
+        assertThat(written())
+                .contains("\"witness\": {\"program\": \"witness_s3\"}", "\"ping_timeout\": 1500")
+                .contains("\"10.0.0.2\", \"port\": 2200, \"systems\": [\"ip\"]}");
+        assertThat(ended.out()).contains("/etc/flip/witness_s3.conf").doesNotContain("only votes");
+    }
+
+    @Test
+    void twoServersOnATerminalLeadToTheChoiceOfAWitness() throws IOException {
+        Ended ended = init(PAIR + REST, Optional.of("gateway\ngateway=10.0.0.254\n"));
+
+        assertThat(ended.out())
+                .containsSubsequence(
+                        "two owners are possible", "name the address of the gateway", "is written", "Weaker promise");
+        assertThat(written()).contains("{\"gateway\": \"10.0.0.254\", \"accept_two_owners\": true}");
+    }
+
+    @Test
+    void theAnswerMayAlsoBeAnArbiter() throws IOException {
+        Ended ended = init(PAIR + REST, Optional.of("arbiter=10.0.0.3\n"));
+
+        assertThat(ended.out()).contains("arbiter only votes");
+        assertThat(written()).doesNotContain("witness");
     }
 
     @Test
@@ -178,7 +210,7 @@ class InitCommandTest {
         assertThat(ended.out())
                 .containsSubsequence(
                         "Which servers",
-                        "at least three servers, not 1",
+                        "at least two servers, not 1",
                         "Which servers",
                         "Which addresses",
                         "is the ip of server web1",
@@ -202,6 +234,11 @@ class InitCommandTest {
             delimiter = '|',
             value = {
                 "a=10.0.0.1 b=10.0.0.2 --address 10.0.0.50 | cannot tell a dead neighbour from a" + " cut cable",
+                "a=10.0.0.1 b=10.0.0.2 --witness nfs --address 10.0.0.50 | is no witness: write s3, ssh",
+                "a=10.0.0.1 b=10.0.0.2 --witness gateway --address 10.0.0.50 | as in gateway=10.0.0.254",
+                "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.2 --address 10.0.0.50 | is no gateway",
+                "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.50 --address 10.0.0.50 | a server or a datum",
+                "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --witness s3 --address 10.0.0.50 | leave --witness out",
                 "a=10.0.0.1 b c=10.0.0.3 --address 10.0.0.50 | \"b\" is no server: write NAME=IP",
                 "a=10.0.0.1 =10.0.0.2 c=10.0.0.3 --address 10.0.0.50 | id has 1 to 64 bytes",
                 "a=10.0.0.1 b= c=10.0.0.3 --address 10.0.0.50 | ip must be a string",

@@ -68,6 +68,26 @@ class ImportCommandTest {
     }
 
     @Test
+    void twoRoutersGetAWitnessAndTheHeartbeatThatItNeeds() throws IOException {
+        assertThat(said("keepalived", ROUTER, "--witness", "s3", "--arbiter", "c=192.0.2.3"))
+                .contains("leave --witness out");
+
+        assertThat(said("keepalived", ROUTER, "--witness", "s3")).contains("is written", "witness_s3.conf");
+        assertThat(Files.readString(result()).replace("\"", ""))
+                .contains("program: witness_s3", "gossip_interval: 500", "ping_timeout: 1500");
+    }
+
+    @Test
+    void vippysTwoNodesNeedOnlyTheirGateway() throws IOException {
+        String documented = Resources.toString(Resources.getResource("fuzz/import/vippy"), StandardCharsets.UTF_8);
+
+        assertThat(said("vippy", documented, "node1=10.8.3.11", "node2=10.8.3.12", "--witness", "gateway=10.8.3.1"))
+                .contains("is written", "Weaker promise");
+        assertThat(Files.readString(result()).replace("\"", ""))
+                .contains("gateway: 10.8.3.1", "accept_two_owners: true", "gossip_interval: 500", "ping_timeout: 5000");
+    }
+
+    @Test
     void eachLineIsCarriedOverOrNamed() throws IOException {
         String said = said("keepalived", ROUTER, "--arbiter", "c=192.0.2.3");
 

@@ -1,0 +1,63 @@
+package flip.agent.cli.common;
+
+import com.google.common.collect.ImmutableList;
+import com.google.gson.JsonObject;
+import flip.agent.config.Guarantees;
+import flip.membership.protocol.Witness;
+import java.util.List;
+
+/** The value of {@code --witness}, for the commands that write a configuration. */
+public final class WitnessOption {
+    public static final String CHOICES = "s3, ssh, dir, or gateway=IP";
+
+    /** The help of the option. */
+    public static final String DESCRIPTION =
+            "The third vote of two servers: " + CHOICES + ". With a gateway, an address can have two owners.";
+
+    /** The owner claims after half of this time, so a claim of half a second ends well within its lease. */
+    public static final long STORE_PING_TIMEOUT_MILLIS = 1500;
+
+    private static final String GATEWAY = "gateway=";
+
+    private WitnessOption() {}
+
+    /**
+     * Reads the value. The reader of the configuration checks the address of a gateway.
+     *
+     * @throws CliException if the value is none of the choices
+     */
+    public static Witness parse(String value) throws CliException {
+        if (List.of("s3", "ssh", "dir").contains(value)) {
+            return new Witness.Store(ImmutableList.of("witness_" + value));
+        }
+        if (value.startsWith(GATEWAY) && !value.equals(GATEWAY)) {
+            return new Witness.Gateway(value.substring(GATEWAY.length()));
+        }
+        throw new CliException(
+                ExitCode.USAGE,
+                value.startsWith("gateway")
+                        ? "name the address of the gateway, as in gateway=10.0.0.254"
+                        : "\"" + value + "\" is no witness: write " + CHOICES);
+    }
+
+    /** The value of the key {@code witness}. It is empty for {@link Witness#NONE}. */
+    public static JsonObject toJson(Witness witness) {
+        JsonObject json = new JsonObject();
+        if (witness instanceof Witness.Store store) {
+            json.addProperty("program", String.join(" ", store.program()));
+        } else if (witness instanceof Witness.Gateway gateway) {
+            json.addProperty("gateway", gateway.address());
+            json.addProperty("accept_two_owners", true);
+        }
+        return json;
+    }
+
+    /** What the operator must do or know with this witness, as a sentence; empty for {@link Witness#NONE}. */
+    public static String advice(Witness witness) {
+        if (witness instanceof Witness.Store store) {
+            return "On both servers, name the store in /etc/flip/%s.conf (docs/guides/witness.md)."
+                    .formatted(store.program().get(0));
+        }
+        return witness instanceof Witness.Gateway ? Guarantees.GATEWAY_PROMISE : "";
+    }
+}
