@@ -1,0 +1,129 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A pair whose witness is a shared folder. The server a is preferred. */
+@NeedsNamespaces
+class StoreWitnessTest {
+    private static final List<String> PAIR = List.of("a", "b");
+
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    private final long begin = System.nanoTime();
+
+    @Test
+    void aCrashFailsOverAndPlannedStopsNeedNoWitness() throws IOException {
+        fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
+        Path claims = share();
+        PAIR.forEach(this::start);
+        awaitReady();
+        awaitOwner("a");
+
+        fixture.crash("a");
+        awaitOwner("b");
+        fixture.awaitStatus("b", status -> status.warnings().toString().contains("b decides alone"));
+        fixture.host("a").boot();
+        start("a");
+        awaitReady();
+        awaitOwner("a");
+
+        Files.move(claims, claims.resolveSibling("away"));
+        stop("a");
+        awaitOwner("b");
+        start("a");
+        awaitOwner("a");
+        stop("b");
+        fixture.assertNothingMoves();
+        start("b");
+        PAIR.forEach(it -> fixture.awaitProblem(it, "is it mounted?"));
+        fixture.awaitAnswer(FIRST, "a");
+        fixture.assertNeverOnTwoSince(begin);
+    }
+
+    @Test
+    void anArbiterIsExchangedForAWitnessAndBackWithoutAMove() throws IOException {
+        ClusterFile withArbiter = fixture.cluster(List.of("a", "b", "c"), List.of(FIRST), hosts -> {
+            ClusterFile file = pair(hosts);
+            file.server(hosts.server("c"), false);
+            return file;
+        });
+        share();
+        List.of("a", "b", "c").forEach(this::start);
+        awaitReady();
+        awaitOwner("a");
+        long settled = System.nanoTime();
+
+        apply(withWitness(pair(fixture.lab().hosts())));
+        fixture.awaitStatus("a", status -> !status.json().get("witness").isJsonNull());
+        awaitReady();
+        stop("c");
+        fixture.agents().wipeDisk("c");
+
+        apply(withArbiter);
+        start("c");
+        fixture.awaitStatus("a", status -> status.json().get("witness").isJsonNull());
+        awaitReady();
+
+        assertThat(fixture.lab().timeline().since(settled)).isEmpty();
+    }
+
+    private static ClusterFile pair(Hosts hosts) {
+        ClusterFile file = ClusterFile.bare(Timings.TOLERANT);
+        PAIR.forEach(id -> file.server(hosts.server(id), true));
+        file.addresses().add("data", JsonParser.parseString("[{id: '" + FIRST + "', prefer: a}]"));
+        return file.driver("ip_driver").policy("stop");
+    }
+
+    private static ClusterFile withWitness(ClusterFile file) {
+        JsonObject witness = new JsonObject();
+        witness.addProperty("program", "witness_dir");
+        file.json().add("witness", witness);
+        return file;
+    }
+
+    /** Makes the folder for claims, and the file that names it. */
+    private Path share() throws IOException {
+        Path claims = Files.createDirectory(fixture.agents().folder().resolve("claims"));
+        fixture.script("witness.conf", "directory=" + claims + "\n", "rw-------");
+        return claims;
+    }
+
+    private void start(String server) {
+        fixture.agents()
+                .startAfter(
+                        server,
+                        "export WITNESS_CONF=" + fixture.agents().folder().resolve("witness.conf"));
+    }
+
+    private void stop(String server) {
+        Daemon agent = fixture.agents().agent(server);
+        agent.signal(Daemon.TERM);
+        assertThat(agent.awaitEnd(TIMEOUT)).isTrue();
+    }
+
+    private void apply(ClusterFile file) {
+        fixture.ask("a", "apply", fixture.script("next.json", file.json().toString(), "rw-------"), "--yes", "--force");
+    }
+
+    private void awaitReady() {
+        PAIR.forEach(it -> fixture.awaitStatus(it, status -> status.failuresTolerated() == 1));
+    }
+
+    private void awaitOwner(String server) {
+        fixture.awaitTable(Map.of(FIRST, server));
+        fixture.awaitAnswer(FIRST, server);
+    }
+}
