@@ -36,6 +36,7 @@ nav:
           - Elections: docs/guides/elections.md
       - Run it:
           - Arbiters: docs/guides/arbiters.md
+          - Two servers and a witness: docs/guides/witness.md
           - Monitoring: docs/guides/monitoring.md
           - The page: docs/guides/page.md
           - Maintenance: docs/guides/maintenance.md
