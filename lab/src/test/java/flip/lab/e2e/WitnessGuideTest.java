@@ -1,0 +1,170 @@
+package flip.lab.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Follows docs/guides/witness.md with real stores behind NAT. The agents run in the sandbox of the shipped unit. */
+@NeedsNamespaces
+@Tag("long")
+class WitnessGuideTest {
+    private static final String HAS_ADDRESS = "ip address | grep -F 10.0.0.50/";
+
+    @RegisterExtension
+    private final SystemdHost first = new SystemdHost();
+
+    @RegisterExtension
+    private final SystemdHost second = new SystemdHost();
+
+    @RegisterExtension
+    private final SystemdHost nas = new SystemdHost();
+
+    /** Also the switch. */
+    @RegisterExtension
+    private final SystemdHost router = new SystemdHost();
+
+    private final List<SystemdHost> pair = List.of(first, second);
+
+    @Test
+    void aPairFailsOverThroughSshd() throws IOException {
+        Guide guide = prepare("ssh");
+        nas.run(
+                "cp /usr/share/flip/scripts/lib/witness_claim.sh /run/example; mkdir /run/sshd; systemd-run /usr/sbin/sshd -D");
+        // The guide moves the key between its two blocks.
+        pair.forEach(host -> host.write("/etc/flip/witness_key", ""));
+        guide.follow("Use an ssh account");
+        for (String file : List.of("witness_key", "witness_known_hosts")) {
+            pair.forEach(host -> host.write("/etc/flip/" + file, nas.run("cat /run/example/" + file)));
+        }
+
+        guide.follow("Start the pair");
+        assertFailover();
+
+        nas.run("rm ~flip-witness/.ssh/authorized_keys");
+        assertThat(first.run("! /usr/share/flip/scripts/witness_ssh.sh flip-1 a"))
+                .startsWith("ssh failed: ")
+                .doesNotContain("192.0.2.10");
+    }
+
+    @Test
+    void aPairFailsOverThroughSeaweedFs() throws IOException {
+        Optional<Path> weed = Stream.of(System.getenv("PATH").split(":", -1))
+                .map(folder -> Path.of(folder, "weed"))
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(weed.isPresent(), "SeaweedFS is not installed");
+        Guide guide =
+                prepare("s3").replace("https://BUCKET.s3.eu-central-1.amazonaws.com", "http://192.0.2.10:8333/flip");
+        Command.run("cp", weed.orElseThrow().toString(), "/proc/" + nas.pid() + "/root/run/weed");
+        nas.write("/run/s3.json", """
+                {"identities": [{"name": "flip", "actions": ["Read", "Write"],
+                                 "credentials": [{"accessKey": "ACCESS_KEY", "secretKey": "SECRET_KEY"}]}]}
+                """);
+        // By default it makes seven volumes for a new bucket, and stalls meanwhile.
+        nas.run(
+                "mkdir /run/data; systemd-run -E WEED_MASTER_VOLUME_GROWTH_COPY_1=1 /run/weed server -dir=/run/data -ip=192.0.2.10"
+                        + " -master.volumeSizeLimitMB=8 -volume.max=100 -s3 -s3.config=/run/s3.json");
+        nas.awaitSuccess("curl -fsS -m 5 -X POST 192.0.2.10:8888/buckets/flip/");
+        guide.follow("Use a bucket");
+        first.awaitSuccess("for n in 1 2 3; do /usr/share/flip/scripts/witness_s3.sh flip-warm-up-$n a; done");
+
+        guide.follow("Start the pair");
+        assertFailover();
+
+        first.run("sed -i s/SECRET_KEY/wrong/ /etc/flip/witness_s3.conf");
+        assertThat(first.run("! /usr/share/flip/scripts/witness_s3.sh flip-1 a"))
+                .contains("403 SignatureDoesNotMatch");
+    }
+
+    @Test
+    void twoFoldersThatAreNotSharedAreAProblemBeforeAnyFailure() throws IOException {
+        Guide guide = prepare("dir");
+        pair.forEach(host -> host.run("mkdir -p /mnt/flip/share; mount -t tmpfs -o mode=755 own /mnt/flip/share"));
+        guide.follow("Use a shared folder");
+
+        guide.follow("Start the pair");
+
+        pair.forEach(host -> host.awaitSuccess("flip status | grep -F '[witness_split]'"));
+    }
+
+    @Test
+    void doctorFindsThatWebDavOfNginxIsNoWitness() throws IOException {
+        prepare("dir");
+        nas.write("/run/nginx.conf", """
+                daemon off; user root; pid /run/nginx.pid; events {}
+                http { access_log off; server { root /run/dav; dav_methods PUT; } }
+                """);
+        nas.run("mkdir -p /run/dav /var/lib/nginx /var/log/nginx; systemd-run /usr/sbin/nginx -c /run/nginx.conf");
+        nas.awaitSuccess("curl -s -m 5 192.0.2.10");
+        first.run("mkdir -p /etc/flip/scripts; sed -i s/witness_dir/webdav/ /etc/flip/flip.json");
+        first.write("/etc/flip/scripts/webdav", """
+                #!/bin/sh
+                curl -s -o /dev/null -X PUT -H 'If-None-Match: *' -d "$2" "192.0.2.10/$1"
+                curl -fsS "192.0.2.10/$1"
+                """);
+
+        assertThat(first.run("chmod 755 /etc/flip/scripts/webdav; ! flip doctor --json"))
+                .contains("both servers could win");
+    }
+
+    /** Connects the hosts, and gives both servers the file for this kind of witness. */
+    private Guide prepare(String kind) throws IOException {
+        router.run("ip link add br0 up type bridge; ip address add 10.0.0.254/24 dev br0");
+        for (int port = 1; port <= pair.size(); port++) {
+            plugIn(pair.get(port - 1), port, "10.0.0." + port);
+            pair.get(port - 1).run("ip route add default via 10.0.0.254");
+            router.run("ip link set eth%d master br0".formatted(port));
+        }
+        plugIn(nas, 3, "192.0.2.10");
+        router.run("""
+                ip address add 192.0.2.1/24 dev eth3; sysctl net.ipv4.ip_forward=1
+                nft 'add table nat; add chain nat out { type nat hook postrouting priority 100; oif eth3 masquerade; }'
+                """);
+        Guide guide = Guide.prepare("witness", Map.of("web1", first, "web2", second, "nas", nas))
+                .replace("--witness s3", "--witness " + kind);
+        guide.follow("Write the file");
+        second.write("/etc/flip/flip.json", first.run("cat /etc/flip/flip.json"));
+        return guide;
+    }
+
+    private void plugIn(SystemdHost host, int port, String ip) {
+        Command.run("ip link add eth0 netns %d type veth peer name eth%d netns %d"
+                .formatted(host.pid(), port, router.pid())
+                .split(" ", -1));
+        host.run("ip link set eth0 up; ip address add %s/24 dev eth0".formatted(ip));
+        router.run("ip link set eth%d up".formatted(port));
+    }
+
+    /** Cuts the owner off, and connects it again. Its carrier stays. */
+    private void assertFailover() {
+        awaitReady();
+        router.awaitSuccess("arping -c 1 -I br0 10.0.0.50");
+        boolean isOnFirst = !first.run(HAS_ADDRESS + " || true").isEmpty();
+        SystemdHost owner = isOnFirst ? first : second;
+        SystemdHost standby = isOnFirst ? second : first;
+        String port = isOnFirst ? "eth1" : "eth2";
+        owner.run(HAS_ADDRESS);
+
+        router.run("ip link set " + port + " nomaster");
+        standby.awaitSuccess(HAS_ADDRESS);
+        owner.run("! " + HAS_ADDRESS);
+        standby.awaitSuccess("flip status | grep 'decides alone'");
+
+        router.run("ip link set " + port + " master br0");
+        awaitReady();
+    }
+
+    private void awaitReady() {
+        pair.forEach(host -> host.awaitSuccess("flip status | grep 'healthy.*tolerates 1 more failure'"));
+    }
+}
