@@ -13,6 +13,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,14 +73,23 @@ public final class WatchedAddresses {
      * are none if several servers share a host: each would take the addresses of the others for misplaced.
      */
     public static ImmutableSet<Watched> all(ClusterSpec clusterSpec, ServerId self) {
-        ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
         if (!DefaultPaths.isAlone(clusterSpec, self)) {
-            return all.build();
+            return ImmutableSet.of();
         }
-        for (SystemSpec spec : clusterSpec.systems().values()) {
+        return of(
+                clusterSpec.systems().values().stream()
+                        .filter(WatchedAddresses::isBuiltIn)
+                        .toList(),
+                self);
+    }
+
+    /** All such addresses of some systems, whichever program holds them. */
+    public static ImmutableSet<Watched> of(Collection<SystemSpec> systems, ServerId self) {
+        ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
+        for (SystemSpec spec : systems) {
             boolean ours = spec.servers().contains(self);
             for (Datum datum : data(spec)) {
-                if (isBuiltIn(spec) && isWatched(spec, datum)) {
+                if (isWatched(spec, datum)) {
                     String place = String.valueOf(datum.environment().get(INTERFACE));
                     InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());

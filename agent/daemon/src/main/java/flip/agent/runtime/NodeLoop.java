@@ -122,7 +122,7 @@ public final class NodeLoop {
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
         reachability = new ReachabilityAdapter(self, node, input, loop, clock, addresses::of);
-        witness = new WitnessAdapter(node, input, clock, services.programs());
+        witness = new WitnessAdapter(settings, node, input, clock, services.programs());
         adapters = List.of(
                 drivers,
                 watch,

@@ -1,15 +1,22 @@
 package flip.agent.runtime;
 
+import com.google.common.base.Suppliers;
+import flip.agent.config.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.WitnessStore;
+import flip.agent.host.GatewayWitness;
 import flip.agent.os.Threads;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Event;
 import flip.systems.Node;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.placement.Plan;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** Passes the node's requests to the witness, and the answers back. */
 final class WitnessAdapter implements NodeAdapter {
@@ -17,17 +24,28 @@ final class WitnessAdapter implements NodeAdapter {
     private final NodeInput input;
     private final AgentClock clock;
     private final WitnessStore store;
+    private final ServerId self;
 
     private long clusterId;
     private long generation;
     private Moment generationSince;
 
-    WitnessAdapter(Node node, NodeInput input, AgentClock clock, ProgramRunner programs) {
+    /** Made by its first probe, off the event loop. */
+    private Supplier<GatewayWitness> gateway;
+
+    WitnessAdapter(Settings settings, Node node, NodeInput input, AgentClock clock, ProgramRunner programs) {
         this.node = node;
         this.clock = clock;
         generationSince = clock.now();
         this.input = input;
         store = new WitnessStore(programs);
+        self = settings.self();
+        gateway = gatewayOf(settings.clusterSpec(), self);
+    }
+
+    @Override
+    public void use(ClusterSpec inForce) {
+        gateway = gatewayOf(inForce, self);
     }
 
     @Override
@@ -50,8 +68,23 @@ final class WitnessAdapter implements NodeAdapter {
         if (request instanceof WitnessRequest.Claim claim) {
             Threads.reportIfFails(store.claim(claim).thenAccept(this::answer));
         } else if (request instanceof WitnessRequest.Probe probe) {
-            answer(new WitnessAnswer.Unknown(probe.id(), "this version asks no gateway"));
+            probe(probe);
         }
+    }
+
+    private void probe(WitnessRequest.Probe probe) {
+        Supplier<GatewayWitness> witness = gateway;
+        Plan plan = node.plan();
+        try {
+            Threads.POOL.execute(
+                    () -> witness.get().ask(probe, it -> !plan.owners(it).contains(self), this::answer));
+        } catch (OutOfMemoryError e) {
+            answer(new WitnessAnswer.Unknown(probe.id(), "this host has no thread left"));
+        }
+    }
+
+    private static Supplier<GatewayWitness> gatewayOf(ClusterSpec clusterSpec, ServerId self) {
+        return Suppliers.memoize(() -> new GatewayWitness(clusterSpec, self));
     }
 
     /** Any thread may call this. */

@@ -22,6 +22,9 @@ public record Bpf(int code, int jt, int jf, int k) {
     /** Drops the packet. */
     public static final Bpf DROP = new Bpf(BPF_RET, 0, 0, 0);
 
+    /** Loads PACKET_HOST, PACKET_BROADCAST and so on: SKF_AD_PKTTYPE. */
+    public static final Bpf LOAD_PACKET_TYPE = new Bpf(BPF_LD_ABS, 0, 0, -0x1000 + 4);
+
     public static Bpf loadByte(int offset) {
         return new Bpf(BPF_LD_ABS | BPF_B, 0, 0, offset);
     }

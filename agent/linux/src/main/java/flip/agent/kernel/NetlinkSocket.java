@@ -154,6 +154,25 @@ public final class NetlinkSocket implements AutoCloseable {
         return errors;
     }
 
+    /**
+     * Returns the one entry that a request asks for.
+     *
+     * @param operation begins the message of an {@link ErrnoException}
+     */
+    NetlinkMessage get(String operation, NetlinkMessage request) throws IOException {
+        send(numbered(List.of(request), 0));
+        List<NetlinkMessage> answers = receive();
+        if (answers.size() != 1 || answers.get(0).sequence() != sequence) {
+            throw NetlinkMessage.damaged();
+        }
+        exchanging = false;
+        NetlinkMessage answer = answers.get(0);
+        if (answer.type() == NLMSG_ERROR) {
+            throw new ErrnoException(operation, -answer.u32(0));
+        }
+        return answer;
+    }
+
     /** Returns a whole table. Reads it again if it changed meanwhile, and fails with EAGAIN if it does so each time. */
     public List<NetlinkMessage> dump(NetlinkMessage request) throws IOException {
         for (int attempt = 0; attempt < MAX_DUMP_ATTEMPTS; attempt++) {

@@ -20,14 +20,14 @@ public final class RouteRequests {
     private static final int RTM_DELROUTE = 25;
     private static final int RTM_NEWRULE = 32;
     private static final int RTM_DELRULE = 33;
-    private static final int RTA_DST = 1;
-    private static final int RTA_OIF = 4;
-    private static final int RTA_GATEWAY = 5;
+    static final int RTA_DST = 1;
+    static final int RTA_OIF = 4;
+    static final int RTA_GATEWAY = 5;
     private static final int RTA_PRIORITY = 6;
-    private static final int RTA_PREFSRC = 7;
+    static final int RTA_PREFSRC = 7;
     private static final int RTA_TABLE = 15;
     private static final int RTPROT_STATIC = 4;
-    private static final int RTN_UNICAST = 1;
+    static final int RTN_UNICAST = 1;
     private static final int RTNH_F_ONLINK = 4;
 
     // linux/fib_rules.h

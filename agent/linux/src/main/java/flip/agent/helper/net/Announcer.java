@@ -141,7 +141,9 @@ public final class Announcer implements AutoCloseable {
             kernel.sendto(socket, message.encode(), Structs.socketAddress(destination, 0, link.index()));
         } catch (ErrnoException e) {
             // It is no failure if the address has just gone, or one neighbour is out of reach.
-            if (e.errno() != ErrnoException.EADDRNOTAVAIL && destination.isMulticastAddress()) {
+            boolean hasGone =
+                    message.type() == NdpMessage.ND_NEIGHBOR_ADVERT && e.errno() == ErrnoException.EADDRNOTAVAIL;
+            if (!hasGone && destination.isMulticastAddress()) {
                 throw e;
             }
         } finally {

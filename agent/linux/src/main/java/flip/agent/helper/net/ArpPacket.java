@@ -11,6 +11,7 @@ record ArpPacket(int operation, String senderMac, InetAddress sender, String tar
     static final int ARPOP_REQUEST = 1;
     static final int ARPOP_REPLY = 2;
 
+    static final int OPERATION_OFFSET = 6;
     static final int SENDER_OFFSET = 14;
     private static final int SIZE = 28;
     private static final int ADDRESS_SIZE = 4;

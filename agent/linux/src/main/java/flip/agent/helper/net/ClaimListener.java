@@ -15,6 +15,7 @@ import java.util.Optional;
 /** Hears the claims of other hosts on one interface. Needs CAP_NET_RAW. Not thread-safe. */
 public final class ClaimListener implements AutoCloseable {
     // linux/if_packet.h. A packet for a VLAN that this host lacks is PACKET_OTHERHOST, too.
+    private static final int PACKET_HOST = 0;
     private static final int PACKET_OTHERHOST = 3;
     private static final int PACKET_OUTGOING = 4;
     private static final int SLL_PKTTYPE_OFFSET = 10;
@@ -36,13 +37,46 @@ public final class ClaimListener implements AutoCloseable {
             Bpf.ACCEPT,
             Bpf.DROP);
 
+    private static final List<Bpf> ARP_ANSWERS = List.of(
+            Bpf.LOAD_PACKET_TYPE,
+            Bpf.jumpIfEqual(PACKET_HOST, 0, 3),
+            Bpf.loadShort(ArpPacket.OPERATION_OFFSET),
+            Bpf.jumpIfEqual(ArpPacket.ARPOP_REPLY, 0, 1),
+            Bpf.ACCEPT,
+            Bpf.DROP);
+
+    private static final List<Bpf> NDP_ANSWERS = List.of(
+            Bpf.LOAD_PACKET_TYPE,
+            Bpf.jumpIfEqual(PACKET_HOST, 0, 5),
+            Bpf.loadByte(Claim.NEXT_HEADER_OFFSET),
+            Bpf.jumpIfEqual(NdpMessage.IPPROTO_ICMPV6, 0, 3),
+            Bpf.loadByte(Claim.IPV6_HEADER_SIZE),
+            Bpf.jumpIfEqual(NdpMessage.ND_NEIGHBOR_ADVERT, 0, 1),
+            Bpf.ACCEPT,
+            Bpf.DROP);
+
     private final Kernel kernel;
+    private final List<Bpf> arpFilter;
+    private final List<Bpf> ndpFilter;
 
     /** Descriptors by Ethernet protocol. */
     private final Map<Integer, Integer> sockets = new HashMap<>();
 
     public ClaimListener(Kernel kernel) {
+        this(kernel, ARP_WITH_SENDER, NEIGHBOUR_DISCOVERY);
+    }
+
+    private ClaimListener(Kernel kernel, List<Bpf> arpFilter, List<Bpf> ndpFilter) {
         this.kernel = kernel;
+        this.arpFilter = arpFilter;
+        this.ndpFilter = ndpFilter;
+    }
+
+    /**
+     * Makes a listener for the answers to this host. A broadcast or a question does not show that this host is heard.
+     */
+    static ClaimListener ofAnswers(Kernel kernel) {
+        return new ClaimListener(kernel, ARP_ANSWERS, NDP_ANSWERS);
     }
 
     /** Listens for the IP version of an address, too. The interface must stay the same until {@link #close}. */
@@ -56,7 +90,7 @@ public final class ClaimListener implements AutoCloseable {
             // Without a protocol, nothing arrives before the filter is there.
             int socket = kernel.socket(Kernel.AF_PACKET, Kernel.SOCK_DGRAM, 0);
             sockets.put(protocol, socket);
-            kernel.attachFilter(socket, ipv6 ? NEIGHBOUR_DISCOVERY : ARP_WITH_SENDER);
+            kernel.attachFilter(socket, ipv6 ? ndpFilter : arpFilter);
             kernel.bind(socket, Ethernet.socketAddress(key.index(), protocol));
         } catch (ErrnoException e) {
             close();
