@@ -46,6 +46,8 @@ final class ElectionServer {
     private static final Duration THROTTLE_DELAY = Duration.ofMillis(10);
 
     private static final Duration ACCEPT_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final String NO_CANDIDATES =
+            "a gateway as witness cannot promise one leader: use a store as witness, or an arbiter";
     private static final Logger log = LoggerFactory.getLogger(ElectionServer.class);
 
     private interface Source {
@@ -65,6 +67,7 @@ final class ElectionServer {
     private final ElectionLoop.Timer turnTimer;
     private final ElectionLoop.Timer flushTimer;
     private long lastId;
+    private boolean admitsCandidates = true;
 
     ElectionServer(ElectionLoop loop, Consumer<ElectionEvent> elector, LongFunction<Duration> ttls) {
         this.loop = loop;
@@ -76,6 +79,14 @@ final class ElectionServer {
 
     void listen(ServerSocketChannel socket) {
         new Listener(socket).resume();
+    }
+
+    /** Refuses candidates, or admits them again. Those that have joined lose their connection. */
+    void setAdmitsCandidates(boolean admits) {
+        if (admitsCandidates && !admits) {
+            disconnectAll(NO_CANDIDATES);
+        }
+        admitsCandidates = admits;
     }
 
     void reply(long id, ClientEvent event) {
@@ -210,7 +221,10 @@ final class ElectionServer {
             }
         }
 
-        private void submit(ClientRequest request) {
+        private void submit(ClientRequest request) throws InvalidRequestException {
+            if (!admitsCandidates && request instanceof ClientRequest.Join join) {
+                throw new InvalidRequestException(Optional.of(join.ref()), NO_CANDIDATES);
+            }
             // The pings of a program that is gone must not prolong its locks.
             if (!writer.hasFailed() || request instanceof ClientRequest.Leave) {
                 elector.accept(new ElectionEvent.Requested(id, request));

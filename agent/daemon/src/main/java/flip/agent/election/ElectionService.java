@@ -66,8 +66,8 @@ public final class ElectionService implements AutoCloseable {
         this.viewRequester = viewRequester;
         loop = new ElectionLoop(broken);
         elector = new Elector(self, new AgentWorld());
-        bridge = new NodeBridge(loop, this::step);
         server = new ElectionServer(loop, this::step, elector::ttl);
+        bridge = new NodeBridge(loop, this::step, server::setAdmitsCandidates);
         tickTimer = loop.newTimer(this::tick);
         statusTimer = loop.newTimer(() -> snapshot = capture());
         snapshot = capture();

@@ -2,7 +2,7 @@ package flip.agent.election;
 
 import java.util.Optional;
 
-/** A line is a JSON object, but no request. Its connection stays open. */
+/** A line is a JSON object, but no request that is allowed. Its connection stays open. */
 final class InvalidRequestException extends Exception {
     private static final long serialVersionUID = 1L;
 

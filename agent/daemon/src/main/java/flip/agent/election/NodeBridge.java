@@ -2,6 +2,7 @@ package flip.agent.election;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.membership.wire.WireException;
 import flip.systems.election.ElectionEvent;
 import flip.systems.election.NodeState;
@@ -37,6 +38,7 @@ public final class NodeBridge {
 
     private final Executor electionLoop;
     private final Consumer<ElectionEvent> elector;
+    private final Consumer<Boolean> admission;
     private final Semaphore inbound = new Semaphore(MAX_QUEUED_PACKETS);
     private final Semaphore outbound = new Semaphore(MAX_QUEUED_PACKETS);
     private final AtomicBoolean isStateQueued = new AtomicBoolean();
@@ -45,7 +47,8 @@ public final class NodeBridge {
     private volatile NodeState state = NodeState.NONE;
     private volatile ImmutableSortedSet<String> locks = ImmutableSortedSet.of();
 
-    NodeBridge(Executor electionLoop, Consumer<ElectionEvent> elector) {
+    NodeBridge(Executor electionLoop, Consumer<ElectionEvent> elector, Consumer<Boolean> admission) {
+        this.admission = admission;
         this.electionLoop = electionLoop;
         this.elector = elector;
     }
@@ -65,6 +68,11 @@ public final class NodeBridge {
                 elector.accept(new ElectionEvent.NodeChanged(state));
             });
         }
+    }
+
+    /** Takes the witness of the configuration that is in force now. */
+    public void witnessChanged(Witness witness) {
+        electionLoop.execute(() -> admission.accept(!(witness instanceof Witness.Gateway)));
     }
 
     /** Takes the payload of a datagram. The caller must not change the array. */

@@ -5,6 +5,7 @@ import flip.agent.election.NodeBridge;
 import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.Node;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.election.NodeState;
 import java.util.function.BiConsumer;
 
@@ -35,6 +36,11 @@ final class ElectionAdapter implements NodeAdapter, NodeBridge.NodeAccess {
         bridge.attach(this);
         running = true;
         publishState();
+    }
+
+    @Override
+    public void use(ClusterSpec inForce) {
+        bridge.witnessChanged(inForce.configuration().witness());
     }
 
     @Override

@@ -11,6 +11,7 @@ import flip.agent.config.ElectionSettings;
 import flip.agent.os.FileAccess;
 import flip.agent.telemetry.EventJournal;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.Witness;
 import flip.systems.election.NodeState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,23 @@ class ElectionServiceTest {
                         "{'event':'changed','ref':2,'leader':{'id':'web1','value':'é','server':'a','token':'7000001'}}");
         assertThat(client.send("{'op':'leave','ref':1}").next()).isEqualTo("{'event':'left','ref':1}");
         assertThat(client.next()).isEqualTo("{'event':'changed','ref':2,'leader':null}");
+    }
+
+    @Test
+    void withAGatewayAsWitnessNobodyIsACandidate() throws IOException {
+        LineClient leader = connect();
+        leader.send(join(1)).next("selected");
+
+        service.bridge().witnessChanged(new Witness.Gateway("10.0.0.254"));
+
+        assertThat(leader.next("error")).contains("'code':'closed'", "a gateway as witness");
+        LineClient next = connect();
+        assertThat(next.send(join(1)).next()).contains("'code':'invalid'", "'ref':1", "use a store as witness");
+        assertThat(next.send("{'op':'watch','ref':2,'path':'/1'}").next()).contains("'changed'", "'leader':null");
+
+        service.bridge().witnessChanged(Witness.NONE);
+
+        assertThat(connect().send(join(1)).next("selected")).contains("'ref':1");
     }
 
     @ParameterizedTest

@@ -20,7 +20,7 @@ class NodeBridgeTest {
 
     private final List<Runnable> queued = new ArrayList<>();
     private final List<ElectionEvent> events = new ArrayList<>();
-    private final NodeBridge bridge = new NodeBridge(queued::add, events::add);
+    private final NodeBridge bridge = new NodeBridge(queued::add, events::add, admits -> {});
 
     @Test
     void hungElectionsGetFewPacketsAndTheLastState() {
