@@ -1,0 +1,74 @@
+package flip.agent.cli.doctor;
+
+import flip.agent.api.StatusReport;
+import flip.agent.config.Settings;
+import flip.agent.host.GatewayWitness;
+import flip.membership.WitnessAnswer;
+import flip.membership.WitnessRequest;
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Witness;
+import flip.systems.catalog.DatumName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Checks a gateway that is the witness, with the probe that the agent sends when it claims. */
+final class GatewayCheck {
+    private static final String GATEWAY = "gateway";
+    private static final String OWNER = "other owner";
+
+    private GatewayCheck() {}
+
+    static List<Finding> findings(Settings settings, Optional<StatusReport> agent) {
+        ClusterConfig configuration = settings.clusterSpec().configuration();
+        if (!(configuration.witness() instanceof Witness.Gateway gateway)) {
+            return List.of();
+        }
+        GatewayWitness witness = new GatewayWitness(settings.clusterSpec(), settings.self());
+        Predicate<DatumName> isOfPeer =
+                name -> agent.filter(report -> isHeldElsewhere(report, name)).isPresent();
+        boolean peerHolds = witness.data().stream().anyMatch(isOfPeer);
+        Duration timeout = configuration.timing().guard().dividedBy(2);
+        List<Finding> findings = new ArrayList<>();
+        witness.ask(
+                new WitnessRequest.Probe(0, timeout, gateway.address(), true),
+                isOfPeer,
+                answer -> findings.addAll(judge(gateway, answer, peerHolds)));
+        return findings;
+    }
+
+    private static boolean isHeldElsewhere(StatusReport report, DatumName name) {
+        return Optional.ofNullable(report.systems().get(name.system()))
+                .map(system -> system.data().get(name.datum()))
+                .filter(datum -> datum.held().stream().anyMatch(it -> !it.equals(report.server())))
+                .isPresent();
+    }
+
+    private static List<Finding> judge(Witness.Gateway gateway, WitnessAnswer answer, boolean peerHolds) {
+        if (answer instanceof WitnessAnswer.Unknown unknown) {
+            return List.of(Finding.fail(
+                    GATEWAY,
+                    "cannot be asked: " + unknown.reason(),
+                    "name a router on a link of this host as `witness.gateway`, and run this as root"));
+        }
+        WitnessAnswer.Probed probed = (WitnessAnswer.Probed) answer;
+        Finding ofGateway = probed.gatewayAnswers()
+                ? Finding.ok(GATEWAY, gateway.address() + " answers")
+                : Finding.fail(
+                        GATEWAY,
+                        gateway.address() + " does not answer ARP or NDP, so there is no failover to this host",
+                        "correct `witness.gateway`, or repair the link");
+        return peerHolds ? List.of(ofGateway, ofOwner(probed)) : List.of(ofGateway);
+    }
+
+    private static Finding ofOwner(WitnessAnswer.Probed probed) {
+        return probed.isAddressInUse()
+                ? Finding.ok(OWNER, "is heard: it answers for its addresses")
+                : Finding.fail(
+                        OWNER,
+                        "is not heard by ARP or NDP, so lost heartbeats would lead to two owners",
+                        "turn off port isolation between the servers, or use a store as witness");
+    }
+}
