@@ -152,9 +152,14 @@ public final class Segment {
 
     /** Everybody hears everybody again. Cables that were pulled stay pulled. */
     public synchronized void heal() {
+        healCuts();
+        Command.feed("flush chain bridge lab filters\n", nft(namespace, "-f", "-"));
+    }
+
+    /** Ends all cuts, and keeps the filters. */
+    synchronized void healCuts() {
         cuts.clear();
         applyCuts();
-        Command.feed("flush chain bridge lab filters\n", nft(namespace, "-f", "-"));
     }
 
     /** Loses each packet with that probability, in percent; 0 ends that. */

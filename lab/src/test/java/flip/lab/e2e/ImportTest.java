@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,10 @@ class ImportTest {
 
     /** Imports a file for two routers and an arbiter, and returns the notes. */
     static String runImport(String program, Path file, Path out) {
+        return runImport(program, file, out, "--arbiter", "arbiter=10.90.0.3");
+    }
+
+    private static String runImport(String program, Path file, Path out, String option, String thirdVote) {
         Command.Result result = Command.attempt(
                 "",
                 ClusterExtension.TIMEOUT,
@@ -39,8 +44,8 @@ class ImportTest {
                 file.toString(),
                 "node1=10.90.0.1",
                 "node2=10.90.0.2",
-                "--arbiter",
-                "arbiter=10.90.0.3",
+                option,
+                thirdVote,
                 "-o",
                 out.toString());
         assertThat(out).as(result.output()).exists();
@@ -97,6 +102,30 @@ class ImportTest {
                         System.nanoTime() - fixture.agents().agent("node2").startedAt()))
                 .as("mature")
                 .isGreaterThan(Duration.ofSeconds(5));
+    }
+
+    @Test
+    @Tag("long")
+    void theDocumentedVippyFileFailsOverWithItsGatewayAlone() throws IOException {
+        Path out = folder.resolve("flip.json");
+        Path vippy = Repository.root().resolve("lab/src/test/resources/vippy-documented.json");
+        runImport("vippy", vippy, out, "--witness", "gateway=10.90.0.254");
+        ClusterFile written = ClusterFile.of(Files.readString(out)).withScripts(folder.resolve("scripts"));
+        List<String> nodes = List.of("node1", "node2");
+        fixture.cluster(nodes, List.of(ALONE, PREFERRED, PAIR.get(0), PAIR.get(1)), hosts -> written);
+        nodes.forEach(
+                it -> fixture.host(it).namespace().ip("link", "property", "add", "dev", "eth0", "altname", "e1000g0"));
+        fixture.agents().startAll();
+        Map<String, String> home =
+                Map.of(ALONE, "node1", PREFERRED, "node2", PAIR.get(0), "node2", PAIR.get(1), "node2");
+
+        for (String lost : nodes) {
+            fixture.awaitTable(home);
+            nodes.forEach(it -> fixture.awaitStatus(it, status -> status.failuresTolerated() == 1));
+            fixture.crash(lost);
+            fixture.awaitTable(Maps.transformValues(home, it -> lost.equals("node1") ? "node2" : "node1"));
+            fixture.bootAndStart(lost);
+        }
     }
 
     /** A host that takes no notice of gratuitous ARP. */

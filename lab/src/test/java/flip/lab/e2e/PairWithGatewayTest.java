@@ -1,0 +1,305 @@
+package flip.lab.e2e;
+
+import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A pair whose witness is its gateway: the table in docs/guides/witness.md. */
+@NeedsNamespaces
+class PairWithGatewayTest {
+    private static final List<String> PAIR = List.of("web1", "web2");
+    private static final String GATEWAY = Hosts.NET + 200;
+    private static final String GATEWAY6 = "fd00:90::200";
+
+    /** As the timeline spells it. */
+    private static final String FIRST6 = "fd00:90:0:0:0:0:0:50";
+
+    private static final String DROP_ARP_PROBES =
+            "table arp deaf { chain in { type filter hook input priority 0; arp saddr ip 0.0.0.0 drop; }; }";
+
+    @RegisterExtension
+    private final ClusterExtension fixture = new ClusterExtension();
+
+    private String address = FIRST;
+
+    @Test
+    void aCrashMovesTheAddressAndAFirewallLeavesOneOwner() {
+        crashAndFirewall(GATEWAY);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({GATEWAY6, "fe80::200"})
+    void theSameHoldsWithIpv6(String gateway) {
+        address = FIRST6;
+        crashAndFirewall(gateway);
+    }
+
+    private void crashAndFirewall(String gateway) {
+        pair(gateway);
+        startBoth();
+
+        fixture.crash("web1");
+        awaitOwner("web2");
+        fixture.bootAndStart("web1");
+        awaitReady();
+
+        blockHeartbeats();
+        fixture.awaitStatus("web1", it -> it.stateOf("web2").equals("down"));
+        fixture.assertNothingMoves();
+        awaitOwner("web1");
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @Test
+    @Tag("long")
+    void aCrashOfTheStandbyMovesNothing() {
+        pair(GATEWAY);
+        startBoth();
+        long since = System.nanoTime();
+
+        fixture.crash("web2");
+
+        fixture.awaitStatus("web1", it -> it.stateOf("web2").equals("down"));
+        fixture.assertNothingMoves();
+        assertThat(fixture.lab().timeline().since(since)).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void theAddressLeavesADeadPort() {
+        pair(GATEWAY);
+        Host gateway = startBoth();
+
+        fixture.segment()
+                .cut(
+                        List.of(fixture.host("web1")),
+                        List.of(
+                                fixture.host("web2"),
+                                gateway,
+                                fixture.lab().hosts().client()));
+
+        awaitOwner("web2");
+        fixture.awaitLogLine(Pattern.compile("the gateway does not answer"), "web1");
+        fixture.segment().heal();
+        awaitReady();
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @Test
+    @Tag("long")
+    void theAddressLeavesAHungAgent() {
+        pair(GATEWAY);
+        startBoth();
+
+        fixture.agents().agent("web1").signal(Daemon.STOP);
+        awaitOwner("web2");
+        fixture.agents().agent("web1").signal(Daemon.CONTINUE);
+
+        awaitReady();
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"web1", "web2"})
+    void aServerThatBootsAloneServes(String server) {
+        pair(GATEWAY);
+        startBoth();
+        fixture.segment().pullCables(fixture.lab().hosts().servers());
+        PAIR.forEach(fixture::crash);
+
+        fixture.bootAndStart(server);
+
+        awaitOwner(server);
+    }
+
+    @Test
+    @Tag("long")
+    void withoutGatewayAndPeerNobodyServes() {
+        pair(GATEWAY);
+        Host gateway = startBoth();
+        fixture.segment().pullCable(gateway);
+        fixture.assertNothingMoves();
+
+        fixture.crash("web1");
+
+        fixture.awaitLogLine(Pattern.compile("the gateway does not answer"), "web2");
+        fixture.assertNothingMoves();
+        fixture.awaitTable(Map.of(address, ""));
+        fixture.segment().plugCable(gateway);
+        awaitOwner("web2");
+    }
+
+    @Test
+    @Tag("long")
+    void isolatedPortsGiveTwoOwnersUntilTheyHeal() {
+        pair(GATEWAY);
+        startBoth();
+        isolatePorts();
+
+        fixture.segment().heal();
+
+        fixture.awaitTimeline(it -> it.holders(address).size() == 1);
+        awaitReady();
+        fixture.crash("web1");
+        awaitOwner("web2");
+    }
+
+    /** Both owners answer with the same virtual MAC. */
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({FIRST + ",", FIRST + ",02:00:00:00:00:50", FIRST6 + ",", FIRST6 + ",02:00:00:00:00:50"})
+    void ofTwoOwnersOneReleasesAsSoonAsItHearsTheOther(String moving, @Nullable String mac) {
+        address = moving;
+        JsonObject config = pair(GATEWAY).system(ClusterFile.SYSTEM).getAsJsonObject("config");
+        if (mac != null) {
+            config.addProperty("mac", mac);
+        }
+        startBoth();
+        isolatePorts();
+
+        blockHeartbeats();
+        fixture.segment().healCuts();
+
+        awaitOwner("web1");
+        fixture.assertNothingMoves();
+    }
+
+    /** A second card answers for the addresses of its own host. */
+    @Test
+    @Tag("long")
+    void aWinnerDoesNotTakeItselfForAnotherOwner() {
+        pair(GATEWAY);
+        Netns web2 = fixture.host("web2").namespace();
+        fixture.segment()
+                .namespace()
+                .ip(("link add second up master br0 type veth peer eth1 netns " + web2.name()).split(" ", -1));
+        web2.ip("link", "set", "eth1", "up");
+        startBoth();
+
+        fixture.crash("web1");
+
+        awaitOwner("web2");
+        fixture.assertNothingMoves();
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"web1, web2", "web2, web1"})
+    void aFormerWinnerThatReturnsTakesNoAddressInUse(String first, String second) {
+        pair(GATEWAY);
+        startBoth();
+        fixture.crash(second);
+        fixture.awaitStatus(first, it -> it.stateOf(second).equals("down"));
+        awaitOwner(first);
+        fixture.crash(first);
+        fixture.bootAndStart(second);
+        awaitOwner(second);
+
+        fixture.bootAndStart(first);
+
+        awaitReady();
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @Test
+    @Tag("long")
+    void theDoctorFindsWhatWouldBreakThePromise() {
+        ClusterFile file = pair(GATEWAY);
+        Host gateway = startBoth();
+        assertThat(doctor(0)).contains("ok gateway " + GATEWAY + " answers", "ok other owner is heard");
+
+        fixture.segment().pullCable(gateway);
+        fixture.host("web1").namespace().run("nft", DROP_ARP_PROBES);
+        assertThat(doctor(1)).contains("fail gateway " + GATEWAY + " does not answer", "fail other owner is not heard");
+
+        fixture.host("web2").namespace().ip("route", "add", "default", "via", GATEWAY);
+        file.json().getAsJsonObject("witness").addProperty("gateway", "192.0.2.1");
+        assertThat(doctor(1)).contains("fail gateway cannot be asked: the gateway 192.0.2.1 is on no Ethernet link");
+    }
+
+    @Test
+    @Tag("long")
+    void aCandidateIsToldWhyItCannotLead() {
+        pair(GATEWAY);
+        startBoth();
+        String socket = fixture.agents().folder().resolve("web1.el").toString();
+
+        Daemon elect = Daemon.start(
+                fixture.host("web1"),
+                List.of(Repository.launcher().toString(), "elect", "/db", "--", "true"),
+                Map.of("FLIP_ELECT_SOCKET", socket),
+                fixture.agents().folder().resolve("elect.log"));
+
+        await().atMost(TIMEOUT).until(elect::lines, lines -> lines.toString().contains("cannot promise one leader"));
+    }
+
+    /** What {@code flip doctor} prints on the standby, with single blanks. */
+    private String doctor(int exitCode) {
+        Daemon doctor = fixture.agents().look("web2", "true", "doctor");
+        assertThat(doctor.awaitEnd(TIMEOUT)).isTrue();
+        assertThat(doctor.exitCode()).as("%s", doctor.lines()).isEqualTo(exitCode);
+        return String.join(" ", doctor.lines()).replaceAll(" +", " ");
+    }
+
+    /** Builds the hosts, and returns the file. web1 is the preferred owner. */
+    private ClusterFile pair(String gateway) {
+        ClusterFile file = fixture.cluster(PAIR, List.of(address), hosts -> ClusterFile.bare(Timings.TOLERANT));
+        file.server(fixture.host("web1"), true).addProperty("priority", 1);
+        file.server(fixture.host("web2"), true).addProperty("priority", 2);
+        file.addresses(address);
+        JsonObject witness = new JsonObject();
+        witness.addProperty("gateway", gateway);
+        witness.addProperty("accept_two_owners", true);
+        file.json().add("witness", witness);
+        return file.driver("ip_driver");
+    }
+
+    /** Starts the gateway and both agents. Returns the gateway. */
+    private Host startBoth() {
+        Host gateway = fixture.lab().hosts().visitor("gateway", 200);
+        gateway.namespace().ip("address", "add", GATEWAY6 + "/64", "dev", Host.INTERFACE);
+        gateway.namespace().ip("address", "add", "fe80::200/64", "dev", Host.INTERFACE);
+        fixture.agents().startAll();
+        awaitReady();
+        return gateway;
+    }
+
+    /** Waits until web1 has the address, and either server may fail. */
+    private void awaitReady() {
+        for (String server : PAIR) {
+            fixture.awaitStatus(
+                    server,
+                    it -> it.failuresTolerated() == 1
+                            && PAIR.stream().map(it::stateOf).allMatch("up"::equals));
+        }
+        awaitOwner("web1");
+    }
+
+    private void awaitOwner(String server) {
+        fixture.awaitTable(Map.of(address, server));
+        fixture.awaitAnswer(address, server);
+    }
+
+    private void blockHeartbeats() {
+        fixture.segment().filterUdp(List.of(fixture.host("web1")), List.of(fixture.host("web2")), ClusterFile.PORT);
+    }
+
+    private void isolatePorts() {
+        fixture.segment().partition(fixture.lab().hosts().servers());
+        fixture.awaitTimeline(it -> it.holders(address).size() == 2);
+    }
+}
