@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/** The demo's servers, which run real agents on this machine. Servers count from 0. */
+/**
+ * The demo's servers, which run real agents on this machine. Servers count from 0. The witness of a pair counts as the
+ * third: it has power and a cable, but no agent.
+ */
 final class DemoCluster implements AutoCloseable {
     /**
      * Runs the agent, and kills it when the standard input ends. Temporary files of a killed agent go with the folder.
@@ -44,6 +47,9 @@ final class DemoCluster implements AutoCloseable {
     private final DemoNetwork network;
     private final DemoConfig config;
     private final PageRelay page;
+    private final List<String> names;
+    private final Optional<DemoWitness> witness;
+    private boolean isWitnessOn;
 
     /** Admin token of all servers. */
     private final String token = SharedSecrets.random();
@@ -59,16 +65,21 @@ final class DemoCluster implements AutoCloseable {
      * @param launcher program that starts an agent
      * @param folder for all files
      */
-    DemoCluster(Path launcher, Path folder, DemoNetwork network) throws CliException {
+    DemoCluster(Path launcher, Path folder, DemoNetwork network, boolean isPair) throws CliException {
         this.launcher = launcher;
         this.folder = folder;
         this.network = network;
-        config = new DemoConfig(network);
+        names = isPair ? DemoConfig.PAIR : DemoConfig.SERVERS;
+        config = new DemoConfig(network, isPair);
         try {
-            for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
+            witness = isPair ? Optional.of(new DemoWitness(folder.resolve(DemoConfig.WITNESS))) : Optional.empty();
+            for (int server : agents()) {
                 Files.createDirectories(file(server, ""));
                 write(file(server, "flip.json"), config.of(server, file(server, "")));
                 write(file(server, DemoConfig.TOKEN_FILE), token);
+                if (isPair) {
+                    write(file(server, DemoWitness.CONF_FILE), DemoWitness.conf(file(server, "")));
+                }
             }
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, "cannot write in " + folder + ": " + e.getMessage());
@@ -81,7 +92,19 @@ final class DemoCluster implements AutoCloseable {
     }
 
     String title(TextColors textColors) {
-        return textColors.strong("flip demo") + ": three servers on this machine, with " + network.description();
+        return "%s: %s on this machine, with %s"
+                .formatted(
+                        textColors.strong("flip demo"),
+                        isPair() ? "two servers and a witness" : "three servers",
+                        network.description());
+    }
+
+    boolean isPair() {
+        return witness.isPresent();
+    }
+
+    List<String> names() {
+        return names;
     }
 
     /** Two lines: the address of the page, and its token. */
@@ -90,7 +113,7 @@ final class DemoCluster implements AutoCloseable {
     }
 
     boolean isOn(int server) {
-        return hosts.containsKey(server);
+        return isWitness(server) ? isWitnessOn : hosts.containsKey(server);
     }
 
     boolean isPlugged(int server) {
@@ -99,12 +122,20 @@ final class DemoCluster implements AutoCloseable {
 
     /** File of a server, such as its management socket, flip.sock, or its agent.log. */
     Path file(int server, String name) {
-        return folder.resolve(DemoConfig.SERVERS.get(server)).resolve(name);
+        return folder.resolve(names.get(server)).resolve(name);
     }
 
     /** Starts a host with its agent. A cable that was pulled stays pulled. */
     void powerOn(int server) throws CliException {
+        if (isWitness(server)) {
+            isWitnessOn = true;
+            updateMounts();
+            return;
+        }
         List<String> command = new ArrayList<>(network.connect(server, isPlugged(server)));
+        if (isPair()) {
+            command.addAll(List.of("env", "WITNESS_CONF=" + file(server, DemoWitness.CONF_FILE)));
+        }
         command.addAll(List.of("sh", "-c", HOST, "flip-host", file(server, "").toString()));
         command.addAll(List.of(launcher.toString(), "agent", "-n", DemoConfig.SERVERS.get(server)));
         command.addAll(List.of("-c", file(server, "flip.json").toString()));
@@ -113,6 +144,10 @@ final class DemoCluster implements AutoCloseable {
 
     /** Ends a host as a power cut does. */
     void powerOff(int server) {
+        if (isWitness(server)) {
+            isWitnessOn = false;
+            updateMounts();
+        }
         Process host = hosts.remove(server);
         if (host != null) {
             network.plug(server, false); // It must not even say that its agent is gone.
@@ -127,9 +162,26 @@ final class DemoCluster implements AutoCloseable {
         } else {
             unplugged.add(server);
         }
-        if (isOn(server)) {
+        updateMounts();
+        if (hosts.containsKey(server)) {
             network.plug(server, plugged);
         }
+    }
+
+    private void updateMounts() {
+        boolean isServing = isWitnessOn && isPlugged(names.indexOf(DemoConfig.WITNESS));
+        for (int server : agents()) {
+            witness.ifPresent(it -> it.setReachable(file(server, ""), isServing && isPlugged(server)));
+        }
+    }
+
+    private boolean isWitness(int server) {
+        return names.get(server).equals(DemoConfig.WITNESS);
+    }
+
+    /** The servers that run an agent. */
+    private int[] agents() {
+        return IntStream.range(0, names.size()).filter(it -> !isWitness(it)).toArray();
     }
 
     void plugAll(boolean plugged) {
@@ -151,8 +203,8 @@ final class DemoCluster implements AutoCloseable {
         Optional<Process> host = Optional.ofNullable(hosts.get(server));
         Optional<StatusReport> report = host.flatMap(on -> report(server));
         return new DemoSnapshot.Server(
-                DemoConfig.SERVERS.get(server),
-                host.isPresent(),
+                names.get(server),
+                isOn(server),
                 isPlugged(server),
                 report,
                 host.map(on -> network.held(on, report)).orElse(List.of()));

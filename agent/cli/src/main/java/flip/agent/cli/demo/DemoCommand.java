@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "0:You pressed q, or all failovers went as they should.",
             "1:The demo could not start, or a failover did not go as it should."
         },
-        footer = {"  flip demo", "  flip demo --script"})
+        footer = {"  flip demo", "  flip demo --script", "  flip demo --pair"})
 public final class DemoCommand implements Callable<Integer> {
     /**
      * Cleans up after the demo: removes the folder, and restores the terminal. Without a last line the demo was killed,
@@ -53,6 +53,9 @@ public final class DemoCommand implements Callable<Integer> {
             description = "Break the servers one after the other, without keys, and time each failover.")
     private boolean tour;
 
+    @Option(names = "--pair", description = "Run two servers, with a shared folder as their witness.")
+    private boolean isPair;
+
     @Override
     public Integer call() throws CliException, IOException, InterruptedException {
         Path launcher = Path.of(System.getProperty("flip.home", ""), "bin", "flip");
@@ -62,7 +65,7 @@ public final class DemoCommand implements Callable<Integer> {
         Path folder = Files.createTempDirectory(TemporaryFolder.path(), "flip-demo-");
         String terminal = stty("-g").output().strip();
         Process cleaner = ChildProcess.start(List.of("sh", "-c", CLEANER, "sh", folder.toString(), terminal));
-        DemoCluster cluster = new DemoCluster(launcher, folder, network());
+        DemoCluster cluster = new DemoCluster(launcher, folder, network(), isPair);
         // However the demo ends, also by a signal.
         Runtime.getRuntime().addShutdownHook(Threads.create("flip-demo-end", () -> end(cluster, cleaner)));
         PrintWriter out = spec.commandLine().getOut();

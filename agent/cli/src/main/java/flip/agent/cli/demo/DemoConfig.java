@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Configuration of the demo's servers, as {@code flip init} writes it: two servers hold an address each, and the third
- * only votes.
+ * only votes. In a pair, a witness takes the place of the third.
  */
 final class DemoConfig {
     /** The one that the tour does everything to. */
@@ -21,6 +21,8 @@ final class DemoConfig {
     static final String SECOND = "web2";
     static final String ARBITER = "arbiter";
     static final List<String> SERVERS = List.of(FIRST, SECOND, ARBITER);
+    static final String WITNESS = "witness";
+    static final List<String> PAIR = List.of(FIRST, SECOND, WITNESS);
 
     static final String FIRST_ADDRESS = "10.0.0.50";
     static final String SECOND_ADDRESS = "10.0.0.51";
@@ -34,7 +36,7 @@ final class DemoConfig {
             SERVERS.stream().map(server -> FreePort.onLoopback()).toList();
 
     /** Makes the part that all servers share. */
-    DemoConfig(DemoNetwork network) {
+    DemoConfig(DemoNetwork network, boolean isPair) {
         ImmutableMap.Builder<String, String> servers = ImmutableMap.builder();
         for (int server = 0; server < SERVERS.size(); server++) {
             servers.put(SERVERS.get(server), address(server));
@@ -46,6 +48,12 @@ final class DemoConfig {
         JsonObject systems = root.getAsJsonObject("cluster").getAsJsonObject("system");
         systems.getAsJsonObject("ip").addProperty("kernel_lease", false);
         network.adapt(root);
+        if (isPair) {
+            root.getAsJsonObject("servers").remove(ARBITER);
+            JsonObject witness = new JsonObject();
+            witness.addProperty("program", "witness_dir");
+            root.add("witness", witness);
+        }
     }
 
     /** Own address of a server, which does not move. */

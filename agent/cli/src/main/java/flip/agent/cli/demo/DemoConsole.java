@@ -19,11 +19,6 @@ final class DemoConsole {
     /** So many fit on a terminal of 24 lines, beside the rest. */
     private static final int MAX_EVENT_LINES = 5;
 
-    private static final List<String> KEYS = List.of(
-            "1 2 3  cut or restore the power of " + String.join(", ", DemoConfig.SERVERS),
-            "4 5 6  pull or plug in the cable of " + String.join(", ", DemoConfig.SERVERS),
-            "a      pull or plug in all cables      q  quit");
-
     private final DemoCluster cluster;
     private final PrintWriter out;
     private final TextColors textColors;
@@ -70,6 +65,14 @@ final class DemoConsole {
         }
     }
 
+    private List<String> keyHelp() {
+        String names = String.join(", ", cluster.names());
+        return List.of(
+                "1 2 3  cut or restore the power of " + names,
+                "4 5 6  pull or plug in the cable of " + names,
+                "a      pull or plug in all cables      q  quit");
+    }
+
     private void press(char key) throws CliException {
         int servers = DemoConfig.SERVERS.size();
         int number = key - '1';
@@ -85,18 +88,19 @@ final class DemoConsole {
     }
 
     private void togglePower(int server) throws CliException {
-        String id = DemoConfig.SERVERS.get(server);
+        String id = cluster.names().get(server);
         if (cluster.isOn(server)) {
             begin(id + " loses its power.");
             cluster.powerOff(server);
         } else {
-            begin(id + " has power again. It starts, and holds addresses after some seconds.");
+            boolean isWitness = id.equals(DemoConfig.WITNESS);
+            begin(id + " has power again." + (isWitness ? "" : " It starts, and holds addresses after some seconds."));
             cluster.powerOn(server);
         }
     }
 
     private void toggleCable(int server) {
-        String id = DemoConfig.SERVERS.get(server);
+        String id = cluster.names().get(server);
         boolean pull = cluster.isPlugged(server);
         begin(
                 pull
@@ -120,7 +124,8 @@ final class DemoConsole {
 
     private void show(DemoSnapshot snapshot) {
         timer.lines(snapshot).forEach(line -> addEvent("   " + line));
-        if (hasMajority && !snapshot.hasMajority()) {
+        // A server that has won goes on without the witness.
+        if (hasMajority && !snapshot.hasMajority() && !cluster.isPair()) {
             addEvent("No two servers can talk now, so none may hold an address.");
         }
         hasMajority = snapshot.hasMajority();
@@ -140,7 +145,9 @@ final class DemoConsole {
         lines.forEach(line -> text.append(line).append('\n'));
         if (isTerminal) {
             text.append('\n');
-            KEYS.forEach(line -> text.append(Terminal.wrapped(line, columns)).append('\n'));
+            keyHelp()
+                    .forEach(
+                            line -> text.append(Terminal.wrapped(line, columns)).append('\n'));
             text.append("In another terminal:\n");
             // Not wrapped here: a command can only be copied in one piece.
             text.append(launcher + " status -s " + cluster.file(0, "flip.sock") + "\n");

@@ -54,7 +54,7 @@ final class DemoScenario {
     void run() throws CliException, InterruptedException {
         int first = DemoConfig.SERVERS.indexOf(DemoConfig.FIRST);
 
-        begin("All three servers start");
+        begin(cluster.isPair() ? "Both servers and the witness start" : "All three servers start");
         for (int server = 0; server < DemoConfig.SERVERS.size(); server++) {
             cluster.powerOn(server);
         }
@@ -94,7 +94,7 @@ final class DemoScenario {
     private Optional<String> isAllUp(DemoSnapshot snapshot) {
         return differing(snapshot, ALL_UP)
                 .or(() -> snapshot.servers().stream()
-                        .filter(server -> !server.isHealthy() || !server.hasLease())
+                        .filter(server -> !server.isWitness() && !server.isReady())
                         .findFirst()
                         .map(server -> server.id() + " says " + problems(server)));
     }

@@ -27,12 +27,19 @@ record DemoSnapshot(List<Server> servers) {
      * @param held the addresses on the host, sorted
      */
     record Server(String id, boolean isOn, boolean isPlugged, Optional<StatusReport> report, List<String> held) {
+        boolean isWitness() {
+            return id.equals(DemoConfig.WITNESS);
+        }
+
         boolean hasLease() {
             return report.map(status -> status.lease().held()).orElse(false);
         }
 
-        boolean isHealthy() {
-            return report.map(status -> status.health() == Health.HEALTHY).orElse(false);
+        /** Tells whether all is well for the next fault. In a pair, neither server may still decide alone. */
+        boolean isReady() {
+            return hasLease()
+                    && report.filter(status -> status.health() == Health.HEALTHY && status.failuresTolerated() > 0)
+                            .isPresent();
         }
     }
 
@@ -92,7 +99,7 @@ record DemoSnapshot(List<Server> servers) {
                     power(server, textColors),
                     server.isPlugged() ? "plugged in" : textColors.bad("pulled"),
                     state(server, agreed, textColors),
-                    server.id().equals(DemoConfig.ARBITER)
+                    server.id().equals(DemoConfig.ARBITER) || server.isWitness()
                             ? textColors.faint("only votes")
                             : textColors.strong(String.join(" ", server.held())));
         }
@@ -103,7 +110,7 @@ record DemoSnapshot(List<Server> servers) {
         if (!server.isOn()) {
             return textColors.bad("off");
         }
-        return server.report().isPresent() ? "on" : textColors.warning("starting");
+        return server.report().isPresent() || server.isWitness() ? "on" : textColors.warning("starting");
     }
 
     private static String state(Server server, Optional<StatusReport> agreed, TextColors textColors) {

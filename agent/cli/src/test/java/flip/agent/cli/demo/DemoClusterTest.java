@@ -55,6 +55,23 @@ class DemoClusterTest {
     }
 
     @Test
+    void aServerOfAPairReachesTheWitnessOnlyWithBothCables() throws Exception {
+        try (DemoCluster cluster =
+                new DemoCluster(folder.resolve("flip"), folder, new DatagramRelay("it is a test"), true)) {
+            ReadResult result = ConfigurationFile.read(cluster.file(0, "flip.json"), new LocalIdSource.Anyone(), true);
+            assertThat(result).as(result.report()).isInstanceOf(ReadResult.Accepted.class);
+            cluster.powerOn(2);
+
+            cluster.plug(0, false);
+            assertThat(cluster.file(0, "share")).doesNotExist();
+            assertThat(cluster.file(1, "share")).isDirectory();
+
+            cluster.plug(2, false);
+            assertThat(cluster.file(1, "share")).doesNotExist();
+        }
+    }
+
+    @Test
     void aPulledCableCutsOneServerOffAndNoOther() throws Exception {
         try (DatagramRelay relay = new DatagramRelay("it is a test");
                 DatagramSocket first = server(relay, 0);
@@ -158,7 +175,7 @@ class DemoClusterTest {
         } catch (CliException e) {
             return Assumptions.abort(e.getMessage());
         }
-        return new DemoCluster(launcher, folder.resolve("demo"), network);
+        return new DemoCluster(launcher, folder.resolve("demo"), network, false);
     }
 
     /** A program that is started in place of the agents. */
