@@ -100,6 +100,21 @@ class PairWithGatewayTest {
 
     @Test
     @Tag("long")
+    void aServerThatOnlyOverhearsTheGatewayDoesNotWin() {
+        pair(GATEWAY);
+        Host gateway = startBoth();
+        // The gateway asks for a missing host every 20 ms.
+        gateway.namespace().ip("ntable change name arp_cache dev eth0 retrans 20 mcast_probes 9999".split(" ", -1));
+        gateway.namespace().ip("neighbour", "replace", Hosts.NET + 99, "dev", Host.INTERFACE, "use");
+
+        fixture.segment().onlyHearing(fixture.host("web1"), List.of(fixture.host("web2"), gateway));
+
+        fixture.awaitTimeline(it -> it.holders(address).contains("web2"));
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @Test
+    @Tag("long")
     void theAddressLeavesAHungAgent() {
         pair(GATEWAY);
         startBoth();
