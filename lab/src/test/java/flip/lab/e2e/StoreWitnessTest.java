@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -51,6 +52,28 @@ class StoreWitnessTest {
         PAIR.forEach(it -> fixture.awaitProblem(it, "is it mounted?"));
         fixture.awaitAnswer(FIRST, "a");
         fixture.assertNeverOnTwoSince(begin);
+    }
+
+    @Test
+    void theLoserAloneNamesTheWinnerAndServesAfterARecovery() throws IOException {
+        fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
+        share();
+        PAIR.forEach(this::start);
+        awaitReady();
+        assertThat(fixture.ask("a", "plan", "--down", "a")).doesNotContain("no quorum");
+        assertThat(fixture.refused("a", "server", "add", "c", "10.90.0.99")).contains("exactly two voters");
+        fixture.crash("a");
+        awaitOwner("b");
+        assertThat(fixture.ask("b", "plan", "--down", "b", "--up", "a")).contains("no quorum");
+
+        fixture.crash("b");
+        fixture.host("a").boot();
+        start("a");
+        fixture.awaitProblem("a", "b decides alone, and is not reached");
+        fixture.awaitTable(Map.of(FIRST, ""));
+
+        await().atMost(TIMEOUT).until(() -> fixture.agents().recover("a", "b") == 0);
+        awaitOwner("a");
     }
 
     @Test
