@@ -65,6 +65,11 @@ class StoreWitnessTest {
         fixture.crash("a");
         awaitOwner("b");
         assertThat(fixture.ask("b", "plan", "--down", "b", "--up", "a")).contains("no quorum");
+        // Its exit code says that a server has not answered.
+        String added =
+                Command.attempt("", TIMEOUT, fixture.command("b", "key", "add")).output();
+        String newKey = added.replaceFirst("(?s).*?key (\\w{8}) is added.*", "$1");
+        assertThat(fixture.ask("b", "key", "use", newKey, "--without", "a")).contains("is in use");
 
         fixture.crash("b");
         fixture.host("a").boot();
