@@ -7,8 +7,10 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fence;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerConditions;
@@ -105,8 +107,9 @@ final class WantedExclusions {
      */
     boolean update(Moment now, boolean swept, List<Fence> fenced) {
         Stream<Exclusion> stuck = swept ? ofStuckData() : Stream.of();
-        ImmutableSet<Exclusion> groups =
-                Stream.concat(pendingGroups.exclusions(now).stream(), stuck).collect(ImmutableSet.toImmutableSet());
+        ImmutableSet<Exclusion> groups = Streams.concat(
+                        pendingGroups.exclusions(now).stream(), stuck, keptWhileFalling())
+                .collect(ImmutableSet.toImmutableSet());
         ImmutableSortedSet<String> failed = failedSystems(groups);
         ImmutableList<Exclusion> wanted =
                 groups.stream().filter(it -> !failed.contains(it.system())).collect(ImmutableList.toImmutableList());
@@ -140,6 +143,13 @@ final class WantedExclusions {
     /** This server's part of a limit of the view. So no server can use up the room of another. */
     private int share(int limit) {
         return limit / desiredState.plan().serverCount();
+    }
+
+    /** I13: the end of an exclusion may bring its group back, so it waits while a check has begun to fail. */
+    private Stream<Exclusion> keptWhileFalling() {
+        return latest.stream()
+                .filter(it ->
+                        health.getOrDefault(it.system(), HealthCondition.FIT).fitness() == Fitness.FALLING);
     }
 
     private Stream<Exclusion> ofStuckData() {

@@ -16,6 +16,7 @@ import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -269,5 +270,26 @@ class FitnessTest {
 
         assertThat(all.until(() -> all.table().equals(List.of("x a"))))
                 .isBetween(Duration.ofSeconds(5), Duration.ofSeconds(6));
+    }
+
+    /**
+     * Seed 405: a retry ended the exclusion while it was being agreed to, and the datum came back to a failing server.
+     */
+    @Test
+    void anExclusionDoesNotEndWhileACheckBeginsToFail() {
+        start(Supervision.NONE);
+        become(Fitness.FALLING, "a");
+        List<Message.ExclusionRequest> requests = new ArrayList<>();
+        all.testNode("b").gets = body -> !(body instanceof Message.ExclusionRequest it) || requests.add(it);
+        all.testNode("b").diskStalled = true;
+        all.testNode("c").diskStalled = true;
+
+        tell("a", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
+        tell("a", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
+
+        assertOn("a");
+        assertThat(requests.get(requests.size() - 1).exclusions()).hasSize(1);
+        become(Fitness.FIT, "a");
+        assertThat(requests.get(requests.size() - 1).exclusions()).isEmpty();
     }
 }

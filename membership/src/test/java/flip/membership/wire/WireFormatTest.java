@@ -85,7 +85,7 @@ class WireFormatTest {
         byte[] bytes = ping();
         byte[] more = Bytes.concat(
                 Arrays.copyOf(bytes, 4), new byte[] {(byte) 0x80, 0x40}, Arrays.copyOfRange(bytes, 4, bytes.length));
-        more[2] += 2;
+        more[2] = (byte) (more[2] + 2);
         more[3] |= (byte) 0x80;
 
         assertThat(Wire.decode(more)).isEqualTo(Wire.decode(bytes));

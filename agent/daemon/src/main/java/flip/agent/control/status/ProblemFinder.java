@@ -240,7 +240,7 @@ final class ProblemFinder {
         boolean own = id.equals(self);
         switch (told) {
             case DATA_MISSING -> {} // Each datum gets a problem of its own.
-            case CASTING_VOTE, YIELDED, STOPPING, WITNESS_NOT_READY -> {} // WitnessReporter has these.
+            case CASTING_VOTE, WIN_SUSPENDED, YIELDED, STOPPING, WITNESS_NOT_READY -> {} // WitnessReporter has these.
             case DISK -> {
                 if (!own) {
                     add(ProblemCode.DISK_FAILED, id, "cannot write to its disk: its vote is missing");
