@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +53,7 @@ class StoreCheckTest {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Path file = folder.resolve("flip.json");
         ReadResult read = ConfigurationFile.read(FILE, file, new LocalIdSource.Named("a"), false);
-        return Iterables.getOnlyElement(StoreCheck.ofFile(file, ((ReadResult.Accepted) read).settings()));
+        return Objects.requireNonNull(
+                Iterables.getOnlyElement(StoreCheck.ofFile(file, ((ReadResult.Accepted) read).settings())));
     }
 }
