@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.dump.Replay.Verdict;
+import flip.membership.WitnessAnswer;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Incarnation;
@@ -242,6 +243,9 @@ class ReplayTest {
                 new Event.Contested("a system", "a datum", text),
                 new Event.LeaveAtOnce(),
                 new Event.DriverStarted(text),
+                new Event.WitnessAnswered(new WitnessAnswer.Stored(1, text)),
+                new Event.WitnessAnswered(new WitnessAnswer.Probed(2, true, false)),
+                new Event.WitnessAnswered(new WitnessAnswer.Unknown(3, text)),
                 new Event.DriverReady(text),
                 new Event.DriverEnded(text),
                 new Event.WillTakenBack(text),
