@@ -82,8 +82,9 @@ final class BenchRunner {
                 failed(contenderSpec, first, e);
             }
         }
-        if (part.isFirstFault()) {
-            letPass.accept(settleTime);
+        Duration standing = part.settleTime(settleTime);
+        if (!standing.isZero()) {
+            letPass.accept(standing);
         }
         started.forEach((contenderSpec, stand) -> measure(contenderSpec, stand, first, last));
     }

@@ -1,5 +1,6 @@
 package flip.lab.bench;
 
+import java.time.Duration;
 import java.util.List;
 
 /** Part of the bench: one thing that is measured for each contender. It is a section of the page. */
@@ -19,6 +20,11 @@ interface Benchmark {
      */
     default boolean isFirstFault() {
         return false;
+    }
+
+    /** Time for which the clusters stand before their runs, given the time that is asked for before a first fault. */
+    default Duration settleTime(Duration beforeFirstFault) {
+        return isFirstFault() ? beforeFirstFault : Duration.ZERO;
     }
 
     /** Whether this entrant can be measured. */

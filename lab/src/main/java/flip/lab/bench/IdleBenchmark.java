@@ -1,5 +1,6 @@
 package flip.lab.bench;
 
+import com.google.common.collect.Comparators;
 import flip.lab.e2e.BusyLoops;
 import flip.lab.e2e.Footprint;
 import flip.lab.measure.Contender;
@@ -11,7 +12,9 @@ import java.util.stream.IntStream;
  * Measures agents to which nothing happens. Every alarm is false, and what the program uses is what it costs. The
  * shorter timings are measured on busy processors.
  */
-record IdleBenchmark(Duration length) implements Benchmark {
+record IdleBenchmark(Duration idleTime) implements Benchmark {
+    private static final Duration MAX_WINDOW = Duration.ofMinutes(1);
+
     private static final Duration BUSY_BELOW = Duration.ofMillis(200);
 
     /** Time for the steps before and after the measurement itself. */
@@ -30,9 +33,18 @@ record IdleBenchmark(Duration length) implements Benchmark {
     @Override
     public String about() {
         return """
-        Nothing happens to the programs for %d s. So each server that they take for lost is a false
-        alarm. What they use is what they cost on each server. The shorter timings run beside two busy
-        loops of normal priority.""".formatted(length.toSeconds());
+        Nothing happens to the programs for %d s. Then each is watched for %d s.
+        A server that it takes for lost is a false alarm. What it uses is what it costs on each server.
+        The shorter timings are watched beside two busy loops of normal priority.""".formatted(idleTime.toSeconds(), window().toSeconds());
+    }
+
+    @Override
+    public Duration settleTime(Duration beforeFirstFault) {
+        return idleTime;
+    }
+
+    private Duration window() {
+        return Comparators.min(idleTime, MAX_WINDOW);
     }
 
     @Override
@@ -42,6 +54,7 @@ record IdleBenchmark(Duration length) implements Benchmark {
 
     @Override
     public List<Samples> run(BenchFixture benchFixture, int number) {
+        Duration length = window();
         Contender contender = benchFixture.contender();
         boolean busy = contender.period().compareTo(BUSY_BELOW) < 0;
         String name = contender.name() + (busy ? ", two busy loops" : "");
