@@ -18,13 +18,13 @@ class LostDiskControlsTest {
 
     /** R14: core that takes back its old identity and incarnation from the view of the others. */
     static final Mutant GUESSED_IDENTITY = Mutant.of(
-                    "flip.membership.Learner", "get(self.id());\n        self.stateTracker().entered(view);", """
+                    "flip.membership.Learner", "get(self.id());\n        enterGeneration(now, view);", """
                             get(self.id());
                             if (serverState != null && serverState.identity() != 0) {
                                 self.stateTracker().identity(serverState.identity());
                                 self.stateTracker().incarnation(serverState.incarnation().number());
                             }
-                            self.stateTracker().entered(view);
+                            enterGeneration(now, view);
                             """)
             .and("flip.membership.Learner", "after.identity() != identity", "false")
             .and("flip.membership.StateTracker", "    void incarnation(long incarnation) {", """
