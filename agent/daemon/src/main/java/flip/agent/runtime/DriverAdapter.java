@@ -154,8 +154,7 @@ final class DriverAdapter implements NodeAdapter {
             Held held = acquired.get(step);
             // A renewal for each of thousands of data would keep the driver busy.
             if (held == null || !held.driver().equals(run.script()) || held.isOver(now)) {
-                acquired.put(step, new Held(run.script(), Moment.NEVER));
-                renew();
+                acquired.put(step, renewed(run.system(), new Held(run.script(), Moment.NEVER), quorumLease.get(), now));
             }
         }
         drivers.run(
@@ -204,12 +203,13 @@ final class DriverAdapter implements NodeAdapter {
     @Override
     public Moment wakeAt() {
         Moment now = clock.now();
+        Moment leaseUntil = quorumLease.get(); // Once: this runs after each step, for up to thousands of systems.
         Moment due = Moment.FOREVER;
         for (Map.Entry<SystemStep, Held> entry : acquired.entrySet()) {
             SystemSpec spec = clusterSpec.systems().get(entry.getKey().system());
             Held held = entry.getValue();
             if (spec != null && !held.isOver(now)) { // One that is over starts with an alive only.
-                DriverLease lease = lease(spec, now);
+                DriverLease lease = lease(spec, leaseUntil, now);
                 due = Moment.earlier(due, lease.own() ? ownDue(held) : lease.ownFrom());
             }
         }
@@ -222,25 +222,26 @@ final class DriverAdapter implements NodeAdapter {
         return held.until().minus(length.multipliedBy(2).dividedBy(3));
     }
 
-    private DriverLease lease(SystemSpec spec, Moment now) {
+    private DriverLease lease(SystemSpec spec, Moment leaseUntil, Moment now) {
         ClusterConfig in = clusterSpec.configuration();
-        return DriverLease.of(spec.policy(), in.timing(), quorumLease.get(), now);
+        return DriverLease.of(spec.policy(), in.timing(), leaseUntil, now);
     }
 
     /** Renews the leases that are due. */
     void renew() {
         Moment now = clock.now();
+        Moment leaseUntil = quorumLease.get();
         for (Map.Entry<SystemStep, Held> each : acquired.entrySet()) {
-            each.setValue(renewed(each.getKey().system(), each.getValue(), now));
+            each.setValue(renewed(each.getKey().system(), each.getValue(), leaseUntil, now));
         }
     }
 
-    private Held renewed(String system, Held held, Moment now) {
+    private Held renewed(String system, Held held, Moment leaseUntil, Moment now) {
         SystemSpec spec = clusterSpec.systems().get(system);
         if (spec == null) {
             return held; // The system was removed, and its data are about to be released.
         }
-        DriverLease lease = lease(spec, now);
+        DriverLease lease = lease(spec, leaseUntil, now);
         Moment until = lease.until();
         // A lease of the quorum is passed on at once. It may be shorter than the agent's own from
         // before a change to stop. A lease of the agent's own is renewed now and then.
