@@ -1,8 +1,8 @@
 package flip.membership.protocol;
 
 import com.google.common.base.Utf8;
-import com.google.common.hash.Hashing;
 import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32;
 
 /**
  * Agreed document, as far as the membership reads it. It has the part of the file that is the same on every server.
@@ -97,6 +97,8 @@ public record ClusterConfig(
         String words = witness instanceof Witness.Store store
                 ? "store\n" + String.join("\n", store.program())
                 : "gateway\n" + ((Witness.Gateway) witness).address();
-        return Hashing.sha256().hashString(words, StandardCharsets.UTF_8).asLong() | 1;
+        CRC32 checksum = new CRC32();
+        checksum.update(words.getBytes(StandardCharsets.UTF_8));
+        return checksum.getValue() + 1;
     }
 }
