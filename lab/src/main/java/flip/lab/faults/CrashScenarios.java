@@ -111,11 +111,9 @@ final class CrashScenarios {
     private static FaultScenario driverKilled(Scale scale) {
         return FaultScenario.named(
                         "driver killed",
-                        "The owner's driver is killed. Its agent starts another one, which"
-                                + " releases what the first one held, and acquires it again.")
+                        "The owner's driver is killed. Its agent hands over, and takes the address back when another driver runs.")
                 .timings(scale.timings())
                 .only(Setup.FREEZE_DRIVER, Setup.STOP_DRIVER)
-                .wanting(Requirement.sum(Metric.MOVES, 0))
                 .fault(Injection.ofNoConsequence(testbed -> testbed.kill(DRIVER), testbed -> {}));
     }
 

@@ -61,7 +61,7 @@ final class Introduction {
             | the agent is killed and has a driver | released within 20 ms; replaced within 60 ms in the median, and 150 ms at most |
             | the agent gets a SIGTERM and has a driver | replaced within 150 ms |
             | a cut heals | the client is right within 1 s |
-            | one link is cut, a driver is killed, the owner is cut off from half of the others, or a disk is full or slow | nothing moves |
+            | one link is cut, the owner is cut off from half of the others, or a disk is full or slow | nothing moves |
             | nobody reaches anybody, under `freeze` | nothing moves |
             | packets get lost, for ten minutes in all | at 20 % nothing moves; at 30 % at most one address does. At 100/150/50, flip has less than a tenth of the moves of keepalived with `advert_int 0.1` |
 

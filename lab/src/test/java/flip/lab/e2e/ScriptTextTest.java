@@ -21,7 +21,7 @@ class ScriptTextTest {
         assertThat(named(".sh"))
                 .allSatisfy(file -> assertThat(Files.isExecutable(Path.of(file)))
                         .as(file)
-                        .isEqualTo(!file.endsWith("/lib/ifconfig.sh")));
+                        .isEqualTo(!file.endsWith("/lib/ifconfig.sh") && !file.endsWith("/lib/witness.sh")));
     }
 
     private static String sharedPart(String script) throws IOException {

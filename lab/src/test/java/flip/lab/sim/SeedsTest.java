@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.lab.run.Search;
 import flip.membership.Rules;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -72,7 +72,8 @@ class SeedsTest {
                 .as("voters")
                 .contains(3, 4, 5, 7);
         assertThat(reports).extracting(Report::onlookers).contains(0, 1, 2);
-        assertThat(Arrays.asList(Fault.values()))
+        // Only pairs have a witness: see SimWitnessTest.
+        assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS)))
                 .allSatisfy(fault -> assertThat(reports)
                         .as("%s happens", fault)
                         .anyMatch(it -> it.counts().containsKey(fault)));
