@@ -40,10 +40,10 @@ final class CastingVote {
     /** Whether the store has named the other voter. */
     private boolean hasLost;
 
-    /** Whether the open probe leaves the addresses out, because this server is the senior. */
+    /** Set if the open probe leaves the addresses out, because this server is the senior. */
     private boolean asksAsSenior;
 
-    /** Whether the log says already that a probe has found an owner. */
+    /** Set once the log says that a probe has found an owner. */
     private boolean hasSeenOwner;
 
     private Moment retryAt = Moment.NEVER;

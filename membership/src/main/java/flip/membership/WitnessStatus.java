@@ -6,7 +6,7 @@ import flip.membership.protocol.Witness;
 import java.util.Optional;
 
 /**
- * What a server knows of the witness of its generation.
+ * One server's knowledge of the witness of its generation.
  *
  * @param reason why this server's last request failed; empty unless the state is {@link State#UNREACHED}
  * @param notReadyOn other voters that say that their own test has not passed

@@ -1,7 +1,7 @@
 package flip.membership.protocol;
 
 /**
- * What a voter must remember of its witness across a restart.
+ * Facts about the witness that a voter must remember across a restart.
  *
  * @param outcome of the casting vote on this server, in the generation of its known view
  * @param isSplit whether the last test had two winners (W7). That outlasts a generation
