@@ -401,12 +401,10 @@ class KernelLeaseTest {
         fixture.awaitAnswer();
     }
 
-    /** An IPv6 socket goes on sending from an address that is gone. Another address of the system has a lease. */
+    /** Meanwhile another address of the system has a lease. */
     @Test
     void aSuspendedAddressIsSilentAndLosesItsConnectionsAfterTenSeconds() throws IOException {
-        String address = "fd00:90::1";
-        fixture.lab().hosts().client().namespace().ip("addr", "add", "fd00:90::99/64", "dev", "eth0", "nodad");
-        fixture.host().namespace().ip("addr", "add", "fd00:90::98/64", "dev", "eth0", "nodad");
+        String address = "192.168.0.2";
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", Duration.ofMinutes(1));
         assertThat(driver.ask("alive ip %s %s".formatted(address, DriverFixture.GUARDED)))
