@@ -53,6 +53,7 @@ public final class StatusReportBuilder {
     /** These are no problems of a server. The report of the witness has what they say. */
     private static final Set<Header.Problem> WITNESS_MARKS = Sets.immutableEnumSet(
             Header.Problem.CASTING_VOTE,
+            Header.Problem.WIN_SUSPENDED,
             Header.Problem.YIELDED,
             Header.Problem.STOPPING,
             Header.Problem.WITNESS_NOT_READY);
