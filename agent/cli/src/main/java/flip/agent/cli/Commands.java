@@ -103,24 +103,10 @@ public final class Commands implements Runnable {
     /** Runs one command on the given streams, and returns the exit code. */
     public static int run(String[] given, AgentRunner agents, PrintWriter out, PrintWriter err) {
         String[] arguments = commandFirst(List.of(given));
-        Optional<StatusCommand> status = StatusCommand.parse(List.of(arguments));
-        int code = status.isPresent()
-                ? run(status.get(), out, err)
-                : commandLine(arguments, agents, out, err).execute(arguments);
+        int code = commandLine(arguments, agents, out, err).execute(arguments);
         out.flush();
         err.flush();
         return code;
-    }
-
-    private static int run(StatusCommand status, PrintWriter out, PrintWriter err) {
-        try {
-            return status.run(out);
-        } catch (CliException | RuntimeException e) {
-            failed(e, err);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        return ExitCode.UNKNOWN;
     }
 
     /** Sets up the commands that these arguments may need. Without arguments, those are all. */

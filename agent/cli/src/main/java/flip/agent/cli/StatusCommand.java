@@ -8,14 +8,9 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
-import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +35,7 @@ public final class StatusCommand implements Callable<Integer> {
     private static final long WATCH_PERIOD_MS = 1000;
 
     @Spec
-    private @Nullable CommandSpec spec;
+    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--json", description = "Print the status as JSON.")
     private boolean json;
@@ -62,33 +57,8 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private AdminClient client = new AdminClient();
 
-    /**
-     * Reads {@code status [--json] [-s SOCKET]} without the parser of the commands, which would take a quarter of its
-     * time. Monitoring asks so again and again. Empty for any other form.
-     */
-    static Optional<StatusCommand> parse(List<String> arguments) {
-        if (arguments.isEmpty() || !arguments.get(0).equals("status")) {
-            return Optional.empty();
-        }
-        StatusCommand command = new StatusCommand();
-        List<String> rest = new ArrayList<>(arguments.subList(1, arguments.size()));
-        command.json = rest.remove("--json");
-        int socketAt = arguments.indexOf("-s") + 1;
-        if (rest.size() == 2
-                && rest.get(0).equals("-s")
-                && !arguments.get(socketAt).startsWith("-")) {
-            command.client = new AdminClient(Path.of(rest.get(1)));
-            rest.clear();
-        }
-        return rest.isEmpty() ? Optional.of(command) : Optional.empty();
-    }
-
     @Override
     public Integer call() throws CliException, InterruptedException {
-        return run(Objects.requireNonNull(spec).commandLine().getOut());
-    }
-
-    int run(PrintWriter out) throws CliException, InterruptedException {
         TextColors textColors = TextColors.ofOutput();
         while (watch) {
             String text;
@@ -97,14 +67,14 @@ public final class StatusCommand implements Callable<Integer> {
             } catch (CliException e) {
                 text = "flip: " + e.getMessage() + "\n";
             }
-            print(out, (TextColors.isTerminal(1) && !json ? Terminal.CLEAR : "") + text);
-            if (out.checkError()) {
+            print((TextColors.isTerminal(1) && !json ? Terminal.CLEAR : "") + text);
+            if (spec.commandLine().getOut().checkError()) {
                 return 0; // The reader has closed the pipe.
             }
             Thread.sleep(WATCH_PERIOD_MS); // Nothing waits for this thread.
         }
         AdminClient.Response answer = client.get("/v1/status");
-        print(out, shown(answer, textColors));
+        print(shown(answer, textColors));
         return switch (answer.as(StatusReport::fromJson).health()) {
             case HEALTHY -> 0;
             case DEGRADED -> ExitCode.DEGRADED;
@@ -135,8 +105,8 @@ public final class StatusCommand implements Callable<Integer> {
         return json ? answer.body() : String.join("\n", table.lines(report)) + "\n";
     }
 
-    private static void print(PrintWriter out, String text) {
-        out.print(text);
-        out.flush();
+    private void print(String text) {
+        spec.commandLine().getOut().print(text);
+        spec.commandLine().getOut().flush();
     }
 }
