@@ -74,7 +74,8 @@ class ClientViewTest {
 
         for (String server : SERVERS) {
             fixture.awaitProblem(server, FIRST + " is not served");
-            assertCritical(server, FIRST);
+            // The servers become unfit one after the other, so the address may still be on its way back.
+            await().atMost(TIMEOUT).untilAsserted(() -> assertCritical(server, FIRST));
         }
         try (ServerSocket service = fixture.host("flip").namespace().call(() -> new ServerSocket(81, 1000))) {
             assertThat(service.isBound()).isTrue();

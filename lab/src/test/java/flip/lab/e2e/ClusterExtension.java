@@ -103,6 +103,7 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
         List<String> servers = lab().hosts().servers().stream().map(Host::name).toList();
         servers.forEach(each -> awaitStatus(
                 each, status -> servers.stream().map(status::stateOf).allMatch("up"::equals)));
+        awaitTable(ALL_UP); // A server gets its addresses back only after it is up.
     }
 
     /**
