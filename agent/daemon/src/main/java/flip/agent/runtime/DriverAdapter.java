@@ -62,6 +62,12 @@ final class DriverAdapter implements NodeAdapter {
 
     private ClusterSpec clusterSpec;
 
+    /** Result of the last pass over all systems; empty if they have changed since. */
+    private Optional<Renewal> lastRenewal = Optional.empty();
+
+    /** Nothing is due before {@code nextAt}, unless the quorum's lease changes. */
+    private record Renewal(Moment leaseUntil, Moment nextAt) {}
+
     private record SystemStep(String system, Step step) {}
 
     private record Held(String driver, Moment until) {
@@ -103,6 +109,7 @@ final class DriverAdapter implements NodeAdapter {
     @Override
     public void use(ClusterSpec inForce) {
         clusterSpec = inForce;
+        lastRenewal = Optional.empty();
         drivers.use(clusterSpec.driversOf(self), answerLimit());
         drivers.setJobGuard(clusterSpec.configuration().timing().guard());
     }
@@ -155,6 +162,7 @@ final class DriverAdapter implements NodeAdapter {
             // A renewal for each of thousands of data would keep the driver busy.
             if (held == null || !held.driver().equals(run.script()) || held.isOver(now)) {
                 acquired.put(step, renewed(run.system(), new Held(run.script(), Moment.NEVER), quorumLease.get(), now));
+                lastRenewal = Optional.empty();
             }
         }
         drivers.run(
@@ -203,7 +211,17 @@ final class DriverAdapter implements NodeAdapter {
     @Override
     public Moment wakeAt() {
         Moment now = clock.now();
-        Moment leaseUntil = quorumLease.get(); // Once: this runs after each step, for up to thousands of systems.
+        Moment leaseUntil = quorumLease.get();
+        return currentRenewal(leaseUntil, now).map(Renewal::nextAt).orElseGet(() -> nextRenewalAt(leaseUntil, now));
+    }
+
+    /** Spares most steps a pass over thousands of systems. */
+    private Optional<Renewal> currentRenewal(Moment leaseUntil, Moment now) {
+        return lastRenewal.filter(
+                it -> it.leaseUntil().equals(leaseUntil) && now.plus(SLACK).isBefore(it.nextAt()));
+    }
+
+    private Moment nextRenewalAt(Moment leaseUntil, Moment now) {
         Moment due = Moment.FOREVER;
         for (Map.Entry<SystemStep, Held> entry : acquired.entrySet()) {
             SystemSpec spec = clusterSpec.systems().get(entry.getKey().system());
@@ -231,9 +249,13 @@ final class DriverAdapter implements NodeAdapter {
     void renew() {
         Moment now = clock.now();
         Moment leaseUntil = quorumLease.get();
+        if (currentRenewal(leaseUntil, now).isPresent()) {
+            return;
+        }
         for (Map.Entry<SystemStep, Held> each : acquired.entrySet()) {
             each.setValue(renewed(each.getKey().system(), each.getValue(), leaseUntil, now));
         }
+        lastRenewal = Optional.of(new Renewal(leaseUntil, nextRenewalAt(leaseUntil, now)));
     }
 
     private Held renewed(String system, Held held, Moment leaseUntil, Moment now) {

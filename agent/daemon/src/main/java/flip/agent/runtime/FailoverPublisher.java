@@ -12,12 +12,18 @@ import flip.systems.Event;
 import flip.systems.catalog.DatumName;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Keeps failovers in the journal, and publishes their events. */
-record FailoverPublisher(EventJournal journal, Consumer<Event> node) implements FailoverTracker.Listener {
+/** Keeps failovers in the journal, and publishes their events. {@code output} does both, in order. */
+record FailoverPublisher(EventJournal journal, Consumer<Event> node, Executor output)
+        implements FailoverTracker.Listener {
     @Override
     public void changed(Failover failover) {
+        output.execute(() -> publishChange(failover));
+    }
+
+    private void publishChange(Failover failover) {
         journal.put(failover);
         if (failover.endedAt() != null) {
             event(EventCode.FAILOVER_ENDED, failover)
@@ -29,20 +35,22 @@ record FailoverPublisher(EventJournal journal, Consumer<Event> node) implements 
 
     @Override
     public void stalled(Failover failover) {
-        journal.put(failover);
-        event(EventCode.FAILOVER_STALLED, failover).publish("{}; {}", failover.summary(), failover.gapText());
+        output.execute(() -> {
+            journal.put(failover);
+            event(EventCode.FAILOVER_STALLED, failover).publish("{}; {}", failover.summary(), failover.gapText());
+        });
     }
 
     @Override
     public void releasedWithoutQuorum(List<DatumName> data) {
         DatumName first = data.get(0);
-        Events.of(EventCode.DATA_RELEASED)
+        output.execute(() -> Events.of(EventCode.DATA_RELEASED)
                 .with("system", first.system())
                 .with("datum", first.datum())
                 .with("count", data.size())
                 .publish(
                         "{} released here, because this server reaches no quorum",
-                        data.size() == 1 ? first + " is" : first + " and " + (data.size() - 1) + " more are");
+                        data.size() == 1 ? first + " is" : first + " and " + (data.size() - 1) + " more are"));
     }
 
     @Override

@@ -77,6 +77,12 @@ final class FailoverTracker {
     /** Time for which a report waits for its failover. It may come before this server has the view. */
     private static final Duration REPORT_RETENTION = Duration.ofSeconds(2);
 
+    /** Most open failovers that are all looked at after each step. */
+    private static final int MAX_EAGER_FAILOVERS = 16;
+
+    /** Shortest time between two scans of more failovers. Their gaps may come out a little too long. */
+    private static final Duration SCAN_INTERVAL = Duration.ofMillis(50);
+
     private record Heard(ServerId from, Message.Report report, Moment at) {}
 
     private record Silence(Moment lastHeard, Moment suspected) {}
@@ -107,6 +113,7 @@ final class FailoverTracker {
     private final Map<String, Moment> acquiredAt = new HashMap<>();
 
     private Plan plan;
+    private Moment scannedAt = Moment.NEVER;
     private long acceptedEpoch;
     private Moment acceptedAt = Moment.NEVER;
     private Moment leaseUntil = Moment.NEVER;
@@ -163,10 +170,17 @@ final class FailoverTracker {
             leftAt.clear();
             open.values().forEach(it -> it.planChanged(now, time));
         }
-        if (!open.isEmpty()) {
+        if (!open.isEmpty() && (plan != before || isScanDue(now))) {
+            scannedAt = now;
             Map<ServerId, MemberStatus> members = node.members();
             open.values().removeIf(it -> it.advance(now, members));
         }
+    }
+
+    /** Each open failover causes steps. A scan of all after each step would take quadratic time. */
+    private boolean isScanDue(Moment now) {
+        return open.size() <= MAX_EAGER_FAILOVERS
+                || !scannedAt.plus(SCAN_INTERVAL).isAfter(now);
     }
 
     /** Drops the failovers that have not ended. */

@@ -32,6 +32,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +61,7 @@ public final class NodeLoop {
     private final NodeTimer timer;
     private final ClockJumpDetector clockJumpDetector;
     private final LeaseTracker lease;
+    private final TimeSlicedExecutor output;
     private final NoticeQueue notices;
     private final ControlMessageHandler controlMessages;
     private final SlowReleases slowReleases;
@@ -111,7 +114,11 @@ public final class NodeLoop {
                 stateFile, loop, number -> guarded(() -> dispatch(new Event.Persisted(number))), services.broken());
         clockJumpDetector = new ClockJumpDetector(clock, () -> execute(() -> dispatch(new Event.Ticked())));
         lease = new LeaseTracker(clock, node::leaseUntil);
-        notices = new NoticeQueue(self, node, clock, services.journal(), input::submit);
+        output = new TimeSlicedExecutor(System::nanoTime, task -> {
+            // A timer, not a task: the loop then reads its sockets first.
+            Future<?> unused = loop.schedule(() -> guarded(task), 0, TimeUnit.NANOSECONDS);
+        });
+        notices = new NoticeQueue(self, node, clock, services.journal(), input::submit, output);
         controlMessages = services.controlMessages(self, this::clusterSpec, this::transmit);
 
         DriverAdapter drivers = new DriverAdapter(
@@ -214,6 +221,7 @@ public final class NodeLoop {
         snapshots.stop();
         clockJumpDetector.close();
         adapters.forEach(NodeAdapter::stop);
+        output.drain();
     }
 
     // Questions.
@@ -306,6 +314,9 @@ public final class NodeLoop {
                 task.run();
             } finally {
                 notices.flush();
+                if (over) {
+                    output.drain(); // There may be no further turn.
+                }
             }
             if (!over) {
                 adapters.forEach(NodeAdapter::taskEnded);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -24,15 +25,19 @@ import java.util.function.Consumer;
 final class NoticeQueue {
     private final Node node;
     private final AgentClock clock;
+    private final Executor output;
     private final FailoverTracker failovers;
     private final NoticePublisher publisher = new NoticePublisher();
     private final List<Notice> waiting = new ArrayList<>();
     private final Map<ConfigVersion, CompletableFuture<Notice.ProposalEnded>> proposals = new HashMap<>();
 
-    NoticeQueue(ServerId self, Node node, AgentClock clock, EventJournal journal, Consumer<Event> events) {
+    NoticeQueue(
+            ServerId self, Node node, AgentClock clock, EventJournal journal, Consumer<Event> events, Executor output) {
         this.node = node;
         this.clock = clock;
-        failovers = new FailoverTracker(self, node, journal.abandonFailovers(), new FailoverPublisher(journal, events));
+        this.output = output;
+        failovers = new FailoverTracker(
+                self, node, journal.abandonFailovers(), new FailoverPublisher(journal, events, output));
     }
 
     void add(Notice notice) {
@@ -58,7 +63,7 @@ final class NoticeQueue {
         waiting.clear();
         for (Notice notice : due) {
             if (!(notice instanceof Notice.ReportHeard)) {
-                publisher.publish(notice);
+                output.execute(() -> publisher.publish(notice));
             }
             if (notice instanceof Notice.ProposalEnded ended) {
                 Optional.ofNullable(proposals.remove(ended.proposed())).ifPresent(it -> it.complete(ended));
