@@ -66,6 +66,32 @@ class ModelTest {
         assertThat(verdict.violated()).as(verdict.output()).contains("OneCluster");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Renewals", "Yields", "Restarts"})
+    void aPairWithAWitnessBreaksNoInvariant(String instance) throws Exception {
+        Tlc.Verdict verdict = check("Witness", instance, "");
+
+        assertThat(verdict.violated()).as(verdict.output()).isEmpty();
+        assertThat(verdict.isComplete()).as(verdict.output()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "W3, Renewals, OneViewPerEpoch",
+        "R12, Renewals, LeaseIsOver",
+        "W4, Yields, OneWinner",
+        "winner keeps, Yields, OneWinner",
+        "durable yield, Yields, OneWinner",
+        "durable win, Yields, LeaseIsOver",
+        "write once, Yields, OneWinner",
+        "R6, Yields, LeaseIsOver",
+    })
+    void withoutOneRuleAPairBreaksAnInvariant(String rule, String instance, String invariant) throws Exception {
+        Tlc.Verdict verdict = check("Witness", instance, rule);
+
+        assertThat(verdict.violated()).as(verdict.output()).contains(invariant);
+    }
+
     private Tlc.Verdict check(String module, String instance, String without) throws Exception {
         String all = Files.readString(MODEL.resolve(instance + ".cfg"));
         assertThat(all).contains("Without = {}");
