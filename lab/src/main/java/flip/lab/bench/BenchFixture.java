@@ -88,6 +88,15 @@ final class BenchFixture {
         }
     }
 
+    /** Crashes the owner's host, and returns the longest silence until its successor answers. */
+    Duration silenceOfCrash() {
+        long crashed = System.nanoTime();
+        owner().crash();
+        long answered = answerFrom(Contender.SUCCESSOR, crashed).at();
+        // The command that pulls the cable needs some milliseconds to start.
+        return lab.answers().longestSilence(Contender.ADDRESS, crashed, answered);
+    }
+
     /** Starts the owner's program again, and returns the longest silence until the address is back there. */
     Duration silenceOfReturn() {
         long started = System.nanoTime();

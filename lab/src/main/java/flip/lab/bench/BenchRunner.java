@@ -26,7 +26,7 @@ final class BenchRunner {
     private final Function<ContenderSpec, RunningContender> stands;
     private final Consumer<Duration> letPass;
     private final PrintStream progress;
-    private final SamplesTable table = new SamplesTable();
+    private final SamplesTable table;
     private final List<String> failures = new ArrayList<>();
 
     private BenchRunner(
@@ -37,6 +37,7 @@ final class BenchRunner {
             Consumer<Duration> letPass,
             PrintStream progress) {
         this.part = part;
+        this.table = part.table();
         this.settleTime = settleTime;
         this.contenderSpecs = contenderSpecs;
         this.stands = stands;

@@ -27,6 +27,16 @@ interface Benchmark {
         return isFirstFault() ? beforeFirstFault : Duration.ZERO;
     }
 
+    /** Entrants to choose from, in the order of their turns. */
+    default List<ContenderSpec> contenderSpecs() {
+        return ContenderSpec.ALL;
+    }
+
+    /** Makes the table, which says who is compared with whom. */
+    default SamplesTable table() {
+        return new SamplesTable();
+    }
+
     /** Whether this entrant can be measured. */
     boolean isFor(ContenderSpec contenderSpec);
 

@@ -20,7 +20,7 @@ record CrashBenchmark(int runs) implements Benchmark {
         The owner's host crashes; the runs are spread evenly over a heartbeat. Its link, its processes and its addresses are gone at
         once. The time runs from the owner's last answer to the client until the first answer of its successor.
         Memory is read before the crash. It is the sum over all processes, so pages that they share count twice.
-                Then the host boots again, and takes its address back.""";
+        Then the host boots again, and takes its address back.""";
     }
 
     @Override
@@ -38,11 +38,7 @@ record CrashBenchmark(int runs) implements Benchmark {
         Contender contender = benchFixture.contender();
         double megabytes = contender.footprint(Contender.OWNER).residentBytes() / 1e6;
         benchFixture.waitForPhase(number, runs);
-        long crashed = System.nanoTime();
-        benchFixture.owner().crash();
-        long answered = benchFixture.answerFrom(Contender.SUCCESSOR, crashed).at();
-        // The command that pulls the cable needs some milliseconds to start.
-        Duration silence = benchFixture.lab().answers().longestSilence(Contender.ADDRESS, crashed, answered);
+        Duration silence = benchFixture.silenceOfCrash();
         benchFixture.owner().boot();
         Duration returning = benchFixture.silenceOfReturn();
         return List.of(

@@ -41,8 +41,17 @@ public final class Failover {
             """.formatted(QUESTION_PERIOD.toMillis());
 
     /** Sections of the page, in order. */
-    static final List<String> SECTIONS =
-            List.of("crash", "planned", "drain", "stall", "isolation", "start", "idle", Scale.PART, ManyAddresses.PART);
+    static final List<String> SECTIONS = List.of(
+            "crash",
+            "planned",
+            "drain",
+            "witness",
+            "stall",
+            "isolation",
+            "start",
+            "idle",
+            Scale.PART,
+            ManyAddresses.PART);
 
     private final BenchOptions options;
     private final PrintStream out;
@@ -88,10 +97,9 @@ public final class Failover {
     private int measureAll() throws IOException {
         List<Benchmark> parts = parts();
         Page page = new Page(options.out(), INTRODUCTION, SECTIONS);
-        List<ContenderSpec> contenderSpecs = contenderSpecs();
         for (Benchmark part : parts) {
             if (options.wants(part)) {
-                measure(part, contenderSpecs.stream().filter(part::isFor).toList(), page);
+                measure(part, contenderSpecs(part), page);
             }
         }
         drawChart();
@@ -143,14 +151,16 @@ public final class Failover {
                 new CrashBenchmark(options.runs().orElse(RUNS)),
                 new PlannedMoveBenchmark(options.runs().orElse(RUNS)),
                 new DrainBenchmark(options.runs().orElse(RUNS)),
+                new WitnessBenchmark(options.runs().orElse(RUNS)),
                 new StallBenchmark(),
                 new IsolationBenchmark(options.runs().orElse(RUNS)),
                 new StartupBenchmark(options.runs().orElse(RUNS)),
                 new IdleBenchmark(options.idle()));
     }
 
-    private List<ContenderSpec> contenderSpecs() {
-        return ContenderSpec.ALL.stream()
+    private List<ContenderSpec> contenderSpecs(Benchmark part) {
+        return part.contenderSpecs().stream()
+                .filter(part::isFor)
                 .filter(contenderSpec -> options.wantsContender(contenderSpec.program()))
                 .filter(this::isThere)
                 .toList();

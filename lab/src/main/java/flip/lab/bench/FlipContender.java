@@ -11,6 +11,8 @@ import flip.lab.e2e.Repository;
 import flip.lab.e2e.Timings;
 import flip.lab.measure.Contender;
 import flip.lab.measure.Contenders;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,17 +21,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** flip as a contender: a cluster of three with the settings that {@code flip init} writes. */
+/** flip as a contender: a cluster with the settings that {@code flip init} writes. */
 final class FlipContender implements Contender {
     static final String PROGRAM = "flip";
 
+    /** Who breaks the tie between the two servers that carry addresses. */
+    enum ThirdVote {
+        ARBITER,
+        STORE,
+        GATEWAY
+    }
+
+    private static final String THIRD_HOST = "flip2";
     private static final Pattern SUSPICION = Pattern.compile("is suspected:");
     private static final Pattern ALARM = Pattern.compile("(is voted down|(?<!it )has left)$");
 
     private final Agents agents;
     private final String name;
     private final Timings timings;
+    private final List<String> hosts;
+    private final Optional<Path> witnessConf;
     private final Map<String, Daemon> running = new TreeMap<>();
 
     FlipContender(Laboratory lab, Timings timings) {
@@ -38,7 +51,18 @@ final class FlipContender implements Contender {
 
     /** Runs the flip of any checkout, with its driver or with its scripts. */
     FlipContender(Laboratory lab, Timings timings, String name, Path checkout, boolean hasDriver) {
+        this(lab, timings, name, checkout, hasDriver, ThirdVote.ARBITER);
+    }
+
+    FlipContender(Laboratory lab, Timings timings, String name, Path checkout, boolean hasDriver, ThirdVote third) {
         ClusterFile file = ClusterFile.documented(lab.hosts(), timings).policy("stop");
+        if (third != ThirdVote.ARBITER) {
+            file.json().getAsJsonObject("servers").remove(THIRD_HOST);
+            String witness = third == ThirdVote.STORE
+                    ? "{program: witness_dir}"
+                    : "{gateway: '" + lab.host(THIRD_HOST).ip() + "', accept_two_owners: true}";
+            file.json().add("witness", JsonParser.parseString(witness));
+        }
         if (hasDriver) {
             file.driver("ip_driver").system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
         }
@@ -50,6 +74,18 @@ final class FlipContender implements Contender {
         this.agents = Agents.ofCheckout(checkout, lab, file);
         this.name = name;
         this.timings = timings;
+        this.hosts = file.serverIds();
+        this.witnessConf = third == ThirdVote.STORE ? Optional.of(makeStore(agents.folder())) : Optional.empty();
+    }
+
+    /** Returns the file that names the new store. */
+    private static Path makeStore(Path folder) {
+        try {
+            Path claims = Files.createDirectory(folder.resolve("claims"));
+            return Files.writeString(Files.createTempFile(folder, "witness", ".conf"), "directory=" + claims + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Reason why it cannot be measured here; empty if it can. */
@@ -70,7 +106,7 @@ final class FlipContender implements Contender {
 
     @Override
     public List<String> hosts() {
-        return List.of(OWNER, SUCCESSOR, "flip2");
+        return Stream.of(OWNER, SUCCESSOR, THIRD_HOST).filter(hosts::contains).toList();
     }
 
     @Override
@@ -85,7 +121,9 @@ final class FlipContender implements Contender {
 
     @Override
     public Daemon start(String host) {
-        Daemon daemon = agents.start(host);
+        Daemon daemon = witnessConf
+                .map(it -> agents.startAfter(host, "export WITNESS_CONF=" + it))
+                .orElseGet(() -> agents.start(host));
         running.put(host, daemon);
         return daemon;
     }
