@@ -71,7 +71,7 @@ final class FitComesFirst implements Invariant {
             // An avoided owner of shards may hand over to a failing server that serves others. That is no failback.
             boolean isFailback =
                     from.stream().allMatch(it -> view.fitness(it, spec.name()).isBetterThan(Fitness.AVOIDED))
-                            || to.stream().anyMatch(it -> !before.isAvailable(it) || before.isStandby(it, spec.name()));
+                            || to.stream().anyMatch(it -> !before.isAvailable(it) || stoodBy(before, spec, former, it));
             if (couldStay
                     && isFailback
                     && !from.equals(to)
@@ -90,6 +90,13 @@ final class FitComesFirst implements Invariant {
                                         conditions(before, spec)));
             }
         }
+    }
+
+    /** A server that has just got its first data is still marked as a standby. */
+    private static boolean stoodBy(
+            View view, SystemSpec spec, Map<String, ImmutableList<ServerId>> placement, ServerId server) {
+        return view.isStandby(server, spec.name())
+                && placement.values().stream().noneMatch(it -> it.contains(server));
     }
 
     private static Map<ServerId, String> conditions(View view, SystemSpec spec) {
