@@ -130,6 +130,14 @@ final class WitnessReader {
                                                 .formatted(key),
                                         USE_A_STORE));
             }
+            // All that keeps a second owner away here is the end of a lease.
+            if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE && spec.kind() != SystemSpec.Kind.REPLICATE) {
+                witness.refuse(
+                        "gateway",
+                        "beside a gateway as witness, the system \"%s\" must release its data without a quorum"
+                                .formatted(spec.name()),
+                        "Write \"no_quorum_policy\": \"stop\" there.");
+            }
         }
         // After an error, a system may be missing here.
         if (!file.problems().hasErrors()

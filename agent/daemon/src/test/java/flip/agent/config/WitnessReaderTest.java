@@ -88,6 +88,12 @@ class WitnessReaderTest {
     }
 
     @Test
+    void aGatewayIsRefusedBesideDataThatStayWithoutAQuorum() {
+        assertThat(Fixtures.problems(GATEWAY.replace("\"driver\"", "\"no_quorum_policy\": \"freeze\", \"driver\"")))
+                .contains("the system \"ip\" must release its data", "\"no_quorum_policy\": \"stop\"");
+    }
+
+    @Test
     void validateSaysWhatEachWitnessPromises() {
         assertThat(guarantees(STORE))
                 .contains("Failover, when a server is lost: at most 1.375 s", "A claim may take 500 ms")
