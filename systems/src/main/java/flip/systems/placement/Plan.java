@@ -203,8 +203,12 @@ public final class Plan {
 
     /** What this plan gives to this server, compared with the others. */
     public Ownership ownership() {
+        if (ours.isEmpty() && drained) {
+            return Ownership.DRAINED;
+        }
         if (ours.isEmpty()) {
-            return drained ? Ownership.DRAINED : Ownership.NONE;
+            // A cluster without data is there for elections, and each server may have a leader.
+            return groups.isEmpty() ? Ownership.SOME : Ownership.NONE;
         }
         int given = groups.values().stream().mapToInt(it -> it.owners().size()).sum();
         return given == ours.size() ? Ownership.ALL : Ownership.SOME;
