@@ -1,5 +1,6 @@
 package flip.membership;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
@@ -27,7 +28,11 @@ import java.util.stream.Stream;
  * <p>W1 to W8 are in docs/internals/design.md, "A witness".
  */
 final class CastingVote {
+    /** Longest pause between two claims at a store. */
+    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(5);
+
     private final LocalServer self;
+    private final LocalProblems problems;
     private final LocalIncarnation local;
     private final WitnessClient client;
     private final WitnessTester tester;
@@ -43,13 +48,14 @@ final class CastingVote {
     /** Set if the open probe leaves the addresses out, because this server is the senior. */
     private boolean asksAsSenior;
 
-    /** Set once the log says that a probe has found an owner. */
+    /** Whether the last probe for a claim has found an owner. */
     private boolean hasSeenOwner;
 
     private Moment retryAt = Moment.NEVER;
 
-    CastingVote(LocalServer self, LocalIncarnation local, Moment now) {
+    CastingVote(LocalServer self, LocalIncarnation local, LocalProblems problems, Moment now) {
         this.self = self;
+        this.problems = problems;
         this.local = local;
         client = new WitnessClient(self, 0);
         tester = new WitnessTester(self);
@@ -92,7 +98,7 @@ final class CastingVote {
         } else if (!now.isBefore(askAt())) {
             mayHaveClaimed = true;
             asksAsSenior = outcome() == Outcome.OPEN && isSenior() && now.isBefore(local.leaseUntil());
-            client.ask(now, "", !asksAsSenior, effects);
+            client.ask(now, "", self.id(), !asksAsSenior, effects);
         }
     }
 
@@ -100,7 +106,8 @@ final class CastingVote {
     private Moment askAt() {
         boolean isGateway = self.witness() instanceof Witness.Gateway;
         boolean mayAsk = switch (outcome()) {
-            case OPEN, SUSPENDED -> !hasLost && !state().isSplit();
+            // A win that cannot be written would never count, and would still make the peer lose.
+            case OPEN, SUSPENDED -> !hasLost && !state().isSplit() && !problems.isDiskFailing();
             // Before the peer is down, its addresses show no second winner.
             case WON -> isGateway && isOutranked() && !self.knownView().isUp(peer());
             case YIELDED -> false;
@@ -179,6 +186,9 @@ final class CastingVote {
                 ? WitnessClient.voterOf(self.knownView(), stored.value())
                 : Optional.empty();
         if (winner.isEmpty()) {
+            // The pause grows with the silence. A store may ban a host that fails to log in four times a second.
+            Duration backoff = Comparators.min(now.since(silentSince()).dividedBy(8), MAX_RETRY_DELAY);
+            retryAt = self.witness() instanceof Witness.Store ? Moment.later(retryAt, now.plus(backoff)) : retryAt;
             tester.claimFailed(WitnessClient.failure(answer), effects);
         } else if (winner.get().equals(peer())) {
             hasLost = true;
@@ -192,6 +202,8 @@ final class CastingVote {
         if (isInContact(now) || outcome() == Outcome.YIELDED) {
             return;
         }
+        boolean hadSeenOwner = hasSeenOwner;
+        hasSeenOwner = probed.isAddressInUse();
         if (outcome() == Outcome.WON) {
             if (probed.isAddressInUse()) {
                 setOutcome(Outcome.SUSPENDED);
@@ -203,8 +215,7 @@ final class CastingVote {
             tester.claimFailed(WitnessClient.failure(probed), effects);
         } else if (asksAsSenior ? now.isBefore(local.leaseUntil()) : !probed.isAddressInUse()) {
             win("it reaches the gateway", effects);
-        } else if (probed.isAddressInUse() && !hasSeenOwner) {
-            hasSeenOwner = true;
+        } else if (hasSeenOwner && !hadSeenOwner) {
             effects.note(new Notice.Told(
                             Notice.Code.WITNESS_DECIDED,
                             "another host answers for an address of the cluster, so this server does not take over")
@@ -226,7 +237,7 @@ final class CastingVote {
     /** W5, W6: returns whether this generation should end, so that either voter can win again. */
     boolean isRenewalDue(Moment now) {
         return self.peer().isPresent()
-                && (mayHaveClaimed || outcome() != Outcome.OPEN)
+                && (mayHaveClaimed || outcome() != Outcome.OPEN || tester.hasWinnerChanged())
                 && agreesToRenewal()
                 && isInContact(now)
                 && !self.peerSays(Header.Problem.STOPPING);
@@ -307,7 +318,13 @@ final class CastingVote {
             }
         }
         return Optional.of(new WitnessStatus(
-                self.witness(), tester.state(), tester.reason(), notReady.build(), winner, yielded.build()));
+                self.witness(),
+                tester.state(),
+                tester.reason(),
+                notReady.build(),
+                winner,
+                yielded.build(),
+                hasSeenOwner));
     }
 
     private ServerId peer() {

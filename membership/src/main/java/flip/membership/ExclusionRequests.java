@@ -65,6 +65,17 @@ final class ExclusionRequests {
         asked.values().removeIf(request -> now.since(request.heardAt()).compareTo(longest) > 0);
     }
 
+    /**
+     * Forgets the request of an incarnation that is not up, once a later one is heard. The later one sends no request
+     * if it has nothing to report, and would come up with conditions that are not its own (I13).
+     */
+    void forgetSuperseded(ServerId server, Incarnation latest, View known) {
+        Asked request = asked.get(server);
+        if (request != null && latest.isAfter(request.incarnation()) && !known.isUp(server, request.incarnation())) {
+            asked.remove(server);
+        }
+    }
+
     private Optional<Asked> ofTheLiving(ServerId server, View known) {
         return Optional.ofNullable(asked.get(server)).filter(request -> isLiving(known, server, request.incarnation()));
     }

@@ -32,6 +32,11 @@ final class LocalProblems {
         outdatedSettings = outdated;
     }
 
+    /** Returns whether a write had been pending for a long time at the last look. */
+    boolean isDiskFailing() {
+        return others.contains(Header.Problem.DISK);
+    }
+
     OverdueGroups overdueGroups() {
         return overdueGroups;
     }

@@ -86,13 +86,14 @@ public final class Membership {
         lastEventAt = now;
         pauseDetector = new PauseDetector(self, now);
         local = new LocalIncarnation(self, now);
-        castingVote = new CastingVote(self, local, now);
+        LocalProblems problems = new LocalProblems(self, local);
+        castingVote = new CastingVote(self, local, problems, now);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, joinStatus, castingVote, now);
         DueChanges dueChanges = new DueChanges(self, local, castingVote);
         proposer = new Proposer(self, dueChanges, votePolicy);
         viewLag = new ViewLag(self);
-        messageBuilder = new MessageBuilder(self, local, viewLag, castingVote);
+        messageBuilder = new MessageBuilder(self, local, problems, viewLag, castingVote);
         prober = new Prober(self, messageBuilder, now);
         ForeignViews foreignViews = new ForeignViews(self);
         learner = new Learner(self, local, votePolicy, proposer, foreignViews, castingVote);
@@ -129,6 +130,10 @@ public final class Membership {
                 clusterSwitch.secondWinnerHeard(now, direct, castingVote, effects);
             } else {
                 dispatcher.dispatch(now, direct, message, effects);
+                ServerId from = direct.header().sender();
+                self.exclusionRequests()
+                        .forgetSuperseded(
+                                from, local.incarnationOf(from, direct.header().identity()), self.knownView());
             }
         });
         dispatcher.askForGrants(now, effects);

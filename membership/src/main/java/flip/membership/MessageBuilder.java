@@ -21,10 +21,15 @@ final class MessageBuilder {
     private final ViewLag viewLag;
     private final CastingVote castingVote;
 
-    MessageBuilder(LocalServer self, LocalIncarnation local, ViewLag viewLag, CastingVote castingVote) {
+    MessageBuilder(
+            LocalServer self,
+            LocalIncarnation local,
+            LocalProblems problems,
+            ViewLag viewLag,
+            CastingVote castingVote) {
         this.self = self;
         this.local = local;
-        this.problems = new LocalProblems(self, local);
+        this.problems = problems;
         this.viewLag = viewLag;
         this.castingVote = castingVote;
     }

@@ -110,6 +110,10 @@ final class Proposer {
             if (phase == Phase.PREPARING) {
                 renew(now, effects);
                 decide(now, effects);
+            } else if (isAccepted()) {
+                // W3: a voter has won the casting vote after its accept. Its next answer chooses the view.
+                accepts.clear();
+                againAt = now;
             }
             ask(now, effects);
         }
@@ -390,13 +394,17 @@ final class Proposer {
             return Optional.empty();
         }
         accepts.add(from);
-        if (accepts.stream().mapToInt(this::weight).sum() < quorum) {
+        if (!isAccepted()) {
             return Optional.empty();
         }
         effects.note(new Notice.Chosen(round, proposed, changes));
         View chosen = proposed;
         reset();
         return Optional.of(chosen);
+    }
+
+    private boolean isAccepted() {
+        return accepts.stream().mapToInt(this::weight).sum() >= quorum;
     }
 
     /** Notes that a voter has promised a higher ballot. */

@@ -12,9 +12,6 @@ import java.util.Optional;
  * Asks the witness one question at a time. Claims and tests each have a client, so that neither waits for the other.
  */
 final class WitnessClient {
-    /** Longest time for a claim. A fresh TLS connection to another continent takes about a second. */
-    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(5);
-
     /** Time beyond its timeout after which a request counts as lost. */
     private static final Duration ANSWER_GRACE = Duration.ofSeconds(1);
 
@@ -53,19 +50,22 @@ final class WitnessClient {
      * Asks the witness of the known view.
      *
      * @param suffix end of the name, after the cluster and the generation
+     * @param claimant voter whose value is offered. Only a test may name the peer
      */
-    void ask(Moment now, String suffix, boolean checksAddresses, Effects effects) {
+    void ask(Moment now, String suffix, ServerId claimant, boolean checksAddresses, Effects effects) {
         id += 2;
         View known = self.knownView();
         Witness witness = self.witness();
         WitnessRequest request;
         if (witness instanceof Witness.Store store) {
             String name = "flip-%016x-%d%s".formatted(known.clusterId(), known.generation(), suffix);
-            String value = value(self.id(), self.stateTracker().current().identity());
-            request = new WitnessRequest.Claim(id, CLAIM_TIMEOUT, store.program(), name, value);
+            long identity = claimant.equals(self.id())
+                    ? self.stateTracker().current().identity()
+                    : known.stateOf(claimant).orElseThrow().identity();
+            request = new WitnessRequest.Claim(
+                    id, WitnessRequest.Claim.TIMEOUT, store.program(), name, value(claimant, identity));
         } else if (witness instanceof Witness.Gateway gateway) {
-            // A claim at L is then answered before the vote at L + g.
-            Duration timeout = self.timing().guard().dividedBy(2);
+            Duration timeout = WitnessRequest.Probe.timeoutFor(self.timing());
             request = new WitnessRequest.Probe(id, timeout, gateway.address(), checksAddresses);
         } else {
             throw new AssertionError("no witness to ask in " + known);

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param notReadyOn other voters that say that their own test has not passed
  * @param winner voter that decides alone; the store may name one that is off
  * @param yielded voters that cannot win in this generation
+ * @param isAddressInUse whether this server stays passive, because another host has answered its last probe
  */
 public record WitnessStatus(
         Witness witness,
@@ -19,7 +20,8 @@ public record WitnessStatus(
         String reason,
         ImmutableSortedSet<ServerId> notReadyOn,
         Optional<ServerId> winner,
-        ImmutableSortedSet<ServerId> yielded) {
+        ImmutableSortedSet<ServerId> yielded,
+        boolean isAddressInUse) {
 
     /** Result of this server's test (W7). A server without a vote makes none, and is always ready. */
     public enum State {

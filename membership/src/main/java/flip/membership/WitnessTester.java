@@ -13,6 +13,9 @@ import java.util.Optional;
 /**
  * Tests the witness before it is needed (W7). Both voters claim one test name, and must read the same winner. A gateway
  * only has to answer.
+ *
+ * <p>Once the two agree, each repetition offers the value of the loser. So the answer changes if a server was moved to
+ * another store, or if the store has lost the name. The pair then needs a new generation, and with it a fresh test.
  */
 final class WitnessTester {
     private static final Duration PERIOD = Duration.ofMinutes(1);
@@ -28,6 +31,7 @@ final class WitnessTester {
     private Moment answeredAt = Moment.NEVER;
     private Optional<ServerId> readHere = Optional.empty();
     private Optional<ServerId> readByPeer = Optional.empty();
+    private boolean hasWinnerChanged;
     private int failures;
     private String reason = "";
     private State reported = State.READY;
@@ -41,6 +45,7 @@ final class WitnessTester {
     void generationEntered() {
         client.forget();
         answeredAt = Moment.NEVER;
+        hasWinnerChanged = false;
         readHere = Optional.empty();
         readByPeer = Optional.empty();
     }
@@ -55,11 +60,22 @@ final class WitnessTester {
         if (!client.isWaiting()
                 && !self.witness().equals(Witness.NONE)
                 && !now.isBefore(answeredAt.plus(isCalm ? PERIOD : RETRY_DELAY))) {
-            client.ask(now, "-test", false, effects);
+            // A gateway is asked as for a claim, so that a dead interface shows before a failure.
+            client.ask(now, "-test", claimant(), true, effects);
         }
         if (state() != State.READY || self.peerSays(Header.Problem.WITNESS_NOT_READY)) {
             tellPeer(effects);
         }
+    }
+
+    private ServerId claimant() {
+        boolean hasWon = readHere.equals(readByPeer) && readHere.equals(Optional.of(self.id()));
+        return hasWon ? self.peer().orElseThrow() : self.id();
+    }
+
+    /** Returns whether the store has named two winners of this generation's test to this server. */
+    boolean hasWinnerChanged() {
+        return hasWinnerChanged;
     }
 
     void answered(Moment now, WitnessAnswer answer, Effects effects) {
@@ -70,6 +86,7 @@ final class WitnessTester {
         Optional<ServerId> winner = winner(answer);
         if (winner.isPresent()) {
             failures = 0;
+            hasWinnerChanged |= readHere.isPresent() && !readHere.equals(winner);
             readHere = winner;
             compare();
             tellPeer(effects);

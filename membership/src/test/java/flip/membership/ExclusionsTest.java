@@ -107,6 +107,19 @@ final class ExclusionsTest {
     }
 
     @Test
+    void aServerThatRestartsDoesNotComeUpWithTheRequestOfItsLastProcess() {
+        excludeC();
+        cluster.isolate("c").runUntil(() -> cluster.view("a").endsWith("c down"));
+        List<InFlightMessage> proposals = new ArrayList<>();
+        cluster.heal().lose(letter -> proposesAnExclusion(letter) && proposals.add(letter));
+        cluster.runUntil(() -> !proposals.isEmpty());
+
+        cluster.crash("c").start("c").heal().runUntil(() -> cluster.view("a").endsWith("c up"));
+
+        assertThat(exclusions()).isEmpty();
+    }
+
+    @Test
     void aServerWhoseRequestChangesDuringTheVoteComesUpWithTheNewOne() {
         excludeC();
         cluster.isolate("c").runUntil(() -> cluster.view("a").endsWith("c down"));

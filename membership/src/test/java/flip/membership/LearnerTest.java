@@ -52,7 +52,7 @@ final class LearnerTest {
     private static Learner register(LocalServer self) {
         LocalIncarnation local = new LocalIncarnation(self, Moment.NEVER);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
-        CastingVote castingVote = new CastingVote(self, local, NOW);
+        CastingVote castingVote = new CastingVote(self, local, new LocalProblems(self, local), NOW);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), castingVote, NOW);
         Proposer proposer = new Proposer(self, new DueChanges(self, local, castingVote), votePolicy);
         return new Learner(self, local, votePolicy, proposer, new ForeignViews(self), castingVote);

@@ -45,6 +45,10 @@ final class MembershipCluster {
     final WriteOnceStore store = new WriteOnceStore();
     private final TreeMap<String, Membership> running = new TreeMap<>();
     final TreeMap<String, PersistentState> disks = new TreeMap<>();
+
+    /** Processes whose writes never end. */
+    final List<String> fullDisks = new ArrayList<>();
+
     private final TreeMap<String, Long> durable = new TreeMap<>();
     private final ListMultimap<String, Effect.Send> waiting = ArrayListMultimap.create();
     private final TreeMap<String, Integer> starts = new TreeMap<>();
@@ -336,7 +340,9 @@ final class MembershipCluster {
                 }
             } else if (effect instanceof Effect.Persist persist) {
                 int process = starts.getOrDefault(name, 0);
-                later(DISK, () -> persisted(name, process, persist));
+                if (!fullDisks.contains(name)) {
+                    later(DISK, () -> persisted(name, process, persist));
+                }
             } else if (effect instanceof Effect.ReleaseAll && !holding.contains(name)) {
                 later(Duration.ZERO, () -> perform(name, membership.released(now)));
             } else if (effect instanceof Effect.AskWitness ask) {

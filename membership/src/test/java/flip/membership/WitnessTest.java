@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Ownership;
 import flip.membership.protocol.ServerId;
@@ -13,6 +14,8 @@ import flip.membership.protocol.Witness;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pair with a store as its witness: the rows of the table in docs/internals/design.md, "A witness". */
 final class WitnessTest {
@@ -195,6 +198,58 @@ final class WitnessTest {
         store.separate(false);
         cluster.heal();
         assertHeals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b", "ab"})
+    void aServerThatIsMovedToAnotherStoreIsFoundOutWithoutARestart(String moved) {
+        moved.chars().forEach(it -> store.move(Character.toString(it)));
+
+        cluster.runFor(Duration.ofSeconds(130));
+
+        assertThat(witness("a").state()).isEqualTo(WitnessStatus.State.SPLIT);
+        assertThat(witness("b").state()).isEqualTo(WitnessStatus.State.SPLIT);
+    }
+
+    @Test
+    void repeatedTestsOfAGoodStoreChangeNothing() {
+        long epoch = cluster.get("a").view().epoch();
+
+        cluster.runFor(Duration.ofSeconds(130));
+
+        assertThat(witness("a").isReady()).isTrue();
+        assertThat(cluster.get("a").view().epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void aWinCountsForAViewThatWaitsForItsAccepts() {
+        cluster.hold(it -> it.message().body() instanceof Message.Accept);
+        cluster.excluding("a", "s", "g");
+        cluster.runUntil(cluster::isHolding).crash("b");
+
+        assertThat(until("a", "a up, b down")).isLessThan(LEASE.plus(GUARD).plusMillis(50));
+    }
+
+    @Test
+    void aServerWithAFullDiskLeavesTheWinToItsPeer() {
+        cluster.fullDisks.add("a");
+        cluster.runFor(Duration.ofSeconds(21));
+        cluster.cutBoth("a", "b").runFor(Duration.ofMillis(600)).heal().runFor(CALM);
+
+        cluster.crash("a");
+
+        until("b", "a down, b up");
+    }
+
+    @Test
+    void claimsThatFailBecomeRare() {
+        store.cut("b");
+        cluster.crash("a").runFor(Duration.ofMinutes(1));
+        int before = store.claims();
+
+        cluster.runFor(Duration.ofMinutes(1));
+
+        assertThat(store.claims() - before).as("claims and tests").isBetween(12, 25);
     }
 
     @Test

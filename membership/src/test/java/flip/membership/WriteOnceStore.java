@@ -11,8 +11,10 @@ import java.util.Set;
 final class WriteOnceStore {
     private final Map<String, String> values = new HashMap<>();
     private final Set<String> cutOff = new HashSet<>();
+    private final Set<String> moved = new HashSet<>();
     private Duration delay = Duration.ofMillis(10);
     private boolean isSeparate;
+    private int claims;
 
     void cut(String... processes) {
         cutOff.addAll(List.of(processes));
@@ -27,6 +29,16 @@ final class WriteOnceStore {
         isSeparate = it;
     }
 
+    /** Gives one process an empty store of its own. */
+    void move(String process) {
+        moved.add(process);
+    }
+
+    /** Number of claims so far, with those that have failed. */
+    int claims() {
+        return claims;
+    }
+
     /** Sets the time after which a claim lands. */
     void delay(Duration it) {
         delay = it;
@@ -37,10 +49,11 @@ final class WriteOnceStore {
     }
 
     WitnessAnswer claim(String process, WitnessRequest.Claim claim) {
+        claims++;
         if (cutOff.contains(process)) {
             return new WitnessAnswer.Unknown(claim.id(), "no route");
         }
-        String name = (isSeparate ? process : "") + claim.name();
+        String name = (isSeparate || moved.contains(process) ? process : "") + claim.name();
         return new WitnessAnswer.Stored(claim.id(), values.computeIfAbsent(name, it -> claim.value()));
     }
 }

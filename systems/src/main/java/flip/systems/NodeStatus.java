@@ -27,8 +27,8 @@ import java.util.Optional;
  * @param configurationVersion version of the configuration that the node acts on
  * @param quorum number of voters that must agree; as configured before a cluster is formed
  * @param voters number of voters, a witness included
- * @param reachedVoters number of voters with a round trip within L, this server included. A witness counts beside its
- *     winner, and beside both voters while it is ready
+ * @param reachedVoters number of voters with a round trip within L, this server included. One with a new disk does not
+ *     count. A witness counts beside its winner, and beside both voters while it is ready
  * @param leased whether the server may hold data
  * @param leaseLeft time until the lease ends; zero without a lease
  * @param settled highest epoch for which this server has settled

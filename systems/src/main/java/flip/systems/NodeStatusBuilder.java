@@ -121,7 +121,7 @@ final class NodeStatusBuilder {
         members.put(self, member(membership.incarnation(), settled, leased, membership.problems(), true));
         int quorum = view.isFormed() ? view.quorum() : configuration.quorum();
         Optional<WitnessStatus> witness = membership.witnessStatus();
-        Set<ServerId> reached = Sets.filter(voters, id -> seen(members, id).reached());
+        Set<ServerId> reached = Sets.filter(voters, id -> hasVote(view, id, seen(members, id)));
         boolean isWitnessReached = witness.filter(it ->
                         it.winner().filter(reached::contains).isPresent() || (it.isReady() && reached.equals(voters)))
                 .isPresent();
@@ -155,6 +155,13 @@ final class NodeStatusBuilder {
                 contested,
                 rivals,
                 witness);
+    }
+
+    /** A voter that answers with a new disk has no vote until a quorum lets it in. */
+    private static boolean hasVote(View view, ServerId voter, MemberStatus member) {
+        long identity = member.incarnation().identity();
+        return member.reached()
+                && view.stateOf(voter).filter(it -> it.identity() != identity).isEmpty();
     }
 
     private static MemberStatus member(

@@ -58,6 +58,7 @@ class PairWithGatewayTest {
 
         blockHeartbeats();
         fixture.awaitStatus("web1", it -> it.stateOf("web2").equals("down"));
+        fixture.awaitProblem("web2", "another host answers for an address");
         fixture.assertNothingMoves();
         awaitOwner("web1");
         fixture.assertNeverOnTwoSince(0);

@@ -67,6 +67,23 @@ class SimWitnessTest {
     }
 
     @Test
+    void aWinnerWithANewDiskCountsForNoQuorum() {
+        SimFixture pair = pair("x");
+        pair.host("b").crash();
+        pair.run(5000);
+        pair.host("a").crash();
+        pair.host("a").loseDisk();
+
+        pair.host("a").start();
+        pair.host("b").start();
+        pair.run(5000);
+
+        NodeStatus status = pair.host("b").status().orElseThrow();
+        assertThat(status.servers().values()).allMatch(NodeStatus.ServerStatus::reached);
+        assertThat(status.reachedVoters()).isOne();
+    }
+
+    @Test
     void aDownThatFailsAtTheStartHoldsUpNoOtherServer() {
         SimFixture pair = pair("x", "y");
         pair.host("a").kill();

@@ -20,7 +20,7 @@ public enum ProblemCode {
             "Start the missing voters, or repair the network. If they are lost for good, see `flip recover --help`."),
     NO_CLUSTER(
             Severity.CRITICAL,
-            "Start the agent on every voter, with the same file. `flip doctor` checks the network and the key."),
+            "Start the agent on every voter, with the same file. If all run, try `flip doctor`, and `flip status` on another server."),
     NODE_STALLED(
             Severity.CRITICAL,
             "Check this host for overload or swapping, and ask another server. If it lasts, restart the agent."),
@@ -35,7 +35,7 @@ public enum ProblemCode {
             Severity.ERROR, "Repair the store, or the way to it. `flip doctor` on that server tries a claim."),
     WITNESS_SPLIT(
             Severity.ERROR,
-            "Name the same store on both servers. It must write each name only once: `flip doctor` checks that."),
+            "Name the same store on both servers. If they do, `flip doctor` checks that it writes each name only once."),
     WITNESS_DECIDED(Severity.NOTICE, "That ends by itself when both servers reach each other."),
 
     // Servers.

@@ -30,7 +30,7 @@ final class GatewayCheck {
         Predicate<DatumName> isOfPeer =
                 name -> agent.filter(report -> isHeldElsewhere(report, name)).isPresent();
         boolean peerHolds = witness.data().stream().anyMatch(isOfPeer);
-        Duration timeout = configuration.timing().guard().dividedBy(2);
+        Duration timeout = WitnessRequest.Probe.timeoutFor(configuration.timing());
         List<Finding> findings = new ArrayList<>();
         witness.ask(
                 new WitnessRequest.Probe(0, timeout, gateway.address(), true),

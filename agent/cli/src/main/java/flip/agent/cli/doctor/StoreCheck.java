@@ -19,9 +19,6 @@ import java.util.List;
 final class StoreCheck {
     private static final String CHECK = "witness";
 
-    /** The agent gives a claim as much. */
-    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(5);
-
     private static final String FIRST_VALUE = "doctor.1";
     private static final String SECOND_VALUE = "doctor.2";
 
@@ -60,7 +57,7 @@ final class StoreCheck {
         for (String value : List.of(FIRST_VALUE, SECOND_VALUE)) {
             long begin = System.nanoTime();
             WitnessAnswer answer = witness.claim(
-                            new WitnessRequest.Claim(0, CLAIM_TIMEOUT, store.program(), name, value))
+                            new WitnessRequest.Claim(0, WitnessRequest.Claim.TIMEOUT, store.program(), name, value))
                     .join();
             took = Duration.ofNanos(System.nanoTime() - begin);
             if (answer instanceof WitnessAnswer.Unknown unknown) {

@@ -205,7 +205,12 @@ final class ProblemFinder {
         } else if (!server.state().equals("up")) {
             boolean isRefused = agent.probes().staleStates().stream()
                     .anyMatch(it -> it.server().equals(id));
-            add(ProblemCode.SERVER_DOWN, id, isRefused ? "is down" : absence(server));
+            Problem problem = Problem.of(ProblemCode.SERVER_DOWN, id + " " + (isRefused ? "is down" : absence(server)))
+                    .with("server", id);
+            add(
+                    server.reached() && !isRefused
+                            ? problem.withRemedy("Its agent runs. If this lasts, run `flip doctor` there.")
+                            : problem);
         } else if (server.suspected()) {
             add(ProblemCode.SERVER_SUSPECTED, id, "does not answer " + self);
         } else {

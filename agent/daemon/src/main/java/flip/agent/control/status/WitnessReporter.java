@@ -4,6 +4,7 @@ import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.WitnessReport;
 import flip.agent.config.Guarantees;
+import flip.agent.os.ShellQuoting;
 import flip.membership.WitnessStatus;
 import flip.membership.WitnessStatus.State;
 import flip.membership.protocol.ServerId;
@@ -77,7 +78,7 @@ final class WitnessReporter {
                             unreached(it, "has not passed its test of the witness: `flip status` there says why")));
         }
         witness.winner()
-                .filter(this::isReached)
+                .filter(it -> isReached(it) && status.reachedVoters() >= status.quorum())
                 .ifPresent(it -> problems.add(Problem.of(ProblemCode.WITNESS_DECIDED, it + " decides alone")
                         .with("server", it)));
         return problems;
@@ -85,9 +86,20 @@ final class WitnessReporter {
 
     /** Says why the witness does not make up for the missing voter, if a win or a yield is the reason. */
     Optional<Problem> missingQuorum() {
-        Optional<ServerId> peer = status.view().voters().stream()
-                .filter(it -> !it.equals(status.self()) && !isReached(it))
-                .findFirst();
+        List<ServerId> others = status.view().voters().stream()
+                .filter(it -> !it.equals(status.self()))
+                .toList();
+        boolean cannotWin = witness.winner().filter(others::contains).isPresent()
+                || witness.yielded().contains(status.self());
+        if (cannotWin && others.size() == 1 && isReached(others.get(0))) {
+            return Optional.of(lostDisk(others.get(0)));
+        }
+        Optional<ServerId> peer = others.stream().filter(it -> !isReached(it)).findFirst();
+        if (witness.isAddressInUse()) {
+            return peer.map(it -> noQuorum(it + " is not reached, but another host answers for an address", it)
+                    .withRemedy("Repair the network between the servers. Do not recover: %s probably still serves."
+                            .formatted(it)));
+        }
         Optional<ServerId> winner = witness.winner().filter(it -> !isReached(it));
         if (winner.isPresent()) {
             return winner.map(it -> noQuorum(it + " decides alone, and is not reached", it));
@@ -100,6 +112,13 @@ final class WitnessReporter {
                         ? "both servers have yielded the casting vote, and %s is not reached".formatted(it)
                         : "%s has yielded the casting vote to %s, which is not reached".formatted(status.self(), it),
                 it));
+    }
+
+    /** A server that answers, and still does not count, has another identity than the one that votes. */
+    private static Problem lostDisk(ServerId server) {
+        return noQuorum(server + " has the casting vote, but runs with another data_dir", server)
+                .withRemedy("Give it its former data_dir. If that is lost, run `flip recover --lost %s` here."
+                        .formatted(ShellQuoting.line(server.value())));
     }
 
     private static Problem noQuorum(String why, ServerId missing) {

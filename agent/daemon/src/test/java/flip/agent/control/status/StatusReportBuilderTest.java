@@ -70,6 +70,7 @@ class StatusReportBuilderTest {
     private final Map<ServerId, ServerConditions> conditions = new TreeMap<>();
     private Optional<WitnessStatus> witness = Optional.empty();
     private Duration generationAge = Duration.ofMinutes(1);
+    private boolean isAddressInUse;
     private boolean formed = true;
     private boolean othersLeased = true;
     private Duration since = Duration.ofSeconds(4);
@@ -642,7 +643,8 @@ class StatusReportBuilderTest {
                 "HTTP 403",
                 ImmutableSortedSet.copyOf(notReadyOn),
                 winner.stream().findFirst(),
-                ImmutableSortedSet.copyOf(yielded)));
+                ImmutableSortedSet.copyOf(yielded),
+                isAddressInUse));
     }
 
     private String witnessState() {
@@ -706,5 +708,40 @@ class StatusReportBuilderTest {
 
         witnessIs(WitnessStatus.State.READY, List.of(), List.of(), SELF, OTHER);
         assertThat(report().problems().get(0).line()).contains("both servers have yielded", "flip recover");
+    }
+
+    @Test
+    void aWinnerThatAnswersAndDoesNotCountHasLostItsDisk() {
+        reached = 1;
+
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of(OTHER));
+
+        assertThat(report().problems().get(0).line()).contains("another data_dir", "flip recover --lost flip1");
+        assertThat(report().warnings()).isEmpty();
+    }
+
+    @Test
+    void aStandbyThatHearsTheOwnerAdvisesAgainstARecovery() {
+        reached = 1;
+        suspected = true;
+        isAddressInUse = true;
+
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of());
+
+        assertThat(report().problems().get(0).line()).contains("another host answers", "Do not recover");
+    }
+
+    @Test
+    void nobodyIsToldToStartAnAgentThatAnswers() {
+        otherState = "out";
+
+        assertThat(report().problems().get(0).line()).contains("is joining", "Its agent runs");
+    }
+
+    @Test
+    void aSuspendedWinIsNoProblemOfItsServer() {
+        told = ImmutableSet.of(Header.Problem.CASTING_VOTE, Header.Problem.WIN_SUSPENDED);
+
+        assertThat(report().servers().values()).allMatch(it -> it.problems().isEmpty());
     }
 }
