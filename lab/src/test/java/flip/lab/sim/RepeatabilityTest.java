@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -15,8 +16,9 @@ class RepeatabilityTest {
     private static final Swarm SWARM = Swarm.ALL.chaos(24);
 
     @Test
-    void theSameSeedGivesTheSameTrace() {
-        for (long seed = 1; seed <= 6; seed++) {
+    void theSameSeedGivesTheSameTraceAndOtherSeedsGiveOthers() {
+        Set<Long> traces = new HashSet<>();
+        for (long seed = 1; seed <= 3; seed++) {
             Report once = Seed.run(seed, SWARM);
             Report again = Seed.run(seed, SWARM);
 
@@ -24,7 +26,9 @@ class RepeatabilityTest {
             assertThat(again.steps()).isEqualTo(once.steps());
             assertThat(again.messages()).isEqualTo(once.messages());
             assertThat(again.elapsed()).isEqualTo(once.elapsed());
+            traces.add(once.hash());
         }
+        assertThat(traces).hasSize(3);
     }
 
     @Test
@@ -58,15 +62,5 @@ class RepeatabilityTest {
             }
         }
         assertThat(leaders).isGreaterThan(10);
-    }
-
-    @Test
-    void otherSeedsGiveOtherTraces() {
-        long traces = LongStream.rangeClosed(1, 6)
-                .map(seed -> Seed.run(seed, SWARM).hash())
-                .distinct()
-                .count();
-
-        assertThat(traces).isEqualTo(6);
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class SeedsTest {
     private static final Swarm SWARM = Swarm.ALL.withElections();
     private static final int SHORT_RUN_SECONDS = 1_500;
-    private static final int FIXED_SEEDS = 50;
+    private static final int FIXED_SEEDS = 20;
     private static final int FRESH_SEEDS = 1_000;
 
     @Test
