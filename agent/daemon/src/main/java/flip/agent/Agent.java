@@ -2,7 +2,6 @@ package flip.agent;
 
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
-import flip.agent.api.ProblemCode;
 import flip.agent.api.Tokens;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
@@ -125,7 +124,7 @@ final class Agent {
                 settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
         this.elections = new ElectionService(settings.self(), commandExecutor.configReconciler()::requestView, broken);
         adminService.setElectionSource(elections::report);
-        adminService.addProblemSource(this::electionProblems);
+        adminService.addProblemSource(elections::problems);
         agentShutdown.orElse(EXIT_TIMEOUT, () -> {
             Events.of(EventCode.AGENT_FAILED)
                     .publish(
@@ -335,12 +334,6 @@ final class Agent {
 
     private List<Problem> localProblems() {
         return Stream.concat(configReloader.problems().stream(), http.stream().flatMap(it -> it.problems().stream()))
-                .toList();
-    }
-
-    private List<Problem> electionProblems() {
-        return elections.socketFailure().stream()
-                .map(it -> Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it))
                 .toList();
     }
 

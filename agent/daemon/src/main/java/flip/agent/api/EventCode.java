@@ -122,8 +122,7 @@ public enum EventCode {
             "path candidate token reason"),
     LEADERS_CHANGED(
             Topic.ELECTIONS, Severity.INFO, "Counts the changes that got no event of their own.", "elected deposed"),
-    ELECTION_SOCKET_FAILED(
-            Topic.ELECTIONS, Severity.WARNING, "The socket that `elections.socket` names cannot be opened.", ""),
+    ELECTION_SOCKET_FAILED(Topic.ELECTIONS, Severity.WARNING, "The election socket cannot be opened or restored.", ""),
 
     SCRIPT_RAN(
             Topic.PROGRAMS,

@@ -1,5 +1,6 @@
 package flip.agent.election;
 
+import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.RateLimit;
 import flip.systems.election.ClientEvent;
@@ -10,6 +11,7 @@ import flip.systems.election.EndReason;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoOps;
 import java.io.IOException;
+import java.nio.channels.Channel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -22,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,13 +33,12 @@ import org.slf4j.LoggerFactory;
  * The connections of programs. Only on the {@link ElectionLoop}.
  *
  * <p>Sockets with input take turns, at a limited rate. A turn reads one line, valid or not, or accepts one connection.
- * So each connection gets over seven turns a second in any flood, and its pings need four.
+ * So each connection gets over six turns a second in any flood, and its pings need four.
  *
  * <p>These are the JDK's channels. Netty's would close on a failed write, and lose a {@code leave} that still waits for
  * its turn.
  */
 final class ElectionServer {
-    static final int MAX_CONNECTIONS = 256;
     static final int TURNS_PER_SECOND = 2000;
 
     /** Most turns before the loop looks at its sockets, timers and tasks again. */
@@ -57,6 +59,8 @@ final class ElectionServer {
     private final ElectionLoop loop;
     private final Consumer<ElectionEvent> elector;
     private final LongFunction<Duration> ttls;
+    private final ConnectionQuota quota;
+    private final Function<SocketChannel, String> users;
     private final Map<Long, Connection> connections = new HashMap<>();
 
     /** In the order of their turns. */
@@ -66,19 +70,30 @@ final class ElectionServer {
     private final RateLimit rate = new RateLimit(Duration.ofSeconds(1).dividedBy(TURNS_PER_SECOND), TURNS_PER_SECOND);
     private final ElectionLoop.Timer turnTimer;
     private final ElectionLoop.Timer flushTimer;
+    private Optional<Listener> listener = Optional.empty();
     private long lastId;
     private boolean admitsCandidates = true;
 
-    ElectionServer(ElectionLoop loop, Consumer<ElectionEvent> elector, LongFunction<Duration> ttls) {
+    ElectionServer(
+            ElectionLoop loop,
+            Consumer<ElectionEvent> elector,
+            LongFunction<Duration> ttls,
+            ConnectionQuota quota,
+            Function<SocketChannel, String> users) {
         this.loop = loop;
         this.elector = elector;
         this.ttls = ttls;
+        this.quota = quota;
+        this.users = users;
         turnTimer = loop.newTimer(this::serve);
         flushTimer = loop.newTimer(this::flushAll);
     }
 
+    /** Accepts connections from this socket, and closes the previous one. Its connections stay. */
     void listen(ServerSocketChannel socket) {
-        new Listener(socket).resume();
+        listener.ifPresent(Listener::close);
+        listener = Optional.of(new Listener(socket));
+        listener.get().resume();
     }
 
     /** Refuses candidates, or admits them again. Those that have joined lose their connection. */
@@ -131,6 +146,14 @@ final class ElectionServer {
         unflushed.clear();
     }
 
+    private static void closeSocket(Channel socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            log.debug("a socket was not closed: {}", e.getMessage());
+        }
+    }
+
     private final class Listener implements Source {
         private final ServerSocketChannel socket;
         private final IoRegistration registration;
@@ -143,6 +166,13 @@ final class ElectionServer {
 
         void resume() {
             registration.submit(NioIoOps.ACCEPT);
+        }
+
+        void close() {
+            ready.remove(this);
+            retryTimer.cancel();
+            registration.cancel();
+            closeSocket(socket);
         }
 
         private void awaitTurn() {
@@ -158,7 +188,6 @@ final class ElectionServer {
                     resume();
                 } else {
                     admit(accepted);
-                    enqueue(this);
                 }
             } catch (IOException e) {
                 log.warn("the election socket cannot accept a connection: {}", e.getMessage());
@@ -168,14 +197,30 @@ final class ElectionServer {
 
         private void admit(SocketChannel accepted) throws IOException {
             accepted.configureBlocking(false);
-            Connection connection = new Connection(++lastId, accepted);
-            if (connections.size() >= MAX_CONNECTIONS) {
-                connection.close("this server takes at most " + MAX_CONNECTIONS + " connections");
+            long id = ++lastId;
+            if (quota.tryAcquirePooled(id)) {
+                new Connection(id, accepted).open();
+                enqueue(this);
                 return;
             }
-            connections.put(connection.id, connection);
-            connection.updateInterest();
-            elector.accept(new ElectionEvent.Connected(connection.id));
+            // A lookup that hangs must not cost leaders their permits. Further connections wait in the kernel.
+            Threads.reportIfFails(Threads.supplyAsync(() -> users.apply(accepted))
+                    .exceptionally(failure -> {
+                        log.debug("the user of a connection is unknown: {}", failure.toString());
+                        return "unknown";
+                    })
+                    .thenAccept(user -> loop.execute(() -> admitToReserve(new Connection(id, accepted), user))));
+        }
+
+        private void admitToReserve(Connection connection, String user) {
+            if (quota.tryAcquireReserved(connection.id, user)) {
+                connection.open();
+            } else {
+                connection.close(quota.refusal(user));
+            }
+            if (socket.isOpen()) {
+                enqueue(this);
+            }
         }
     }
 
@@ -194,6 +239,12 @@ final class ElectionServer {
             reader = new LineReader(socket);
             writer = new EventWriter(socket);
             registration = loop.register(socket, this::onReady);
+        }
+
+        void open() {
+            connections.put(id, this);
+            updateInterest();
+            elector.accept(new ElectionEvent.Connected(id));
         }
 
         private void onReady(SelectionKey key) {
@@ -265,16 +316,13 @@ final class ElectionServer {
 
         void close(String message) {
             connections.remove(id);
+            quota.release(id);
             ready.remove(this);
             unflushed.remove(this);
             closeTimer.cancel();
             writer.finish(EventEncoder.closed(message));
             registration.cancel();
-            try {
-                socket.close();
-            } catch (IOException e) {
-                log.debug("a connection was not closed: {}", e.getMessage());
-            }
+            closeSocket(socket);
         }
     }
 }

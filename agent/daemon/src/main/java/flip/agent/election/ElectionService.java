@@ -6,6 +6,8 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.EventCode;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.config.ElectionSettings;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Moment;
@@ -20,11 +22,15 @@ import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
 import flip.systems.election.Packet;
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.nio.file.attribute.GroupPrincipal;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +54,13 @@ public final class ElectionService implements AutoCloseable {
     private final NodeBridge bridge;
     private final ElectionServer server;
     private final Runnable viewRequester;
+    private final ConnectionQuota quota = new ConnectionQuota();
     private final LeaderEvents events = new LeaderEvents();
     private final ElectionReporter reporter = new ElectionReporter();
     private final ElectionLoop.Timer tickTimer;
     private final ElectionLoop.Timer statusTimer;
     private volatile Snapshot snapshot;
-    private volatile Optional<ElectionSocket> socket = Optional.empty();
+    private volatile Optional<SocketMonitor> socket = Optional.empty();
     private volatile Optional<String> socketFailure = Optional.empty();
 
     /**
@@ -63,10 +70,15 @@ public final class ElectionService implements AutoCloseable {
      * @param broken gets the cause when an invariant is broken
      */
     public ElectionService(ServerId self, Runnable viewRequester, Consumer<Throwable> broken) {
+        this(self, viewRequester, broken, ElectionSocket::peerUser);
+    }
+
+    ElectionService(
+            ServerId self, Runnable viewRequester, Consumer<Throwable> broken, Function<SocketChannel, String> users) {
         this.viewRequester = viewRequester;
         loop = new ElectionLoop(broken);
         elector = new Elector(self, new AgentWorld());
-        server = new ElectionServer(loop, this::step, elector::ttl);
+        server = new ElectionServer(loop, this::step, elector::ttl, quota, users);
         bridge = new NodeBridge(loop, this::step, server::setAdmitsCandidates);
         tickTimer = loop.newTimer(this::tick);
         statusTimer = loop.newTimer(() -> snapshot = capture());
@@ -82,9 +94,10 @@ public final class ElectionService implements AutoCloseable {
         Optional<GroupPrincipal> group = ElectionSocket.findGroup();
         for (Path path : ImmutableSet.of(settings.socket(), ElectionSettings.fallbackSocket(dataDir))) {
             try {
-                ElectionSocket opened = ElectionSocket.open(path, dataDir, group);
+                SocketMonitor opened =
+                        new SocketMonitor(path, dataDir, group, channel -> loop.execute(() -> server.listen(channel)));
                 socket = Optional.of(opened);
-                loop.execute(() -> server.listen(opened.channel()));
+                opened.start();
                 log.info("the election socket is {}", path);
                 return;
             } catch (IOException e) {
@@ -101,12 +114,16 @@ public final class ElectionService implements AutoCloseable {
 
     /** Path of the socket in use; empty if there is none. */
     public Optional<Path> socket() {
-        return socket.map(it -> it.file().path());
+        return socket.map(SocketMonitor::path);
     }
 
-    /** Reason why the socket of {@code elections.socket} is not open. Empty if it is, or if the file names none. */
-    public Optional<String> socketFailure() {
-        return socketFailure;
+    /** Reasons why programs cannot connect. Does not block. */
+    public List<Problem> problems() {
+        List<Problem> problems = new ArrayList<>();
+        socketFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it)));
+        socket.flatMap(SocketMonitor::problem).ifPresent(problems::add);
+        problems.addAll(quota.problems());
+        return problems;
     }
 
     /** Returns {@link #status} for the API, with all paths. Does not block. */
@@ -138,8 +155,7 @@ public final class ElectionService implements AutoCloseable {
         });
         try {
             if (socket.isPresent()) {
-                socket.get().file().remove();
-                socket.get().channel().close();
+                socket.get().close();
             }
         } catch (IOException e) {
             log.warn("cannot remove the election socket: {}", e.getMessage());

@@ -5,9 +5,11 @@ import flip.agent.os.FileAccess;
 import flip.agent.os.SocketFile;
 import flip.agent.os.Threads;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import jdk.net.ExtendedSocketOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +49,7 @@ record ElectionSocket(SocketFile file, ServerSocketChannel channel) {
         boolean sharesFolder = folder.equals(ElectionSettings.SYSTEM_FOLDER) || Files.notExists(folder);
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         SocketFile.Binder binder = privatePath -> {
-            channel.bind(UnixDomainSocketAddress.of(privatePath), ElectionServer.MAX_CONNECTIONS)
+            channel.bind(UnixDomainSocketAddress.of(privatePath), ConnectionQuota.MAX_CONNECTIONS)
                     .configureBlocking(false);
             Files.setPosixFilePermissions(privatePath, PosixFilePermissions.fromString("rw-------"));
             try {
@@ -85,6 +88,18 @@ record ElectionSocket(SocketFile file, ServerSocketChannel channel) {
             Thread.currentThread().interrupt();
         }
         return Optional.empty();
+    }
+
+    /** Name of the user who has connected, or else the user's number. May wait for a directory server. */
+    static String peerUser(SocketChannel connection) {
+        try {
+            return connection
+                    .getOption(ExtendedSocketOptions.SO_PEERCRED)
+                    .user()
+                    .getName();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static void share(Path file, GroupPrincipal group, String mode) throws IOException {

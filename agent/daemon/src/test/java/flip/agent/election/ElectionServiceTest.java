@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.EventRecord;
+import flip.agent.api.Problem;
 import flip.agent.config.ElectionSettings;
 import flip.agent.os.FileAccess;
 import flip.agent.telemetry.EventJournal;
@@ -14,17 +15,22 @@ import flip.agent.telemetry.Events;
 import flip.membership.protocol.Witness;
 import flip.systems.election.NodeState;
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.GroupPrincipal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +48,7 @@ class ElectionServiceTest {
     private static final String PING = "{'op':'ping','n':1}";
 
     private final BlockingQueue<Throwable> broken = new LinkedBlockingQueue<>();
+    private volatile Function<SocketChannel, String> users = ElectionSocket::peerUser;
     private final ElectionService service = newService();
     private final List<LineClient> clients = new ArrayList<>();
     private final Path folder;
@@ -163,12 +170,63 @@ class ElectionServiceTest {
     }
 
     @Test
-    void oneConnectionTooManyIsToldTheBound() throws IOException {
-        for (int i = 0; i < 256; i++) {
-            assertThat(connect().ping()).isEqualTo(PERMIT);
-        }
+    void aUserAtItsShareIsNamedAndLocksNobodyElseOut() throws IOException {
+        String user = "user " + System.getProperty("user.name") + " ";
+        connectMany(255);
+        assertThat(service.problems()).isEmpty();
+        connectMany(1);
 
-        assertThat(connect().next()).contains("'closed'", "256 connections");
+        assertThat(connect().next()).contains("'closed'", user, "256 connections");
+        assertThat(service.problems())
+                .map(Problem::message)
+                .singleElement()
+                .asString()
+                .startsWith(user);
+        users = connection -> "other";
+        assertThat(connect().ping()).isEqualTo(PERMIT);
+
+        clients.get(0).close();
+        await().atMost(Duration.ofSeconds(5)).until(() -> service.problems().isEmpty());
+    }
+
+    @Test
+    void aLookupThatHangsCostsNoPermit() throws Exception {
+        CountDownLatch asked = new CountDownLatch(1);
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        users = connection -> {
+            asked.countDown();
+            return answer.join();
+        };
+        connectMany(ConnectionQuota.POOL_SIZE);
+
+        LineClient waiting = connect();
+        asked.await();
+
+        assertThat(clients.get(0).ping()).isEqualTo(PERMIT);
+        answer.complete("slow");
+        assertThat(waiting.ping()).isEqualTo(PERMIT);
+    }
+
+    @Test
+    void aDeletedSocketComesBackAndItsLeaderStays() throws IOException {
+        LineClient leader = connect();
+        leader.send(join(1)).next("selected");
+
+        Files.delete(socket);
+        await().atMost(TIMEOUT).until(() -> Files.exists(socket));
+
+        assertThat(connect().send("{'op':'watch','ref':1,'path':'/1'}").next()).contains("'token':'7000001'");
+        assertThat(leader.ping()).isEqualTo(PERMIT);
+        assertThat(service.problems()).isEmpty();
+    }
+
+    @Test
+    void aSocketThatCannotComeBackIsAProblem() throws IOException {
+        Files.move(Files.createFile(folder.resolve("file")), socket, StandardCopyOption.ATOMIC_MOVE);
+
+        await().atMost(TIMEOUT).until(() -> !service.problems().isEmpty());
+
+        assertThat(service.problems().get(0).message()).contains("is missing", "a file is in the way");
     }
 
     @Test
@@ -284,7 +342,7 @@ class ElectionServiceTest {
             second.listen(new ElectionSettings(socket, false), folder);
 
             assertThat(second.socket()).contains(folder.resolve("elect.sock"));
-            assertThat(second.socketFailure()).isEmpty();
+            assertThat(second.problems()).isEmpty();
         }
         assertThat(connect().ping()).isEqualTo(PERMIT);
     }
@@ -298,7 +356,7 @@ class ElectionServiceTest {
             second.bridge().stateChanged(NodeStates.up(NodeStates.A, NodeStates.B));
 
             assertThat(second.socket()).isEmpty();
-            assertThat(second.socketFailure().orElseThrow()).endsWith("another agent uses it");
+            assertThat(second.problems().get(0).message()).endsWith("another agent uses it");
             await().atMost(TIMEOUT).until(() -> !node.sent.isEmpty());
         }
     }
@@ -327,13 +385,19 @@ class ElectionServiceTest {
     }
 
     private ElectionService newService() {
-        return new ElectionService(NodeStates.A, () -> {}, broken::add);
+        return new ElectionService(NodeStates.A, () -> {}, broken::add, it -> users.apply(it));
     }
 
     private LineClient connect() throws IOException {
         LineClient client = new LineClient(socket);
         clients.add(client);
         return client;
+    }
+
+    private void connectMany(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            assertThat(connect().ping()).isEqualTo(PERMIT);
+        }
     }
 
     private static String join(int ref) {

@@ -66,9 +66,14 @@ public final class SocketFile {
         return path;
     }
 
+    /** Tells whether the path still leads to this socket. */
+    public boolean isInPlace() throws IOException {
+        return Files.exists(path, LinkOption.NOFOLLOW_LINKS) && fileId(path).equals(fileId);
+    }
+
     /** Removes the socket, unless another agent has put its own there. */
     public void remove() throws IOException {
-        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && fileId(path).equals(fileId)) {
+        if (isInPlace()) {
             Files.deleteIfExists(path);
         }
     }
