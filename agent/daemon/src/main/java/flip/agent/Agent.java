@@ -123,6 +123,8 @@ final class Agent {
         this.broken = new FatalErrorHandler(
                 settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
         this.elections = new ElectionService(settings.self(), commandExecutor.configReconciler()::requestView, broken);
+        adminService.setWrongTokenSource(
+                () -> http.map(HttpListener::wrongTokens).orElse(0L));
         adminService.setElectionSource(elections::report);
         adminService.addProblemSource(elections::problems);
         agentShutdown.orElse(EXIT_TIMEOUT, () -> {

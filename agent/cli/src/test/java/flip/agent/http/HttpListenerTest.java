@@ -95,6 +95,7 @@ class HttpListenerTest {
         listener.refresh(Instant.now());
         assertThat(flip(status + file)).startsWith("0 ");
         assertThat(flip(status + old)).startsWith("3 ").contains("the token is wrong");
+        assertThat(listener.wrongTokens()).isEqualTo(1);
         assertThat(flip(status.replace("status", "wait --healthy") + old))
                 .startsWith("3 ")
                 .doesNotContain("gave up");
@@ -150,6 +151,23 @@ class HttpListenerTest {
         assertThat(listener.problems()).extracting(Problem::code).containsExactly(ProblemCode.CERTIFICATE_EXPIRING);
         listener.refresh(Instant.now().plus(Duration.ofDays(91)));
         assertThat(listener.problems()).extracting(Problem::code).containsExactly(ProblemCode.CERTIFICATE_EXPIRED);
+    }
+
+    @Test
+    void aKeyThatAllCanReadIsUsedWithAWarning() throws Exception {
+        openssl(EC + " -out key.pem");
+        certify();
+        Path key =
+                Files.setPosixFilePermissions(folder.resolve("key.pem"), PosixFilePermissions.fromString("rw-r--r--"));
+
+        HttpListener listener = listenWithTls();
+        assertThat(listener.port()).isPresent();
+        assertThat(listener.problems()).extracting(Problem::code).containsExactly(ProblemCode.CONFIG_WARNING);
+        assertThat(listener.problems().get(0).message()).endsWith("the TLS key in " + key);
+
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
+        listener.refresh(Instant.now());
+        assertThat(listener.problems()).isEmpty();
     }
 
     @Test

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Answers what the management socket asks. Readers get the latest snapshot of the node. */
@@ -50,9 +51,10 @@ public final class DefaultAdminService implements AdminService {
     private final CommandExecutor commandExecutor;
     private final StepRecorder stepRecorder;
     private final MoveCounter moves = new MoveCounter();
-    private final Supplier<MetricsExporter> exporter =
-            Suppliers.memoize(() -> new MetricsExporter(this::status, moves, MetricsExporter.CACHE_TIME));
+    private final Supplier<MetricsExporter> exporter = Suppliers.memoize(
+            () -> new MetricsExporter(this::status, moves, this::wrongTokens, MetricsExporter.CACHE_TIME));
     private final StatusReader statusReader = new StatusReader();
+    private volatile LongSupplier wrongTokenSource = () -> 0;
     private volatile Optional<EventJournal> events = Optional.empty();
     private volatile Supplier<Map<String, DriverStatus>> drivers = Map::of;
     private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
@@ -146,6 +148,15 @@ public final class DefaultAdminService implements AdminService {
     @Override
     public MetricsResponse metrics(String accept) {
         return exporter.get().scrape(accept);
+    }
+
+    /** Sets who counts the HTTP requests with a wrong token. */
+    public void setWrongTokenSource(LongSupplier source) {
+        wrongTokenSource = source;
+    }
+
+    private long wrongTokens() {
+        return wrongTokenSource.getAsLong();
     }
 
     @Override

@@ -111,7 +111,7 @@ final class AdminRequestHandler extends SimpleChannelInboundHandler<FullHttpRequ
     private void stream(ChannelHandlerContext context, FullHttpRequest request, Reply.Events events) {
         if (request.method().equals(HttpMethod.HEAD)) {
             send(context, EventStream.EMPTY, false);
-        } else if (connections.hasRoomForStream()) {
+        } else if (connections.hasRoomForStream(events.client())) {
             hold(context);
             HttpHeaders headers = request.headers();
             new EventStream(

@@ -44,6 +44,9 @@ final class Connections extends ChannelInitializer<Channel> {
     /** Each may take about 100 KiB with TLS. */
     static final int MAX_ON_TCP = 200;
 
+    /** Streams that only clients with a token get. Any local user may open the others. */
+    static final int RESERVED_STREAMS = 20;
+
     /** Longest first line. It may name many servers for a plan. */
     static final int MAX_LINE_BYTES = 4096;
 
@@ -93,8 +96,8 @@ final class Connections extends ChannelInitializer<Channel> {
         return new Connections(service, router, MAX_ON_SOCKET, BodyAggregator.MAX_LARGE_BODY_BYTES);
     }
 
-    static Connections ofTcp(AdminService service, Supplier<Tokens> tokens, boolean hasTls) {
-        Router router = new Router(new Routes(service, tokens), new TokenAuthenticator(tokens, hasTls));
+    static Connections ofTcp(AdminService service, Supplier<Tokens> tokens, boolean hasTls, WrongTokens wrongTokens) {
+        Router router = new Router(new Routes(service, tokens), new TokenAuthenticator(tokens, hasTls, wrongTokens));
         return new Connections(service, router, MAX_ON_TCP, BodyAggregator.MAX_BODY_BYTES);
     }
 
@@ -128,8 +131,8 @@ final class Connections extends ChannelInitializer<Channel> {
                 .addLast(new AdminRequestHandler(service, router, this));
     }
 
-    boolean hasRoomForStream() {
-        return busy.size() < maxConnections / 2;
+    boolean hasRoomForStream(Client client) {
+        return busy.size() < maxConnections / 2 - (client.isAnonymous() ? RESERVED_STREAMS : 0);
     }
 
     void markBusy(Channel channel) {

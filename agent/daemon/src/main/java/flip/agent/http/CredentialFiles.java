@@ -39,7 +39,7 @@ final class CredentialFiles {
         if (open.isPresent()) {
             throw new IOException("other users can change " + open.get());
         }
-        if (Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+        if (isReadByAll(file)) {
             throw new IOException("all users can read " + file);
         }
         if (!Tokens.isWellFormed(token)) {
@@ -50,6 +50,10 @@ final class CredentialFiles {
             throw new IOException("the token in " + file + " " + weakness.get());
         }
         return token;
+    }
+
+    static boolean isReadByAll(Path file) throws IOException {
+        return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
     }
 
     /** Writes a random token if the file is missing, or a crash has left it empty. */

@@ -57,6 +57,7 @@ public final class HttpListener implements AutoCloseable {
     private final HttpSettings settings;
     private final Path dataDir;
     private final Connections connections;
+    private final WrongTokens wrongTokens = new WrongTokens(System::nanoTime);
     private final EventLoopGroup group = Connections.newEventLoop("flip-http");
 
     /** Not the thread of the requests, because a disk may hang. */
@@ -72,7 +73,7 @@ public final class HttpListener implements AutoCloseable {
         this.settings = settings;
         this.dataDir = dataDir;
         this.connections =
-                Connections.ofTcp(service, () -> tokens, settings.tls().isPresent());
+                Connections.ofTcp(service, () -> tokens, settings.tls().isPresent(), wrongTokens);
     }
 
     /** Starts to listen, in the background. Tokens that are not configured are made in {@code dataDir}. */
@@ -87,6 +88,11 @@ public final class HttpListener implements AutoCloseable {
 
     public Tokens tokens() {
         return tokens;
+    }
+
+    /** Number of requests with a wrong token since the start. */
+    public long wrongTokens() {
+        return wrongTokens.count();
     }
 
     /** What the last refresh found wrong. Does not block. */
@@ -127,6 +133,7 @@ public final class HttpListener implements AutoCloseable {
         EventCode code = switch (problem.code()) {
             case CERTIFICATE_EXPIRED -> EventCode.CERTIFICATE_EXPIRED;
             case CERTIFICATE_EXPIRING -> EventCode.CERTIFICATE_EXPIRING;
+            case CONFIG_WARNING -> EventCode.CONFIG_WARNING;
             default -> EventCode.HTTP_UNAVAILABLE;
         };
         Events.of(code).publish("{}", problem.message());
@@ -153,6 +160,11 @@ public final class HttpListener implements AutoCloseable {
         try {
             String chain = CredentialFiles.read(files.certFile());
             String key = CredentialFiles.read(files.keyFile());
+            // Its group may read the key, as Debian's ssl-cert does.
+            if (CredentialFiles.isReadByAll(files.keyFile())) {
+                found.add(Problem.of(ProblemCode.CONFIG_WARNING, "all users can read the TLS key in " + files.keyFile())
+                        .withRemedy("Run `chmod o-r " + ShellQuoting.quoted(files.keyFile()) + "`."));
+            }
             if (certificate.isEmpty() || !loadedPem.equals(chain + key)) {
                 certificate = Optional.of(ServerCertificate.parse(files, chain, key));
                 loadedPem = chain + key;

@@ -9,5 +9,5 @@ sealed interface Reply permits Response, Reply.Deferred, Reply.Events {
     record Deferred(CompletableFuture<?> value) implements Reply {}
 
     /** Server-sent events after the one with an id, or else from now on. */
-    record Events(Optional<Long> afterId) implements Reply {}
+    record Events(Client client, Optional<Long> afterId) implements Reply {}
 }

@@ -125,7 +125,7 @@ final class Routes {
                 .map(id -> eventId("Last-Event-ID", id))
                 .or(() -> request.optional("after").map(id -> eventId("after", id)));
         return request.headers().get("accept", "").contains(EventStream.CONTENT_TYPE)
-                ? new Reply.Events(after)
+                ? new Reply.Events(request.client(), after)
                 : Response.ok(service.events(after.orElse(0L)));
     }
 

@@ -24,10 +24,12 @@ final class TokenAuthenticator implements Authenticator {
 
     private final Supplier<Tokens> tokens;
     private final boolean hasTls;
+    private final WrongTokens wrongTokens;
 
-    TokenAuthenticator(Supplier<Tokens> tokens, boolean hasTls) {
+    TokenAuthenticator(Supplier<Tokens> tokens, boolean hasTls, WrongTokens wrongTokens) {
         this.tokens = tokens;
         this.hasTls = hasTls;
+        this.wrongTokens = wrongTokens;
     }
 
     @Override
@@ -38,6 +40,10 @@ final class TokenAuthenticator implements Authenticator {
         Matcher bearer = BEARER.matcher(headers.get("authorization", ""));
         String token = isConfidential && bearer.matches() ? bearer.group(1) : "";
         Client client = identify(peer, token, headers);
+        // Also on open routes: /health tells more to a right token, so a guesser could try there.
+        if (client.isAnonymous() && !token.isEmpty()) {
+            wrongTokens.add(client.name());
+        }
         if (client.permission().includes(required)) {
             return client;
         }
@@ -73,7 +79,7 @@ final class TokenAuthenticator implements Authenticator {
                 && peer.isLoopbackAddress()
                 && isLoopbackName(headers.get("host", ""))
                 && PROXY_HEADERS.stream().noneMatch(headers::contains);
-        return new Client(address, "anonymous", mayRead ? Permission.READ : Permission.PUBLIC);
+        return new Client(address, Client.ANONYMOUS, mayRead ? Permission.READ : Permission.PUBLIC);
     }
 
     /** Compares in a time that tells nothing about the valid token. */

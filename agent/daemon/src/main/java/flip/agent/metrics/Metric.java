@@ -69,6 +69,8 @@ enum Metric {
     PACKETS_SENT(Scope.SERVER, Type.COUNTER, "Packets to other agents.", "transport"),
     PACKETS_RECEIVED(Scope.SERVER, Type.COUNTER, "Packets from other agents.", "transport"),
     PACKETS_DROPPED(Scope.SERVER, Type.COUNTER, "Packets, bursts and connections that were refused or lost.", "reason"),
+    HTTP_WRONG_TOKENS(
+            Scope.SERVER, Type.COUNTER, "HTTP requests with a wrong token. The log names a sender once a minute."),
     ELECTION_COORDINATOR(Scope.SERVER, Type.GAUGE, "1 if this server grants the locks of elections."),
     ELECTION_CONNECTIONS(Scope.SERVER, Type.GAUGE, "Connections to the election socket."),
     ELECTION_CANDIDATES(Scope.SERVER, Type.GAUGE, "Candidates on this server, with the leaders."),

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Answers scrapes. It loads the Prometheus client and JMX, so make it at the first scrape. Thread-safe. */
@@ -32,8 +33,9 @@ public final class MetricsExporter {
 
     private record Format(ExpositionFormatWriter writer, Supplier<byte[]> body) {}
 
-    public MetricsExporter(Supplier<StatusReport> status, MoveCounter moves, Duration cacheTime) {
-        MultiCollector flip = () -> collect(status.get(), moves);
+    public MetricsExporter(
+            Supplier<StatusReport> status, MoveCounter moves, LongSupplier wrongTokens, Duration cacheTime) {
+        MultiCollector flip = () -> collect(status.get(), moves, wrongTokens.getAsLong());
         registry.register(flip);
         // Not the metrics of threads: their search for deadlocks pauses the node's thread.
         JvmMemoryMetrics.builder().register(registry);
@@ -66,10 +68,11 @@ public final class MetricsExporter {
         return bytes.toByteArray();
     }
 
-    private static MetricSnapshots collect(StatusReport status, MoveCounter moves) {
+    private static MetricSnapshots collect(StatusReport status, MoveCounter moves, long wrongTokens) {
         Families out = new Families();
         new StatusMetrics(status, out).collect();
         moves.collect(status.systems().keySet(), out);
+        out.add(Metric.HTTP_WRONG_TOKENS, wrongTokens);
         out.add(Metric.SCRIPT_DURATION_SECONDS, Latency.ALIVE, "alive");
         out.add(Metric.SCRIPT_DURATION_SECONDS, Latency.DOWN, "down");
         out.add(Metric.SCRIPT_DURATION_SECONDS, Latency.HOOK, "hook");

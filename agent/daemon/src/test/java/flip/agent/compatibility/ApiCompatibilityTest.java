@@ -96,7 +96,7 @@ class ApiCompatibilityTest {
             Stream.of(ApiJson.read(release.text("api/events.json"), EventRecord[].class))
                     .forEach(moves);
 
-            MetricsExporter exporter = new MetricsExporter(() -> status, moves, Duration.ofHours(1));
+            MetricsExporter exporter = new MetricsExporter(() -> status, moves, () -> 0, Duration.ofHours(1));
 
             release.assertKept(
                     "metrics.list",

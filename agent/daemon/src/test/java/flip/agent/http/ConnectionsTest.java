@@ -20,9 +20,12 @@ import org.junit.jupiter.api.Test;
 class ConnectionsTest {
     private static final String PING = "GET /v1/whoami HTTP/1.1\r\nHost: localhost\r\n\r\n";
     private static final String ACCEPT = "Accept: text/event-stream";
+    private static final String TOKEN = "Authorization: Bearer secret";
 
     private final Journal journal = new Journal();
-    private final Connections connections = Connections.ofTcp(journal, () -> Tokens.NONE, false);
+    private final WrongTokens wrongTokens = new WrongTokens(System::nanoTime);
+    private final Connections connections =
+            Connections.ofTcp(journal, () -> new Tokens("secret", ""), false, wrongTokens);
 
     private static final class Journal implements FakeAgent {
         final List<EventRecord> events = new ArrayList<>();
@@ -57,7 +60,8 @@ class ConnectionsTest {
     @Test
     void aRevokedTokenGetsNoMoreEvents() {
         List<Tokens> valid = new ArrayList<>(List.of(new Tokens("", "secret")));
-        FakeConnection client = new FakeConnection(Connections.ofTcp(journal, () -> valid.get(0), true), "192.0.2.1");
+        FakeConnection client =
+                new FakeConnection(Connections.ofTcp(journal, () -> valid.get(0), true, wrongTokens), "192.0.2.1");
         client.send("GET /v1/events HTTP/1.1\r\nAuthorization: Bearer secret\r\n" + ACCEPT + "\r\n\r\n");
         journal.publish(1);
         client.pass(EventStream.BATCH_DELAY);
@@ -200,12 +204,24 @@ class ConnectionsTest {
     @Test
     void streamsLeaveRoomForRequests() {
         for (int i = 0; i < Connections.MAX_ON_TCP / 2; i++) {
-            stream();
+            assertThat(requestStream(ACCEPT, TOKEN)).startsWith("HTTP/1.1 200");
         }
 
-        assertThat(connect().send(Exchange.request("GET /v1/events", "", ACCEPT)))
-                .contains("too_many_streams");
+        assertThat(requestStream(ACCEPT, TOKEN)).contains("too_many_streams");
         assertThat(connect().send(PING)).startsWith("HTTP/1.1 200");
+    }
+
+    @Test
+    void clientsWithoutATokenLeaveStreamsForThoseWithOne() {
+        List<String> answers =
+                Stream.generate(() -> requestStream(ACCEPT)).limit(100).toList();
+
+        assertThat(requestStream(ACCEPT, TOKEN)).startsWith("HTTP/1.1 200");
+        assertThat(answers).filteredOn(it -> it.contains("too_many_streams")).hasSize(Connections.RESERVED_STREAMS);
+    }
+
+    private String requestStream(String... headers) {
+        return connect().send(Exchange.request("GET /v1/events", "", headers));
     }
 
     private FakeConnection connect() {

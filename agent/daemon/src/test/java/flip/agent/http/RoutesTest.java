@@ -35,6 +35,8 @@ class RoutesTest {
 
     private final List<String> calls = new ArrayList<>();
 
+    private final WrongTokens wrongTokens = new WrongTokens(System::nanoTime);
+
     /** Notes each call, and knows only its status. */
     private final AdminService service = Reflection.newProxy(AdminService.class, (proxy, method, arguments) -> {
         calls.add(method.getName());
@@ -156,6 +158,20 @@ class RoutesTest {
                 .isEqualToIgnoringWhitespace("{\"here\": \"failed\"}");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/v1/whoami, wrong, 1",
+        "/health, wrong, 1",
+        "/v1/whoami, '', 0",
+        "/v1/config, read, 0",
+        "/health, admin, 0"
+    })
+    void onlyAWrongTokenIsCounted(String path, String token, long count) {
+        send("192.0.2.1", true, Exchange.request("GET " + path, "", "Authorization: Bearer " + token));
+
+        assertThat(wrongTokens.count()).isEqualTo(count);
+    }
+
     private String outcome(Operation operation, String ip, boolean tls, String... headers) {
         calls.clear();
         Exchange answer = send(ip, tls, Exchange.request(operation.exampleLine(), operation.exampleBody(), headers));
@@ -168,6 +184,7 @@ class RoutesTest {
     }
 
     private Exchange send(String ip, boolean tls, String request) {
-        return Exchange.parse(new FakeConnection(Connections.ofTcp(service, () -> TOKENS, tls), ip).send(request));
+        return Exchange.parse(
+                new FakeConnection(Connections.ofTcp(service, () -> TOKENS, tls, wrongTokens), ip).send(request));
     }
 }

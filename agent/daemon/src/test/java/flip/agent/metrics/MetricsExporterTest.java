@@ -18,7 +18,8 @@ class MetricsExporterTest {
                     Reports.of(StatusReport.Health.HEALTHY).toJson())
             .getAsJsonObject();
     private final AtomicInteger reads = new AtomicInteger();
-    private final MetricsExporter exporter = new MetricsExporter(this::read, new MoveCounter(), Duration.ofHours(1));
+    private final MetricsExporter exporter =
+            new MetricsExporter(this::read, new MoveCounter(), () -> 200, Duration.ofHours(1));
 
     @Test
     void theAcceptHeaderChoosesTheFormat() {
@@ -74,6 +75,11 @@ class MetricsExporterTest {
 
         assertThat(scrape(""))
                 .contains("flip_witness_state{state=\"split\"} 1", "flip_witness_state{state=\"ready\"} 0");
+    }
+
+    @Test
+    void wrongTokensHaveACounter() {
+        assertThat(scrape("").lines()).contains("flip_http_wrong_tokens_total 200.0");
     }
 
     private StatusReport read() {
