@@ -86,20 +86,25 @@ final class Connection {
         return election;
     }
 
+    /** Takes an election from the agent. It joins again unless it is closed. */
     synchronized void leave(Election election) {
         if (pending.remove(election)) {
             election.onLeft();
         }
         joined.forEach((ref, each) -> {
-            if (each == election) {
+            if (each == election && !leaves.contains(ref)) {
                 leaves.add(ref);
             }
         });
         wakeUp();
     }
 
+    Timestamp now() {
+        return key.clock.get();
+    }
+
     synchronized Duration remainingPermit() {
-        return permit.remaining(key.clock.get());
+        return permit.remaining(now());
     }
 
     synchronized void wakeUp() {
@@ -172,7 +177,7 @@ final class Connection {
             return;
         }
         for (Election election : List.copyOf(pending)) {
-            if (election.mayJoin() && permit.hasRoomForRequest()) {
+            if (election.mayJoin(now) && permit.hasRoomForRequest()) {
                 pending.remove(election);
                 joined.put(++lastRef, election);
                 opened.write("{\"ref\":" + lastRef + "," + election.request + "}");

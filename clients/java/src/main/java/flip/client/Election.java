@@ -31,6 +31,10 @@ public final class Election implements AutoCloseable {
     private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Keeps a listener that always fails from taking the lock in a tight loop. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
     private static final Supplier<Timestamp> SYSTEM_CLOCK = Timestamp::now;
     private static final Executor CALLBACKS = Executors.newCachedThreadPool(CallbackThread::new);
 
@@ -57,6 +61,14 @@ public final class Election implements AutoCloseable {
 
     /** From the call of {@code selected} until {@code deselected} has returned. */
     private boolean working;
+
+    /** The thread that is in {@code selected}, until it is interrupted. */
+    private @Nullable Thread worker;
+
+    /** From a failure of {@code selected} until the lock is gone. */
+    private boolean resigning;
+
+    private @Nullable Timestamp resignedAt;
 
     private boolean leaderPending;
     private boolean waitPending;
@@ -112,12 +124,13 @@ public final class Election implements AutoCloseable {
     /** Returns how long this candidate leads without a further permit: at most 1 s, and zero unless it is selected. */
     public Duration remaining() {
         synchronized (connection) {
-            return led && !closed ? connection.remainingPermit() : Duration.ZERO;
+            return mayWork() ? connection.remainingPermit() : Duration.ZERO;
         }
     }
 
     /**
-     * Ends this election. A leader gets {@code deselected}, and frees its lock when that has returned.
+     * Ends this election. A {@code selected} that still runs is interrupted, even if it is the caller. A leader then
+     * gets {@code deselected}, and frees its lock only when that has returned.
      *
      * <p>Waits up to 10 s for the listener, and 1 s for the agent. Does not wait in a callback, or on an interrupted
      * thread. What is left then happens in the background.
@@ -141,8 +154,8 @@ public final class Election implements AutoCloseable {
     }
 
     /** A listener that is still stopping its work could not use a new lock. */
-    boolean mayJoin() {
-        return !working && !closed;
+    boolean mayJoin(Timestamp now) {
+        return !working && !closed && (resignedAt == null || resignedAt.hasElapsed(RETRY_DELAY, now));
     }
 
     boolean hasLed() {
@@ -174,6 +187,7 @@ public final class Election implements AutoCloseable {
     void onLoss() {
         lock = null;
         led = false;
+        resigning = false;
         update();
     }
 
@@ -186,10 +200,18 @@ public final class Election implements AutoCloseable {
         if (lock != null && !led) {
             led = !connection.remainingPermit().isZero();
         }
-        if (!dispatching && !isLeaving() && (closed || led != working || leaderPending || waitPending)) {
+        if (worker != null && !mayWork()) {
+            worker.interrupt();
+            worker = null;
+        }
+        if (!dispatching && !isLeaving() && (closed || mayWork() != working || leaderPending || waitPending)) {
             dispatching = true;
             CALLBACKS.execute(this::dispatch);
         }
+    }
+
+    private boolean mayWork() {
+        return led && !closed && !resigning;
     }
 
     private void dispatch() {
@@ -197,14 +219,14 @@ public final class Election implements AutoCloseable {
             try {
                 callback.run();
             } catch (Throwable e) {
-                System.getLogger("flip.client").log(Level.ERROR, "An election listener failed", e);
+                logFailure(e);
             }
         }
     }
 
     private @Nullable Runnable nextCallback() {
         synchronized (connection) {
-            if (working && (closed || !led)) {
+            if (working && !mayWork()) {
                 return this::deselect;
             }
             if (closed) {
@@ -220,12 +242,32 @@ public final class Election implements AutoCloseable {
                 return present == null ? listener::vacant : () -> listener.changed(present);
             } else if (!working && isSelected()) {
                 working = true;
+                worker = Thread.currentThread();
                 long token = Objects.requireNonNull(lock);
-                return () -> listener.selected(token);
+                return () -> select(token);
             }
             dispatching = false;
             return null;
         }
+    }
+
+    private void select(long token) {
+        Throwable failure = null;
+        try {
+            listener.selected(token);
+        } catch (Throwable e) {
+            failure = e;
+        }
+        synchronized (connection) {
+            boolean stoppedAsAsked = worker == null && failure instanceof InterruptedException;
+            worker = null;
+            Thread.interrupted(); // The interrupt was for selected, and must not cut deselected short.
+            if (failure == null || stoppedAsAsked) {
+                return;
+            }
+            resigning = lock != null;
+        }
+        logFailure(failure);
     }
 
     private void deselect() {
@@ -234,9 +276,18 @@ public final class Election implements AutoCloseable {
         } finally {
             synchronized (connection) {
                 working = false;
+                // E1: leaving frees the lock at once, so not before the work has stopped.
+                if (resigning && !closed) {
+                    resignedAt = connection.now();
+                    connection.leave(this);
+                }
                 connection.wakeUp();
             }
         }
+    }
+
+    private static void logFailure(Throwable failure) {
+        System.getLogger("flip.client").log(Level.ERROR, "An election listener failed", failure);
     }
 
     private static String quotePath(String path) {

@@ -2,11 +2,21 @@ package flip.client;
 
 /**
  * The callbacks of an {@link Election}. Those of one election run in order, on a thread of the client. A slow callback
- * delays only the later callbacks of its election. An exception is logged, and changes nothing.
+ * delays only the later callbacks of its election. An exception is logged. Only one from {@link #selected} changes anything.
  */
 public interface ElectionListener {
-    /** This candidate leads now. Pass the token to each resource that you write to. */
-    default void selected(long token) {}
+    /**
+     * This candidate leads now. Pass the token to each resource that you write to.
+     *
+     * <p>This method may return at once, or work until its thread is interrupted. The client interrupts it when the
+     * lead is lost, or the election is closed.
+     *
+     * <p>If this method throws, the candidate gets {@link #deselected}, and frees its lock. It joins again a second
+     * later.
+     *
+     * @throws InterruptedException to end the work after an interrupt; that is no failure
+     */
+    default void selected(long token) throws InterruptedException {}
 
     /** This candidate no longer leads. Stop the work before you return. Follows each {@link #selected}. */
     default void deselected() {}

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
@@ -182,6 +183,72 @@ class ElectionTest {
     }
 
     @Test
+    void aSelectedThatThrowsFreesTheLockAfterDeselectedAndJoinsAgainLater() throws Exception {
+        Election election = join(call -> {
+            if (call.equals("selected 7")) {
+                throw new IllegalStateException("thrown on purpose");
+            }
+            unblock.join();
+        });
+        ScriptedAgent agent = elect(7);
+
+        expectCalls("deselected");
+        assertThat(election.isSelected()).isFalse();
+        expectOnlyPings(agent);
+        unblock.complete(true);
+        agent.expect("leave");
+        agent.send("{'event':'left','ref':1}");
+        expectOnlyPings(agent);
+        advance(500, 500);
+
+        Map<String, JsonObject> requests = firstRequests(agent);
+        agent.permit(Objects.requireNonNull(requests.get("ping")));
+        agent.select(Objects.requireNonNull(requests.get("join")), 8);
+        expectCalls("selected 8");
+    }
+
+    @Test
+    void aLossInterruptsSelectedButNotDeselected() throws Exception {
+        join(this::workUntilInterrupted);
+        unblock.complete(true);
+
+        elect(7).close();
+
+        expectCalls("interrupted", "deselected", "DISCONNECTED");
+    }
+
+    @Test
+    void closeInterruptsSelectedAndKeepsTheLockUntilItHasReturned() throws Exception {
+        Election election = join(this::workUntilInterrupted);
+        ScriptedAgent agent = elect(7);
+
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(election::close);
+        expectCalls("interrupted");
+        expectOnlyPings(agent);
+        assertThat(closing).isNotDone();
+        unblock.complete(true);
+
+        expectCalls("deselected");
+        agent.expect("leave");
+        agent.send("{'event':'left','ref':1}");
+        closing.get();
+    }
+
+    @Test
+    void aSelectedThatClosesItsElectionIsInterruptedToo() throws Exception {
+        join(call -> {
+            elections.get(0).close();
+            workUntilInterrupted(call);
+        });
+        unblock.complete(true);
+
+        ScriptedAgent agent = elect(7);
+
+        expectCalls("interrupted", "deselected");
+        agent.expect("leave");
+    }
+
+    @Test
     void aBlockedListenerDelaysNoOtherElection() throws Exception {
         join(call -> unblock.join());
         ScriptedAgent agent = elect(7);
@@ -321,6 +388,25 @@ class ElectionTest {
         Election election = Election.join("/" + elections.size(), options, listener, clock);
         elections.add(election);
         return election;
+    }
+
+    /** Leaves the interrupt set, as a well-behaved task does. Records each callback that sees it. */
+    private void workUntilInterrupted(String call) {
+        while (call.startsWith("selected") && !Thread.currentThread().isInterrupted()) {
+            LockSupport.park();
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            calls.add("interrupted");
+            unblock.join();
+        }
+    }
+
+    /** Lets half a second pass, in which the client must send no other request. */
+    private void expectOnlyPings(ScriptedAgent agent) throws IOException {
+        for (int i = 0; i < 2; i++) {
+            advance(250, 250);
+            agent.permit(agent.expect("ping"));
+        }
     }
 
     private ScriptedAgent accept() throws IOException {
