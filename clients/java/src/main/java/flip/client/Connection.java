@@ -107,6 +107,15 @@ final class Connection {
         return permit.remaining(now());
     }
 
+    /** Returns whether there is a permit, and nothing has gone wrong since it came. */
+    synchronized boolean isPermitted() {
+        return waitReason == null && !remainingPermit().isZero();
+    }
+
+    synchronized String describeWait() {
+        return waitReason == null ? "the agent has not said who leads" : waitReason.message();
+    }
+
     synchronized void wakeUp() {
         if (channel != null) {
             channel.wakeUp();

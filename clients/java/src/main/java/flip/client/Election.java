@@ -3,11 +3,14 @@ package flip.client;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,10 @@ public final class Election implements AutoCloseable {
 
     private @Nullable Leader leader;
     private boolean leaderKnown;
+
+    /** Whether the agent has named the leader, or a vacancy, since this election last joined. */
+    private boolean leaderCurrent;
+
     private @Nullable WaitReason waitReason;
     private boolean closed;
 
@@ -129,6 +136,31 @@ public final class Election implements AutoCloseable {
     }
 
     /**
+     * Waits until this candidate leads. It stays a candidate after the timeout.
+     *
+     * @return whether it leads; false at the timeout, or if this election is closed
+     */
+    public boolean await(Duration timeout) throws InterruptedException {
+        return awaitCondition(this::isSelected, timeout);
+    }
+
+    /**
+     * Waits until the agent says who leads. The answer may lag, so only {@link #isSelected} allows work.
+     *
+     * @return the leader, which may be this candidate, or nothing if the path has none
+     * @throws TimeoutException if there is no answer in time, or this election is closed; the message says why
+     */
+    public Optional<Leader> awaitLeader(Duration timeout) throws InterruptedException, TimeoutException {
+        synchronized (connection) {
+            // An agent that is cut off still names the last leader that it knew, but gives no permit.
+            if (awaitCondition(() -> leaderCurrent && connection.isPermitted(), timeout)) {
+                return Optional.ofNullable(leader);
+            }
+            throw new TimeoutException(closed ? "the election is closed" : connection.describeWait());
+        }
+    }
+
+    /**
      * Ends this election. A {@code selected} that still runs is interrupted, even if it is the caller. A leader then
      * gets {@code deselected}, and frees its lock only when that has returned.
      *
@@ -174,6 +206,7 @@ public final class Election implements AutoCloseable {
     void onLeader(@Nullable Leader next) {
         leaderPending |= !leaderKnown || !Objects.equals(leader, next);
         leaderKnown = true;
+        leaderCurrent = true;
         leader = next;
         update();
     }
@@ -188,6 +221,7 @@ public final class Election implements AutoCloseable {
         lock = null;
         led = false;
         resigning = false;
+        leaderCurrent = false;
         update();
     }
 
@@ -195,11 +229,12 @@ public final class Election implements AutoCloseable {
         left.countDown();
     }
 
-    /** Starts the callbacks that are due. */
+    /** Starts the callbacks that are due, and wakes the threads that wait. */
     void update() {
         if (lock != null && !led) {
             led = !connection.remainingPermit().isZero();
         }
+        connection.notifyAll();
         if (worker != null && !mayWork()) {
             worker.interrupt();
             worker = null;
@@ -207,6 +242,21 @@ public final class Election implements AutoCloseable {
         if (!dispatching && !isLeaving() && (closed || mayWork() != working || leaderPending || waitPending)) {
             dispatching = true;
             CALLBACKS.execute(this::dispatch);
+        }
+    }
+
+    private boolean awaitCondition(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+        long start = System.nanoTime();
+        long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        synchronized (connection) {
+            while (!closed && !condition.getAsBoolean()) {
+                long remainingNanos = timeoutNanos - (System.nanoTime() - start);
+                if (remainingNanos <= 0) {
+                    return false;
+                }
+                TimeUnit.NANOSECONDS.timedWait(connection, remainingNanos);
+            }
+            return !closed;
         }
     }
 

@@ -2,7 +2,8 @@ package flip.client;
 
 /**
  * The callbacks of an {@link Election}. Those of one election run in order, on a thread of the client. A slow callback
- * delays only the later callbacks of its election. An exception is logged. Only one from {@link #selected} changes anything.
+ * delays only the later callbacks of its election. An exception is logged. Only one from {@link #selected} changes
+ * anything.
  */
 public interface ElectionListener {
     /**

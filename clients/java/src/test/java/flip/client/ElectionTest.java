@@ -11,6 +11,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,10 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -249,6 +253,46 @@ class ElectionTest {
     }
 
     @Test
+    void awaitEndsAtItsTimeoutOrWithTheLead() throws Exception {
+        Election election = join();
+        assertThat(election.await(Duration.ofMillis(1))).isFalse();
+        Future<Boolean> waiting = awaitOnAnotherThread(election);
+
+        elect(7);
+
+        assertThat(waiting.get()).isTrue();
+    }
+
+    @Test
+    void closeEndsAwait() throws Exception {
+        Election election = join();
+        Future<Boolean> waiting = awaitOnAnotherThread(election);
+
+        server.close();
+        election.close();
+
+        assertThat(waiting.get()).isFalse();
+    }
+
+    @Test
+    void awaitLeaderDoesNotTrustAnEarlierConnection() throws Exception {
+        Election election = join();
+        ScriptedAgent first = elect(7);
+        awaitRead(first);
+        assertThat(election.awaitLeader(Duration.ZERO)).isEmpty();
+
+        first.close();
+        expectCalls("deselected", "DISCONNECTED");
+        ScriptedAgent second = accept();
+        Map<String, JsonObject> requests = firstRequests(second);
+        second.permit(Objects.requireNonNull(requests.get("ping")));
+        second.select(Objects.requireNonNull(requests.get("join")), 8);
+        expectCalls("selected 8");
+
+        assertThatThrownBy(() -> election.awaitLeader(Duration.ZERO)).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
     void aBlockedListenerDelaysNoOtherElection() throws Exception {
         join(call -> unblock.join());
         ScriptedAgent agent = elect(7);
@@ -407,6 +451,14 @@ class ElectionTest {
             advance(250, 250);
             agent.permit(agent.expect("ping"));
         }
+    }
+
+    private static Future<Boolean> awaitOnAnotherThread(Election election) {
+        FutureTask<Boolean> result = new FutureTask<>(() -> election.await(ChronoUnit.FOREVER.getDuration()));
+        Thread thread = new Thread(result);
+        thread.start();
+        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        return result;
     }
 
     private ScriptedAgent accept() throws IOException {
