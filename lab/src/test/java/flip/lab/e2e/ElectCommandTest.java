@@ -139,6 +139,35 @@ class ElectCommandTest {
     }
 
     @Test
+    void aHeldLockTurnsOthersAwayUntilASignalEndsTheHold() throws Exception {
+        Program first = elect("--wait 0 --hold 1h -- sh -c 'echo token $FLIP_TOKEN; exit 3'");
+        String token = first.awaitLine("token ");
+
+        Program second = elect("--wait 0 --hold 1h -- echo ran");
+        second.expectExit(73);
+        assertThat(second.log).isEmptyFile();
+        Program query = elect("--leader");
+        query.expectExit(0);
+        query.awaitLine("token " + token);
+
+        first.signal("TERM", "");
+        first.expectExit(3);
+    }
+
+    @Test
+    void aHoldEndsByItself() throws Exception {
+        elect("--hold 500ms -- true").expectExit(0);
+    }
+
+    @Test
+    void aWatcherEndsWithItsReader() throws Exception {
+        Program pipeline = start("set -o pipefail; flip elect " + path + " --watch | head -1");
+
+        pipeline.expectExit(0);
+        pipeline.awaitLine("has no leader");
+    }
+
+    @Test
     void noSignalIsBlocked() throws Exception {
         elect("-- grep SigBlk /proc/self/status").awaitLine("SigBlk:\t0000000000000000");
     }

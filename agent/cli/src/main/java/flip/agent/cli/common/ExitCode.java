@@ -29,6 +29,15 @@ public final class ExitCode {
     /** The command line is wrong: EX_USAGE of sysexits.h. */
     public static final int USAGE = 64;
 
+    /** {@code flip elect --leader}: the path has no leader. EX_NOHOST of sysexits.h. */
+    public static final int NO_LEADER = 68;
+
+    /** {@code flip elect} got no answer in time: EX_UNAVAILABLE of sysexits.h. */
+    public static final int UNAVAILABLE = 69;
+
+    /** {@code flip elect --wait}: another candidate has the lock. EX_CANTCREAT of sysexits.h. */
+    public static final int OTHER_LEADER = 73;
+
     /** {@code flip elect} has lost the lead: EX_TEMPFAIL of sysexits.h. */
     public static final int DESELECTED = 75;
 

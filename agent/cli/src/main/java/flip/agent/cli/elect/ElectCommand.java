@@ -9,9 +9,11 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -22,7 +24,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "elect",
         customSynopsis = {
-            "flip elect PATH [--id=ID] [--value=VALUE] [--ttl=TIME] -- COMMAND...",
+            "flip elect PATH [--id=ID] [--value=VALUE] [--ttl=TIME]",
+            "                       [--wait=TIME] [--hold=TIME] -- COMMAND...",
+            "       flip elect PATH --leader [--json]",
             "       flip elect PATH --watch [--json]"
         },
         description = {
@@ -34,6 +38,9 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:COMMAND succeeded. Its other exit codes are passed on, too.",
             "1:The process that guards COMMAND failed.",
+            "68:With --leader: PATH has no leader.",
+            "69:With --wait or --leader: no answer in time, as without a quorum or an agent. COMMAND was not run.",
+            "73:With --wait: another candidate leads. COMMAND was not run.",
             "75:The lead was lost, and COMMAND was stopped.",
             "126:COMMAND cannot be run.",
             "127:COMMAND was not found."
@@ -41,11 +48,19 @@ import picocli.CommandLine.Spec;
         footer = {
             "  flip elect /mailer -- ./mailer",
             "  flip elect /db --id web1 --value 10.0.0.1:5432 -- ./primary",
+            "  flip elect /nightly --wait 0 --hold 1m -- ./report",
+            "  flip elect /db --leader",
             "  flip elect /db --watch"
         })
 public final class ElectCommand implements Callable<Integer> {
     /** Programs that run a command as another user. Only root or a cgroup could kill that. */
     private static final Pattern CHANGES_USER = Pattern.compile("(.*/)?(sudo|su|doas|pkexec)");
+
+    /** Outlasts a failover, and the start of an agent. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The bound of --wait and --hold. A longer time is more likely a wrong unit. */
+    private static final Duration MAX_TIME = Duration.ofHours(24);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -68,22 +83,41 @@ public final class ElectCommand implements Callable<Integer> {
             description = "How long the others wait if flip elect is paused: 2s to 1h. Default: 10s.")
     private String ttl = "10s";
 
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description =
+                    "Give up if another candidate leads after this time: 0 to 24h. While no leader is named, wait at least 10s. Default: no limit.")
+    private @Nullable String wait;
+
+    @Option(
+            names = "--hold",
+            paramLabel = "TIME",
+            description = "Lead for at least this time, even if COMMAND ends sooner: 0 to 24h. Default: 0.")
+    private String hold = "0";
+
+    @Option(names = "--leader", description = "Print the present leader, and exit. Waits at most 10s for the answer.")
+    private boolean leader;
+
     @Option(names = "--watch", description = "Print each leader, and run nothing.")
     private boolean watch;
 
-    @Option(names = "--json", description = "With --watch: print JSON lines.")
+    @Option(names = "--json", description = "With --leader or --watch: print JSON lines.")
     private boolean json;
 
     @Override
-    public Integer call() throws CliException {
+    public Integer call() throws CliException, InterruptedException {
         checkUsage();
         PrintWriter err = spec.commandLine().getErr();
         try {
             ElectionOptions options =
                     ElectionOptions.defaults().withId(id).withValue(value).withTtl(parseTtl());
-            return watch
-                    ? new Watcher(path, json, spec.commandLine().getOut(), err).run(options)
-                    : new Candidate(path, err).run(options, command);
+            if (leader || watch) {
+                Watcher watcher = new Watcher(path, json, spec.commandLine().getOut(), err);
+                return leader ? watcher.printOnce(options, ANSWER_TIMEOUT) : watcher.run(options);
+            }
+            WaitLimit limit = wait == null ? null : new WaitLimit(parseBounded("--wait", wait), ANSWER_TIMEOUT);
+            return new Candidate(path, limit, parseBounded("--hold", hold), err).run(options, command);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
@@ -97,12 +131,16 @@ public final class ElectCommand implements Callable<Integer> {
     private void checkUsage() throws CliException {
         var parsed = spec.commandLine().getParseResult();
         List<String> words = parsed.originalArgs();
-        if (watch) {
-            if (!command.isEmpty() || Stream.of("--id", "--value", "--ttl").anyMatch(parsed::hasMatchedOption)) {
-                throw usage("--watch takes no command, --id, --value or --ttl");
+        if (leader && watch) {
+            throw usage("write either --leader or --watch");
+        } else if (leader || watch) {
+            if (!command.isEmpty()
+                    || Stream.of("--id", "--value", "--ttl", "--wait", "--hold").anyMatch(parsed::hasMatchedOption)) {
+                throw usage((leader ? "--leader" : "--watch")
+                        + " takes no command, --id, --value, --ttl, --wait or --hold");
             }
         } else if (json) {
-            throw usage("--json needs --watch");
+            throw usage("--json needs --leader or --watch");
         } else if (command.isEmpty()
                 || !words.subList(words.indexOf("--") + 1, words.size()).equals(command)) {
             throw usage("write `flip elect PATH -- COMMAND`, or `flip elect PATH --watch`");
@@ -118,10 +156,19 @@ public final class ElectCommand implements Callable<Integer> {
         return user.equals("root") || !CHANGES_USER.matcher(program).matches();
     }
 
-    /** A bare number counts seconds, as on the socket. */
     private Duration parseTtl() throws CliException {
-        return Durations.parse(ttl.matches("[\\d.]+") ? ttl + "s" : ttl)
-                .orElseThrow(() -> usage("--ttl must be a time from 2s to 1h, but is \"" + ttl + "\""));
+        return parseTime(ttl).orElseThrow(() -> usage("--ttl must be a time from 2s to 1h, but is \"" + ttl + "\""));
+    }
+
+    private static Duration parseBounded(String option, String text) throws CliException {
+        return parseTime(text)
+                .filter(time -> time.compareTo(MAX_TIME) <= 0)
+                .orElseThrow(() -> usage(option + " must be a time from 0 to 24h, but is \"" + text + "\""));
+    }
+
+    /** A bare number counts seconds, as on the socket. */
+    private static Optional<Duration> parseTime(String text) {
+        return Durations.parse(text.matches("[\\d.]+") ? text + "s" : text);
     }
 
     private static CliException usage(String message) {
