@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,6 +68,25 @@ class InstallTest {
     }
 
     @Test
+    void theClientsAreWholeLibraries() throws IOException {
+        Path clients = root.resolve("usr/share/doc/flip/clients");
+        Path jar = clients.resolve("java/flip-client.jar");
+        String licence = Files.readString(Repository.root().resolve("LICENSE"));
+
+        assertThat(readEntry(jar, "META-INF/MANIFEST.MF")).contains("Automatic-Module-Name: flip.client");
+        assertThat(readEntry(jar, "META-INF/LICENSE")).isEqualTo(licence);
+        assertThat(readEntry(clients.resolve("java/flip-client-sources.jar"), "flip/client/Election.java"))
+                .contains("class Election");
+        assertThat(readEntry(clients.resolve("java/flip-client-javadoc.jar"), "flip/client/Election.html"))
+                .contains("isSelected");
+        assertThat(clients.resolve("java/flip-client.pom"))
+                .content()
+                .contains("<version>" + Packages.VERSION + "<", "<licenses>", "<developers>", "<description>")
+                .doesNotContain("<parent>", "junit");
+        assertThat(clients.resolve("node/LICENSE")).hasContent(licence);
+    }
+
+    @Test
     void eachAlertNamesAPageOfThePackage() throws IOException {
         String rules = Files.readString(root.resolve("usr/share/flip/prometheus-rules.yml"));
 
@@ -103,6 +124,12 @@ class InstallTest {
                         "KillMode=mixed",
                         "OOMPolicy=continue",
                         "TimeoutStopSec=10min");
+    }
+
+    private static String readEntry(Path jar, String name) throws IOException {
+        try (FileSystem files = FileSystems.newFileSystem(jar)) {
+            return Files.readString(files.getPath(name));
+        }
     }
 
     private String flip(String arguments) {
