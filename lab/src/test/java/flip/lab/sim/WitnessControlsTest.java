@@ -58,8 +58,8 @@ class WitnessControlsTest {
                         "W6: a claim without an answer is forgotten",
                         Mutant.of(
                                 CASTING_VOTE,
-                                "(mayHaveClaimed || outcome() != Outcome.OPEN)",
-                                "outcome() != Outcome.OPEN"),
+                                "(mayHaveClaimed || outcome() != Outcome.OPEN",
+                                "(outcome() != Outcome.OPEN"),
                         () -> scenario(pair -> {
                             pair.cluster().witness().losesAnswers(true);
                             pair.part("a", "b", true);
