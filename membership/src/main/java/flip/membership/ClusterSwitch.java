@@ -19,6 +19,9 @@ final class ClusterSwitch {
     private final RecoveryProtocol recoveryProtocol;
     private boolean begun;
 
+    /** Until then, the other winner may begin anew with the view of this server. */
+    private Moment awaitedUntil = Moment.NEVER;
+
     ClusterSwitch(
             LocalServer self, LocalIncarnation local, ForeignViews foreignViews, RecoveryProtocol recoveryProtocol) {
         this.self = self;
@@ -64,17 +67,21 @@ final class ClusterSwitch {
     /**
      * W8: takes a fresh message of a second winner. One of the two releases everything at once, asks for the view of
      * the other one, and begins anew with that.
+     *
+     * <p>A suspension can reverse the roles meanwhile. If both began anew, no vote would be left. So a server either
+     * gives its view or begins anew, and never both within L.
      */
     void secondWinnerHeard(Moment now, Message message, CastingVote castingVote, Effects effects) {
         ServerId other = message.header().sender();
         if (!castingVote.givesWayTo(message.header())) {
-            if (message.body() instanceof Message.ViewWanted) {
+            if (message.body() instanceof Message.ViewWanted && !begun) {
+                awaitedUntil = now.plus(self.pingTimeout());
                 effects.send(other, new Message.Chosen(self.knownView()));
             }
             return;
         }
         castingVote.giveWay(now);
-        if (message.body() instanceof Message.Chosen chosen) {
+        if (message.body() instanceof Message.Chosen chosen && !now.isBefore(awaitedUntil)) {
             begin(
                     "both " + other + " and this server went on alone. What was changed here meanwhile is lost",
                     StateTracker.joining(chosen.view(), self.random()),

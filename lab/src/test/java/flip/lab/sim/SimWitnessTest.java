@@ -26,7 +26,8 @@ class SimWitnessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 194}) // In 194, a server wins after it has heard of the other one's win.
+    // In 194, a server wins after it has heard of the other one's win. In 489, each gives way to the other one.
+    @ValueSource(longs = {1, 194, 489})
     void aSeedWithTheGatewayKeepsItsPromise(long seed) {
         assertThat(Seed.run(seed, Swarm.ALL.withGateway()).violation()).isEmpty();
     }
