@@ -91,7 +91,7 @@ final class WitnessReporter {
                 .toList();
         boolean cannotWin = witness.winner().filter(others::contains).isPresent()
                 || witness.yielded().contains(status.self());
-        if (cannotWin && others.size() == 1 && isReached(others.get(0))) {
+        if (cannotWin && others.size() == 1 && isReachedOutsideOtherClusters(others.get(0))) {
             return Optional.of(lostDisk(others.get(0)));
         }
         Optional<ServerId> peer = others.stream().filter(it -> !isReached(it)).findFirst();
@@ -143,6 +143,12 @@ final class WitnessReporter {
                 .filter(it ->
                         isTestOverdue && isReached(it) && !witness.yielded().contains(it))
                 .toList();
+    }
+
+    /** A server in another cluster may serve. A recovery beside it would give two owners. */
+    private boolean isReachedOutsideOtherClusters(ServerId id) {
+        NodeStatus.ServerStatus server = status.servers().get(id);
+        return server != null && server.reached() && !server.inOtherCluster();
     }
 
     private boolean isReached(ServerId id) {

@@ -718,6 +718,9 @@ class StatusReportBuilderTest {
 
         assertThat(report().problems().get(0).line()).contains("another data_dir", "flip recover --lost flip1");
         assertThat(report().warnings()).isEmpty();
+
+        inOtherCluster = true;
+        assertThat(report().problems()).noneMatch(it -> it.line().contains("flip recover --lost"));
     }
 
     @Test
