@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * Leaves this cluster for another one: everything is released, the state is set aside, and the server begins anew. That
- * happens when a quorum of the voters belongs to another cluster, when another cluster has replaced this one, after a
- * recovery order, and when both servers of a pair have won (W8).
+ * happens when a quorum of the voters belongs to another cluster, or another cluster has replaced this one. A recovery
+ * order causes it, too, and so do two winners in a pair (W8).
  */
 final class ClusterSwitch {
     private final LocalServer self;

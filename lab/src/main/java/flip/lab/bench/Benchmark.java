@@ -15,8 +15,8 @@ interface Benchmark {
     int runs();
 
     /**
-     * Whether each run is the first fault of a cluster that has stood for a while. That is what happens to users: a
-     * cluster stands for months, and then one server fails.
+     * Returns whether each run is the first fault of a cluster that has stood for a while. That is what happens to
+     * users: a cluster stands for months, and then one server fails.
      */
     default boolean isFirstFault() {
         return false;

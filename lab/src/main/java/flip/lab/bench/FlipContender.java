@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 final class FlipContender implements Contender {
     static final String PROGRAM = "flip";
 
-    /** Who breaks the tie between the two servers that carry addresses. */
+    /** Source of the third vote, beside the two servers that carry addresses. */
     enum ThirdVote {
         ARBITER,
         STORE,
