@@ -100,8 +100,9 @@ class HealthTest {
 
         fixture.awaitTable(ClusterExtension.ALL_UP);
         assertThat(fixture.ask("flip", "events", "--details"))
+                // The plan is published after its fence has started, so those two lines come in any order.
+                .contains("goes from flip1 to flip, because flip1 is down")
                 .containsSubsequence(
-                        "because flip1 is down",
                         "fence says: flip1",
                         "alive of ip/192.168.0.1",
                         "change says: 192.168.0.1 from flip1 to flip.");
