@@ -131,7 +131,12 @@ final class LocalIncarnation {
         return !now.isBefore(matureAt());
     }
 
-    private Moment matureAt() {
+    /** Returns whether {@link #markMature} was called for this incarnation. */
+    boolean isMarkedMature() {
+        return mature;
+    }
+
+    Moment matureAt() {
         Duration wait = needed ? Duration.ZERO : self.timing().mature();
         Moment aged = startedAt.plus(Comparators.max(wait, foreignClusterWait));
         // The servers of a new cluster come up together, and take nothing from each other.
@@ -143,7 +148,7 @@ final class LocalIncarnation {
         readyAt = moment;
     }
 
-    /** Notes that nobody else can have some data, so that {@code mature} does not count. */
+    /** Notes that nobody else can have some data or a lock, so that {@code mature} does not count. */
     void skipMaturity() {
         needed = true;
         readyAt = Moment.NEVER;

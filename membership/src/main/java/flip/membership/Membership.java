@@ -256,7 +256,17 @@ public final class Membership {
         return step(now, effects -> self.stateTracker().rewrite());
     }
 
-    /** Notes that this server need not wait for {@code mature}: nobody else can have its data. */
+    /** Returns whether this server has stopped waiting for {@code mature}. */
+    public boolean isMature() {
+        return local.isMarkedMature();
+    }
+
+    /** Moment from which this server may be given data. */
+    public Moment matureAt() {
+        return local.matureAt();
+    }
+
+    /** Notes that this server need not wait for {@code mature}: nobody else can have its data, or its lock. */
     public List<Effect> skipMaturity(Moment now) {
         local.skipMaturity();
         return step(now, effects -> markMature(now, effects));

@@ -80,6 +80,9 @@ public sealed interface Event {
     /** These are now the followed paths whose leader is on this server. */
     record LocksChanged(ImmutableSortedSet<String> paths) implements Event {}
 
+    /** A leader on this server wants to resume its lock. It cannot wait until the server is mature. */
+    record LeaderReturned() implements Event {}
+
     /** A try of one of {@link Node#dueFences} has ended. */
     record FenceEnded(Fence fence, boolean succeeded) implements Event {}
 

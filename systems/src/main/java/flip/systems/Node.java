@@ -171,6 +171,8 @@ public final class Node {
             reconciler.lastWillTakenBack(back.driver());
         } else if (event instanceof Event.WitnessAnswered witness) {
             effects.addAll(membership.witnessAnswered(now, witness.answer()));
+        } else if (event instanceof Event.LeaderReturned) {
+            comeUpEarly(now, world);
         } else if (event instanceof Event.ClockJumped) {
             effects.addAll(membership.clockJumped(now));
         } else if (event instanceof Event.ConfigRead file) {
@@ -183,6 +185,15 @@ public final class Node {
             leave(now, event instanceof Event.Leave);
         } else {
             reconciler.reported(now, event);
+        }
+    }
+
+    /** Lets a leader resume before this server is mature. The data wait, so the voters hear of that first. */
+    private void comeUpEarly(Moment now, World world) {
+        if (!membership.isMature()) {
+            reconciler.awaitMaturity(membership.matureAt());
+            reconcile(now, world);
+            effects.addAll(membership.skipMaturity(now));
         }
     }
 
@@ -405,9 +416,12 @@ public final class Node {
                 membership.incarnation(),
                 leaseUntil().isAfter(now) && !membership.isProposedDown(),
                 membership.reachesQuorum(),
-                leaving || plan().isDrained(),
-                plan().serverCount(),
-                plan().followedPaths());
+                membership.isMature(),
+                plan().isDrained(),
+                leaving,
+                plan().servers(),
+                plan().followedPaths(),
+                plan().unservedPaths());
     }
 
     /** Moment at which {@link Event.Ticked} is due. */

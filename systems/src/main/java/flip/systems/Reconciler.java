@@ -152,6 +152,12 @@ final class Reconciler {
         leaving = true;
     }
 
+    /** Leaves data to other servers until that moment, although this one is up. */
+    void awaitMaturity(Moment matureAt) {
+        wantedExclusions.awaitMaturity(matureAt);
+        trigger.change();
+    }
+
     /** Releases everything, and ends this incarnation (R7). */
     void releaseAll(long incarnation) {
         releasingAll = true;

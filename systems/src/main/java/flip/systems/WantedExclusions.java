@@ -15,6 +15,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.health.Links;
 import flip.systems.health.LocalFitness;
 import flip.systems.health.LocalFitness.Standing;
@@ -47,6 +48,9 @@ final class WantedExclusions {
     /** Followed paths whose leader is on this server. */
     private ImmutableSet<String> locks = ImmutableSet.of();
 
+    /** Set while this server is up for a leader, and too young for data. */
+    private Moment matureAt = Moment.NEVER;
+
     WantedExclusions(DesiredState desiredState, Holdings holdings, PendingGroups pendingGroups) {
         this.desiredState = desiredState;
         this.holdings = holdings;
@@ -59,6 +63,10 @@ final class WantedExclusions {
 
     void locksChanged(ImmutableSet<String> paths) {
         locks = paths;
+    }
+
+    void awaitMaturity(Moment moment) {
+        matureAt = Moment.later(matureAt, moment);
     }
 
     /** Takes the health checks of the plan in force. */
@@ -89,7 +97,23 @@ final class WantedExclusions {
                     .ifPresent(condition -> health.put(each.getKey(), condition));
             wake = Moment.earlier(wake, each.getValue().wakeAt());
         }
+        if (matureAt.isAfter(now)) {
+            desiredState.plan().systems().values().forEach(this::standBy);
+            wake = Moment.earlier(wake, matureAt);
+        }
         return wake;
+    }
+
+    /** A server that is not fit stands by anyway, and data that follow a leader have nowhere else to go. */
+    private void standBy(SystemSpec spec) {
+        HealthCondition own = health.getOrDefault(spec.name(), HealthCondition.FIT);
+        if (own.fitness() == Fitness.FIT && !spec.isFollower() && spec.servers().contains(desiredState.self())) {
+            String reason = "its agent has not run for `mature` yet";
+            health.put(
+                    spec.name(),
+                    new HealthCondition(Fitness.WAITING, reason, true, own.penalty(), own.role())
+                            .withFlags(own.flags()));
+        }
     }
 
     ImmutableList<Exclusion> latest() {

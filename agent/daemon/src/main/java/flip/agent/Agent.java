@@ -168,6 +168,7 @@ final class Agent {
             adminService.attach(events);
 
             keys.load();
+            elections.restore(settings.dataDir());
             Plugins plugins = Plugins.load(settings.pluginsDir());
             programs.storeIn(file);
             notePaths();

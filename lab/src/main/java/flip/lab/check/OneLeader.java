@@ -47,6 +47,12 @@ public final class OneLeader {
         }
     }
 
+    /** Token of the last leader of the path; 0 if it had none. */
+    public long latestToken(String path) {
+        Selection last = latest.get(path);
+        return last == null ? 0 : last.token();
+    }
+
     /** Number of leaders so far. */
     public long count() {
         return count;

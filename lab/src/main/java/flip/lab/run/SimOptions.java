@@ -127,6 +127,9 @@ final class SimOptions {
     @Option(names = "--no-elections", description = "Leaves out elections and their programs.")
     private boolean noElections;
 
+    @Option(names = "--ttl", description = "Checks what the ttl of elections promises, one fault at a time.")
+    private boolean ttl;
+
     @Option(names = "--help", usageHelp = true, description = "Shows this help.")
     private boolean help;
 
@@ -253,6 +256,9 @@ final class SimOptions {
             swarm = swarm.timings(
                     Swarm.timing(timing.get(0), timing.get(1), timing.get(2), timing.get(3), timing.get(4)));
         }
+        if (ttl) {
+            return swarm.withTtlContract();
+        }
         return noElections ? swarm : swarm.withElections();
     }
 
@@ -267,6 +273,7 @@ final class SimOptions {
                         + format("--always", always)
                         + format("--off", off)
                         + format("--witness", witness.stream().toList())
+                        + (ttl ? " --ttl" : "")
                         + (noElections ? " --no-elections" : ""))
                 .strip();
     }

@@ -16,6 +16,8 @@ final class ElectionChaos {
     private static final Duration SETTLE_TIME = Duration.ofSeconds(3);
 
     private static final ImmutableList<String> PATHS = ImmutableList.of("/db", "/cron", "/queue", "/mail");
+    private static final ImmutableList<Duration> TTLS =
+            ImmutableList.of(ElectionLimits.MIN_TTL, Duration.ofSeconds(5), ElectionLimits.DEFAULT_TTL);
     private static final int MAX_PROGRAMS = 8;
     private static final int MAX_ENTRIES = 4;
     private static final int MAX_REPLAYS = 20;
@@ -51,6 +53,9 @@ final class ElectionChaos {
     /** Grows when the faults end, so that earlier timers do nothing. */
     private int era;
 
+    private boolean isFaulty;
+    private Duration awaitedPermitAt = Duration.ZERO;
+
     ElectionChaos(Cluster cluster) {
         this.cluster = cluster;
         simulation = cluster.simulation();
@@ -70,11 +75,13 @@ final class ElectionChaos {
 
     /** Whether these elections may cause views. Otherwise the nodes run as they would without them. */
     boolean causesViews() {
-        return overflows || cluster.simConfig().hasFollower();
+        return overflows || elections.hasEarlyStart() || cluster.simConfig().hasFollower();
     }
 
     /** Starts the faults, with a random mix of actions at a random pace. */
     void begin() {
+        isFaulty = true;
+        programs.forEach(it -> it.stubborn(random.nextInt(3) == 0));
         elections.slowShare(random.nextBoolean() ? 0 : 0.3 * random.nextDouble());
         List<Action> actions = Arrays.stream(Action.values())
                 .filter(it -> it == Action.JOIN || random.nextInt(4) != 0)
@@ -118,8 +125,11 @@ final class ElectionChaos {
 
     private void startProgram() {
         SimProgram program = elections.startProgram(any(cluster.hosts()));
-        // Safety must not depend on a client that gives up in time.
-        program.maxRetries(any(List.of(0, 1, Integer.MAX_VALUE)));
+        program.stubborn(random.nextInt(3) == 0 && isFaulty);
+        program.stopTime(Duration.ofMillis(random.nextLong(3000)));
+        if (random.nextInt(3) == 0) {
+            program.forks();
+        }
         programs.add(program);
         for (int left = 1 + random.nextInt(MAX_ENTRIES); left > 0; left--) {
             join(program, any(paths));
@@ -133,7 +143,7 @@ final class ElectionChaos {
         if (random.nextInt(4) == 0) {
             program.watch(path);
         } else {
-            program.join(path, any(List.of(ElectionLimits.MIN_TTL, ElectionLimits.DEFAULT_TTL)));
+            program.join(path, any(TTLS), any(List.of(Duration.ZERO, Duration.ofSeconds(2))));
         }
     }
 
@@ -175,13 +185,16 @@ final class ElectionChaos {
     /** Ends the faults. The programs keep their candidates and watchers. */
     void end() {
         era++;
+        isFaulty = false;
         elections.slowShare(0);
         programs.forEach(it -> it.pause(false));
+        programs.forEach(it -> it.stubborn(false));
         cluster.hosts().forEach(host -> elections.elector(host).ifPresent(it -> it.pause(false)));
     }
 
     /** Whether another view may come because of the elections among these servers. */
     boolean mayCauseView(List<ServerId> connected) {
+        noteWaits(connected);
         return causesViews() && elections.missing(connected).isPresent();
     }
 
@@ -190,8 +203,20 @@ final class ElectionChaos {
      * and a longer wait would change the run of the nodes.
      */
     void requireLeaders(List<ServerId> connected, Duration converged) {
-        if (causesViews() || converged.compareTo(SETTLE_TIME) >= 0) {
+        if (causesViews() || (converged.compareTo(SETTLE_TIME) >= 0 && isSettled(connected))) {
             elections.requireLeaders(connected);
+        }
+    }
+
+    /** Returns whether no permit has been awaited lately. Seeds that cause views wait for those, and check them. */
+    private boolean isSettled(List<ServerId> connected) {
+        noteWaits(connected);
+        return cluster.elapsed().minus(awaitedPermitAt).compareTo(SETTLE_TIME) >= 0;
+    }
+
+    private void noteWaits(List<ServerId> connected) {
+        if (elections.awaitsPermit(connected)) {
+            awaitedPermitAt = cluster.elapsed();
         }
     }
 

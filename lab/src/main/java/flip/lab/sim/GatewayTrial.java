@@ -12,8 +12,6 @@ import flip.membership.protocol.ServerId;
 import flip.systems.Event;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.DatumName;
-import flip.systems.catalog.ResourceAgent;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -69,21 +67,9 @@ final class GatewayTrial {
         ImmutableList<Server> servers = ImmutableList.of(
                 new Server(new ServerId("a"), "10.0.0.1", 2200, 1 + random.nextInt(2), true),
                 new Server(new ServerId("b"), "10.0.0.1", 2201, 1 + random.nextInt(2), true));
-        SystemSpec system = new SystemSpec(
-                "ip",
-                SystemSpec.Kind.SHARD,
-                ImmutableList.of(Swarm.group("ip0"), Swarm.group("ip1")).subList(0, 1 + random.nextInt(2)),
-                ImmutableList.of(servers.get(0).id(), servers.get(1).id()),
-                ImmutableList.of(new ResourceAgent.Driver(Drivers.NAMES.get(0))),
-                SystemSpec.NoQuorumPolicy.STOP,
-                SystemSpec.Conflict.YIELD,
-                Duration.ofSeconds(5),
-                1,
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(10),
-                8,
-                Supervision.NONE);
+        SystemSpec system = SimConfigs.addresses(
+                1 + random.nextInt(2),
+                ImmutableList.of(servers.get(0).id(), servers.get(1).id()));
         return SimConfig.of(
                         1,
                         Swarm.timing(250, 1000, 375, random.nextInt(2) * 5000L, 3),

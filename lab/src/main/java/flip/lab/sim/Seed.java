@@ -28,6 +28,9 @@ public final class Seed {
     }
 
     private static Report run(long seed, Swarm swarm, Rules rules, Trace trace) {
+        if (swarm.elections() == Swarm.Elections.CONTRACT) {
+            return new ElectionTrial(seed, rules, trace).run();
+        }
         return swarm.witness().equals(SimWitness.GATEWAY)
                 ? new GatewayTrial(seed, rules, trace).run()
                 : new Trial(seed, swarm, rules, RealCore::new, trace).run();

@@ -169,4 +169,23 @@ final class SimConfigs {
                 Optional.empty(),
                 it.pingCheck()));
     }
+
+    /** System like that of {@code flip init}, with one or two addresses. */
+    static SystemSpec addresses(int count, ImmutableList<ServerId> servers) {
+        return new SystemSpec(
+                "ip",
+                SystemSpec.Kind.SHARD,
+                ImmutableList.of(Swarm.group("ip0"), Swarm.group("ip1")).subList(0, count),
+                servers,
+                ImmutableList.of(new ResourceAgent.Driver(Drivers.NAMES.get(0))),
+                SystemSpec.NoQuorumPolicy.STOP,
+                SystemSpec.Conflict.YIELD,
+                Duration.ofSeconds(5),
+                1,
+                Duration.ofSeconds(1),
+                Duration.ofSeconds(10),
+                Duration.ofSeconds(10),
+                8,
+                Supervision.NONE);
+    }
 }

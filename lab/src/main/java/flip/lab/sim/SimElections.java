@@ -11,6 +11,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.election.ElectionLimits;
 import flip.systems.election.Packet;
 import flip.systems.election.PacketCodec;
+import flip.systems.election.SavedTtl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,10 +19,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Elections of one cluster: an elector beside each node, their packets, and the programs. They have their own random
@@ -37,6 +40,9 @@ final class SimElections implements SimHost.Listener {
     /** A ping and its permit pass four pipes, and must not take as long as a permit lasts. */
     private static final long MAX_SLOW_DELAY_NANOS = 80_000_000;
 
+    private static final long MAX_USUAL_SAVE_NANOS = 10_000_000;
+    private static final long MAX_SLOW_SAVE_NANOS = 2_000_000_000L;
+
     /** A coordinator that still needs a view asks again within this time. */
     private static final Duration VIEW_REQUEST_INTERVAL = Duration.ofSeconds(6);
 
@@ -51,6 +57,13 @@ final class SimElections implements SimHost.Listener {
     private final List<SimProgram> programs = new ArrayList<>();
     private final List<Datagram> sent = new ArrayList<>();
     private final Map<ServerId, Duration> requestsViewsUntil = new TreeMap<>();
+    private final Map<ServerId, SavedTtl> savedTtls = new TreeMap<>();
+
+    /** The newest token of each path beside which an older one was resumed. */
+    private final Map<String, Long> staleResumes = new TreeMap<>();
+
+    private boolean hasEarlyStart;
+    private boolean stallsSaves;
     private Predicate<Packet> dropped = packet -> false;
     private double slowShare;
 
@@ -88,7 +101,69 @@ final class SimElections implements SimHost.Listener {
 
     @Override
     public void crashed(SimHost host) {
-        programs.stream().filter(it -> it.host().equals(host)).forEach(it -> it.disconnect("its host crashes"));
+        programs.stream().filter(it -> it.host().equals(host)).forEach(SimProgram::restart);
+    }
+
+    @Override
+    public void lostDisk(SimHost host) {
+        savedTtls.remove(host.id());
+    }
+
+    Optional<SavedTtl> savedTtl(SimHost host) {
+        return Optional.ofNullable(savedTtls.get(host.id()));
+    }
+
+    /** Lets writes that begin from now on take an hour, in a scenario made by hand. */
+    void stallSaves(boolean now) {
+        stallsSaves = now;
+    }
+
+    long drawSaveNanos() {
+        if (stallsSaves) {
+            return Duration.ofHours(1).toNanos();
+        }
+        return random.nextLong(random.nextDouble() < slowShare ? MAX_SLOW_SAVE_NANOS : MAX_USUAL_SAVE_NANOS);
+    }
+
+    /** Ends a write, and returns whether it has succeeded. Writes fail only while pipes are slow. */
+    boolean save(SimHost host, SavedTtl ttl) {
+        if (random.nextDouble() < slowShare) {
+            interruptSave(host, ttl);
+            return false;
+        }
+        savedTtls.put(host.id(), ttl);
+        return true;
+    }
+
+    /** Leaves the former content, the new one, or a damaged file. A sector is torn only by faults. */
+    void interruptSave(SimHost host, SavedTtl ttl) {
+        if (random.nextBoolean() && !stallsSaves) {
+            savedTtls.put(host.id(), random.nextDouble() < slowShare ? SavedTtl.UNKNOWN : ttl);
+        }
+    }
+
+    /** Notes that a leader has brought its server up before that was mature. */
+    void noteEarlyStart() {
+        hasEarlyStart = true;
+    }
+
+    boolean hasEarlyStart() {
+        return hasEarlyStart;
+    }
+
+    /** Notes that a program tries to resume that token. */
+    void resumes(String path, long token) {
+        if (token < cluster.checks().oneLeader().latestToken(path)) {
+            staleResumes.put(path, cluster.checks().oneLeader().latestToken(path));
+        }
+    }
+
+    /**
+     * Returns whether a former leader has tried to resume beside this one. Without a table, the first to ask gets the
+     * lock, and so the true leader may lose it.
+     */
+    boolean hadStaleResume(String path, long token) {
+        return staleResumes.getOrDefault(path, 0L) >= token;
     }
 
     Pipe pipe(BooleanSupplier isReaderPaused) {
@@ -202,6 +277,15 @@ final class SimElections implements SimHost.Listener {
             if (entry.isSelected() && drained) {
                 return Optional.of(entry + " leads on a drained server");
             }
+            if (entry.isResuming() || (entry.isSelected() && entry.isAskedToResign())) {
+                return Optional.of(entry + " still resumes, or resigns");
+            }
+            if (entry.isCandidate()
+                    && !drained
+                    && canServe(entry)
+                    && leader.filter(it -> !canServe(it)).isPresent()) {
+                return Optional.of(entry + " waits, and the leader's server cannot hold the data");
+            }
             if (!entry.knows(leader)) {
                 return Optional.of(entry
                         + " does not know that "
@@ -212,12 +296,31 @@ final class SimElections implements SimHost.Listener {
         return Optional.empty();
     }
 
+    private static boolean canServe(SimProgram.Entry entry) {
+        return !entry.program().host().electionState().unservedPaths().contains(entry.path());
+    }
+
     private boolean isUp(SimHost host) {
         return cluster.checks()
                 .chosenViews()
                 .highest()
                 .filter(it -> it.isUp(host.id()))
                 .isPresent();
+    }
+
+    /** Returns whether a lock or a permit may outlast the faults, so that these servers still wait for it. */
+    boolean awaitsPermit(Collection<ServerId> connected) {
+        Set<Long> settled = programs.stream()
+                .flatMap(it -> it.entries().stream())
+                .filter(it -> it.isSelected() && !it.isAskedToResign() && !it.isResuming())
+                .map(SimProgram.Entry::token)
+                .collect(Collectors.toSet());
+        return connected.stream()
+                .flatMap(it -> elector(cluster.host(it)).stream())
+                .map(SimElector::status)
+                .anyMatch(status -> !status.unknownPermitsFor().isZero()
+                        || status.locks().values().stream()
+                                .anyMatch(it -> !it.held() || !settled.contains(it.token())));
     }
 
     /** Throws unless each path with an eligible candidate has a leader, whom all its participants know. */

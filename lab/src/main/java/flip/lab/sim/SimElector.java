@@ -7,13 +7,19 @@ import flip.systems.Event;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;
+import flip.systems.election.ElectionStatus;
 import flip.systems.election.ElectionWorld;
 import flip.systems.election.Elector;
 import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
 import flip.systems.election.NodeState;
 import flip.systems.election.Packet;
+import flip.systems.election.Peer;
+import flip.systems.election.SavedTtl;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -56,11 +62,16 @@ final class SimElector implements ElectionWorld {
     private final Simulation simulation;
     private final Elector elector;
     private final Map<Long, Connection> connections = new TreeMap<>();
+
+    /** The program of each connection, also of a closed one. */
+    private final Map<Long, SimProgram> programs = new TreeMap<>();
+
     private final LivelockDetector pace = new LivelockDetector();
     private final Pipe toNode;
     private final Pipe fromNode;
     private final Pipe packets;
     private final Tick tick;
+    private Optional<SavedTtl> saving = Optional.empty();
     private NodeState lastRead = NodeState.NONE;
 
     /** Virtual time at which the node was last seen down, drained or without a lease. */
@@ -76,7 +87,7 @@ final class SimElector implements ElectionWorld {
         this.elections = elections;
         this.host = host;
         this.simulation = simulation;
-        elector = new Elector(host.id(), this, maxGrantsPerEpoch);
+        elector = new Elector(host.now(), host.id(), elections.savedTtl(host), this, maxGrantsPerEpoch);
         toNode = elections.pipe(this::isNodePaused);
         fromNode = elections.pipe(() -> isPaused() || answersHeld);
         packets = elections.pipe(this::isPaused);
@@ -88,7 +99,8 @@ final class SimElector implements ElectionWorld {
     Connection connect(SimProgram program) {
         Connection connection = new Connection(program);
         connections.put(connection.number, connection);
-        connection.toAgent.send(() -> step(new ElectionEvent.Connected(connection.number)));
+        programs.put(connection.number, program);
+        connection.toAgent.send(() -> step(new ElectionEvent.Connected(connection.number, Peer.UNKNOWN)));
         return connection;
     }
 
@@ -115,7 +127,12 @@ final class SimElector implements ElectionWorld {
     /** The process has ended, and the kernel closes its connections. */
     void end() {
         ended = true;
+        saving.ifPresent(it -> elections.interruptSave(host, it));
         connections.values().forEach(it -> it.closeByAgent("the agent has ended"));
+    }
+
+    ElectionStatus status() {
+        return elector.status(host.now());
     }
 
     /** Pauses or resumes this thread alone. */
@@ -218,6 +235,33 @@ final class SimElector implements ElectionWorld {
     }
 
     @Override
+    public void awaitExit(long connection, Duration timeout) {
+        if (Objects.requireNonNull(programs.get(connection)).hasExited()) {
+            packets.send(() -> step(new ElectionEvent.Exited(connection)));
+        }
+    }
+
+    @Override
+    public void saveTtl(SavedTtl ttl) {
+        saving = Optional.of(ttl);
+        simulation.after(elections.drawSaveNanos(), () -> {
+            if (!ended) {
+                saving = Optional.empty();
+                boolean succeeded = elections.save(host, ttl);
+                log(() -> (succeeded ? "saves" : "fails to save") + " a ttl of "
+                        + ttl.ttl().toMillis() + " ms");
+                packets.send(() -> step(new ElectionEvent.TtlSaved(succeeded)));
+            }
+        });
+    }
+
+    @Override
+    public void leaderReturned() {
+        elections.noteEarlyStart();
+        onNode(() -> host.deliver(new Event.LeaderReturned()));
+    }
+
+    @Override
     public void requestView() {
         log(() -> "asks for a view, because its tokens run out");
         onNode(() -> elections.requestView(host));
@@ -231,6 +275,11 @@ final class SimElector implements ElectionWorld {
     @Override
     public void elected(String path, Leader leader) {
         log(() -> "gives " + path + " to " + leader.value() + ", with token " + leader.token());
+    }
+
+    @Override
+    public void resumed(String path, Leader leader) {
+        log(() -> "gives " + path + " back to " + leader.value() + ", with token " + leader.token());
     }
 
     @Override

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  * @param required faults that every run has
  * @param timings possible timings
  * @param chaosSpans most spans (L + g) with faults
- * @param elections whether programs take part in elections
+ * @param elections whether programs take part in elections, and under which faults
  * @param witness witness whenever there are two voters
  */
 public record Swarm(
@@ -38,8 +38,17 @@ public record Swarm(
         ImmutableSet<Fault> required,
         ImmutableList<Timing> timings,
         int chaosSpans,
-        boolean elections,
+        Elections elections,
         Witness witness) {
+    /** Part of elections in a run. */
+    public enum Elections {
+        NONE,
+        /** Random programs meet all faults of the family. */
+        CHAOS,
+        /** One fault follows another, and each must end as the {@code ttl} promises. */
+        CONTRACT
+    }
+
     /**
      * Faults that were added later. Drawn last, so older seeds still give the same plans. So are all from
      * {@link Fault#ORDERS} on.
@@ -64,7 +73,7 @@ public record Swarm(
             ImmutableSet.of(),
             TIMINGS,
             80,
-            false,
+            Elections.NONE,
             Witness.NONE);
 
     /** Creates timings from milliseconds. */
@@ -132,7 +141,16 @@ public record Swarm(
 
     /** The same family, with programs that take part in elections. */
     public Swarm withElections() {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, true, witness);
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, Elections.CHAOS, witness);
+    }
+
+    /** Runs that check what the {@code ttl} of elections promises. They choose their own clusters and faults. */
+    public Swarm withTtlContract() {
+        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, Elections.CONTRACT, witness);
+    }
+
+    boolean hasElections() {
+        return elections != Elections.NONE;
     }
 
     /**

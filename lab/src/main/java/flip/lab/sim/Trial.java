@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
 final class Trial {
     private static final int QUIET_SPANS = 30;
 
-    /** Time for elections that cause views: a new term, and a few repeated requests for a view. */
-    private static final Duration ELECTION_TIME = Duration.ofSeconds(20);
+    /** Time for elections that cause views: the longest permit, a request to resign, and a few requests for a view. */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(123 + 60 + 20);
 
     /** Time in which a request to the witness is given up, and a failed test is repeated. */
     private static final Duration WITNESS_TIME = Duration.ofSeconds(12);
@@ -42,14 +42,14 @@ final class Trial {
         random = simulation.random("trial");
         links = simulation.random("links");
         plan = swarm.plan(simulation.random("plan"));
-        SimConfig simConfig = swarm.elections()
+        SimConfig simConfig = swarm.hasElections()
                 ? ElectionChaos.drawFollowers(plan.simConfig(), simulation.random("follow"))
                 : plan.simConfig();
         simConfig = SimConfigs.withRolesAndPenalties(simConfig, simulation.random("roles"));
         cluster = new Cluster(simulation, maker, rules, simConfig);
         cluster.segment().drawWhetherShared();
         chaos = new Chaos(cluster, plan);
-        elections = swarm.elections() ? Optional.of(new ElectionChaos(cluster)) : Optional.empty();
+        elections = swarm.hasElections() ? Optional.of(new ElectionChaos(cluster)) : Optional.empty();
     }
 
     /** For a control that needs more lost disks than a quorum can survive. */

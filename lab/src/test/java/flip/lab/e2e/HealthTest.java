@@ -103,9 +103,7 @@ class HealthTest {
                 // The plan is published after its fence has started, so those two lines come in any order.
                 .contains("goes from flip1 to flip, because flip1 is down")
                 .containsSubsequence(
-                        "fence says: flip1",
-                        "alive of ip/192.168.0.1",
-                        "change says: 192.168.0.1 from flip1 to flip.");
+                        "fence says: flip1", "alive of ip/192.168.0.1", "change says: 192.168.0.1 from flip1 to flip.");
         assertThat(fixture.ask("flip1", "events", "--details", "--json"))
                 .containsSubsequence("the agent starts", "the agent starts", "change says: 192.168.0.1 from  to flip.");
     }

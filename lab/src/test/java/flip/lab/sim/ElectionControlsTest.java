@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flip.lab.sim.SimElectionsTest.Crossing;
 import flip.lab.sim.SimElectionsTest.Failure;
+import flip.lab.sim.SimElectionsTest.Loss;
 import java.io.Serializable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -51,12 +52,12 @@ class ElectionControlsTest {
                         core(
                                 "Elector",
                                 "locks.endTerm();",
-                                "locks.endTerm(); sessions.closeIf(now, locks::leads, EndReason.NOT_UP);"),
+                                "locks.endTerm(); sessions.closeAll(now, EndReason.NOT_UP);"),
                         it -> it.aLeaderOutlivesTheCoordinator(Failure.CRASH),
                         "E3"),
                 new Control(
-                        "rule 4: a grant at the start of a term",
-                        core("Coordinator", "awaitsFormerPermits = true", "awaitsFormerPermits = false"),
+                        "rule 4: a lost server's lock that is not reserved",
+                        core("LockTable", "? reserve(now, entry) : entry", "? entry : entry"),
                         it -> it.aLastWillDoesNotCutThePermitOfAPausedLeaderShort(),
                         "E1"),
                 new Control(
@@ -74,23 +75,23 @@ class ElectionControlsTest {
                         "E1"),
                 new Control(
                         "rule 6: a permit that counts from its arrival",
-                        client("Objects.requireNonNull(pings.get(answer.n()))", "permitFromNow()"),
+                        client("Objects.requireNonNull(pings.get(answer.n()))", "stampNow()"),
                         it -> it.afterAPauseBeyondTheTtlBufferedLinesSelectNobodyAndWaitersRejoin(),
                         "E1"),
                 new Control(
                         "rule 6: a permit on the monotonic clock alone",
-                        client("simulation.nowNanos() < permit.wallNanos()", "true"),
-                        it -> it.theLeaderOfALostServerIsReplacedWithin1500MillisOfItsAddress(Failure.FREEZE),
+                        client("simulation.nowNanos() < wallEndNanos", "true"),
+                        it -> it.theLeaderOfALostServerIsReplacedATtlAfterItsAddress(Failure.FREEZE),
                         "E1"),
                 new Control(
                         "rule 6: a lock of an earlier connection",
-                        client("forEach(Entry::forgetLock)", "forEach(it -> it.leads = false)"),
+                        client("it.token != 0 && !it.resumes", "it.token != 0"),
                         it -> it.afterAPauseBeyondTheTtlBufferedLinesSelectNobodyAndWaitersRejoin(),
                         "E1"),
                 new Control(
                         "rule 7: a close that frees the lock at once",
-                        core("Sessions", "session.permittedAt.plus(ElectionLimits.LOCK_DELAY)", "now"),
-                        it -> it.aDrainDoesNotCutThePermitOfAPausedLeaderShort(),
+                        core("LocalLocks", "reason == EndReason.LEFT", "true"),
+                        it -> it.aClosedConnectionIsNoExit(),
                         "E1"),
                 new Control(
                         "rule 7: a connection that outlives its ttl",
@@ -99,7 +100,7 @@ class ElectionControlsTest {
                         "liveness"),
                 new Control(
                         "rule 7: a connection that outlives its incarnation",
-                        core("Elector", "connection -> true", "connection -> false"),
+                        core("Elector", "sessions.closeAll(now, EndReason.NOT_UP);", ""),
                         it -> it.aLockEndsWithTheIncarnationOfItsServer(),
                         "E1"),
                 new Control(
@@ -119,7 +120,83 @@ class ElectionControlsTest {
                                 "waitingTickets.remove(grant.ticket())",
                                 "waitingTickets.values().stream().findFirst().orElse(null)"),
                         it -> it.aGrantThatCrossesAChangeMakesNoSecondLeader(Crossing.REJOIN),
-                        "E1"));
+                        "E1"),
+                new Control(
+                        "rule 4: a grant before the replicas have its record",
+                        core("Coordinator", "channels.apply(it).lacksRecord(path)", "false"),
+                        it -> it.aLockIsGrantedOnlyWhenItsRecordCanOutliveTheCoordinator(),
+                        "E1"),
+                new Control(
+                        "rule 4: a table that no grant has waited for",
+                        core(
+                                "LockTable",
+                                "complete ? Optional.of(",
+                                "!term.replicas().contains(self) || complete ? Optional.of("),
+                        it -> it.aServerThatIsNoReplicaVouchesForNothing(),
+                        "E1"),
+                new Control(
+                        "rule 7: an exit that speaks for a child",
+                        client("token, !forks)", "token, true)"),
+                        it -> it.theChildOfAKilledLeaderKeepsItsPermit(),
+                        "E1"),
+                new Control(
+                        "rule 11: a table that has begun empty",
+                        core("LockTable", "complete ? Optional.of(", "true ? Optional.of("),
+                        it -> it.aPausedLeaderOutlastsARestartOfAllAgents(),
+                        "E1"),
+                new Control(
+                        "rule 11: a saved ttl that is not read",
+                        core("TtlTracker", "assumePermits(startedAt, saved.get().ttl());", ""),
+                        it -> it.aPausedLeaderOutlastsARestartOfAllAgents(),
+                        "E1"),
+                new Control(
+                        "rule 11: a permit before its ttl is saved",
+                        core("LocalLocks", "it.candidacy().ttl().compareTo(durableTtl) <= 0", "true"),
+                        it -> it.noPermitIsLongerThanTheDiskSays(),
+                        "E1"),
+                new Control(
+                        "rule 11: a missing server that is not waited for",
+                        core("Elector", "node.lacksServer()", "false"),
+                        it -> it.aLeaderThatNobodyKnowsOfIsOutwaited(Loss.MISSING),
+                        "E1"),
+                new Control(
+                        "rule 11: a lost disk that is taken for a new cluster",
+                        core("Coordinator", "isNewCluster ? Moment.NEVER", "true ? Moment.NEVER"),
+                        it -> it.aLeaderThatNobodyKnowsOfIsOutwaited(Loss.DISK),
+                        "E1"),
+                new Control(
+                        "rule 11: a removed server that is forgotten at once",
+                        core("NodeState", "!servers.contains(it.getKey())", "false"),
+                        it -> it.aLeaderThatNobodyKnowsOfIsOutwaited(Loss.REMOVED),
+                        "E1"),
+                new Control(
+                        "rule 12: a resume that ends the reservation before its grant",
+                        core(
+                                "Coordinator",
+                                "lock.leader.isPresent() && lock.reservation",
+                                "lock.holder != null && lock.reservation"),
+                        it -> it.aResumeThatIsNotGrantedKeepsTheReservation(),
+                        "E1"),
+                new Control(
+                        "rule 12: a resumed lock that forgets the earlier permit",
+                        core("LocalLocks", "winner.resumedAt = now;", ""),
+                        it -> it.aResumedLockOutlastsThePermitOfTheEarlierConnection(),
+                        "E1"),
+                new Control(
+                        "rule 12: a resume after the end of the permit",
+                        client("entry.resumes && !entry.isSelected()", "false"),
+                        it -> it.aFormerLeaderCannotResumeInAClusterThatHasForgottenItsSuccessor(),
+                        "E1"),
+                new Control(
+                        "rule 13: permits beyond the grace",
+                        core("Sessions", "locks.isOverdue(now, session.connection)", "false"),
+                        it -> it.aDrainedLeaderThatDoesNotStopGetsNoPermitAfterItsGrace(),
+                        "liveness"),
+                new Control(
+                        "rule 13: a leader that stays where the data cannot follow",
+                        core("Coordinator", "&& !lock.holder.canServe", "&& false"),
+                        it -> it.aLeaderWhoseServerLacksTheSystemMakesRoom(),
+                        "liveness"));
     }
 
     @ParameterizedTest

@@ -36,8 +36,8 @@ class SimElectionsTest {
     private static final Timing TIMING = Swarm.timing(250, 1000, 250, 0, 3);
     private static final SimConfig FOUR = SimFixture.driven(SimFixture.simConfig(4, 4, TIMING, "x"));
 
-    /** Time for a failover, and for the elections after it. */
-    private static final long SETTLE_MILLIS = 4_000;
+    /** Time for a failover, for a permit, and for the elections after it. */
+    private static final long SETTLE_MILLIS = 7_000;
 
     enum Failure {
         KILL,
@@ -81,10 +81,10 @@ class SimElectionsTest {
             return entry;
         }
 
-        /** Enters a candidate whose connection only the end of an incarnation closes. */
+        /** Enters a candidate that never gives its lock up by itself. */
         Entry joinForGood(String host) {
-            Entry entry = join(host, ElectionLimits.MAX_TTL);
-            entry.program().maxRetries(Integer.MAX_VALUE);
+            Entry entry = join(host);
+            entry.program().stubborn(true);
             return entry;
         }
 
@@ -97,6 +97,12 @@ class SimElectionsTest {
                 case FREEZE -> host.sleep(Sleep.PAUSED, true);
                 case ISOLATION -> sim.part(id, "abcd", true);
             }
+        }
+
+        /** Kills these agents, and starts them at once. Their programs live on. */
+        void restartAgents(String letters) {
+            ids(letters).forEach(it -> cluster.host(it).kill());
+            ids(letters).forEach(it -> cluster.host(it).start());
         }
 
         void settle(String connected) {
@@ -189,7 +195,6 @@ class SimElectionsTest {
 
         leader.program().pause(true);
         stage.sim.run(TTL.toMillis() / 2);
-        assertThat(leader.isSelected()).isFalse();
         leader.program().pause(false);
         stage.settle("abcd");
 
@@ -368,6 +373,10 @@ class SimElectionsTest {
         ids("acd").forEach(stage.cluster::turnOff);
         stage.sim.run(SETTLE_MILLIS);
         stage.sim.host("b").deliver(new Event.Recover(ImmutableSortedSet.copyOf(ids("acd")), 0));
+        stage.sim.run(115_000);
+        assertThat(candidate.token())
+                .as("the lost servers may have given the longest permit")
+                .isZero();
         stage.sim.until(candidate::isSelected);
 
         assertThat(second).isStrictlyBetween(first, candidate.token());
@@ -410,6 +419,229 @@ class SimElectionsTest {
         assertThat(stage.holders()).isEqualTo(ids("d"));
     }
 
+    // Locks that outlast a connection or an agent.
+
+    @Test
+    void aClosedConnectionIsNoExit() {
+        Stage stage = new Stage();
+        Entry leader = stage.join("b");
+        stage.join("c");
+        long token = leader.token();
+
+        leader.program().disconnect("for the test");
+        stage.settle("abcd");
+
+        assertThat(leader.isSelectedWith(token)).isTrue();
+    }
+
+    @Test
+    void theChildOfAKilledLeaderKeepsItsPermit() {
+        Stage stage = new Stage();
+        SimProgram parent = stage.elections.startProgram(stage.sim.host("b"));
+        parent.forks();
+        Entry leader = parent.join(PATH, TTL);
+        stage.sim.until(leader::isSelected);
+        Entry next = stage.join("c");
+
+        parent.kill();
+        stage.settle("abcd");
+
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    @Test
+    void aLockIsGrantedOnlyWhenItsRecordCanOutliveTheCoordinator() {
+        Stage stage = new Stage();
+        stage.elections.drop(it -> it.updates().stream().anyMatch(Update.Store.class::isInstance));
+        stage.join("a");
+        Entry next = stage.join("b");
+
+        stage.fail("a", Failure.KILL);
+        stage.elections.drop(packet -> false);
+        stage.settle("bcd");
+
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    @Test
+    void aServerThatIsNoReplicaVouchesForNothing() {
+        Stage stage =
+                new Stage(SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x")), SimElections.MAX_GRANTS);
+        stage.elections.drop(it -> it.to().value().equals("d"));
+        Entry leader = stage.join("a");
+        Entry next = stage.join("b");
+        leader.program().pause(true);
+
+        stage.restartAgents("abc");
+        stage.elections.drop(packet -> false);
+        stage.settle("abcd");
+
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    @Test
+    void aResumeThatIsNotGrantedKeepsTheReservation() {
+        Stage stage = new Stage();
+        Entry leader = stage.join("b", ElectionLimits.DEFAULT_TTL);
+        stage.join("c");
+        long token = leader.token();
+        stage.elections.drop(it -> it.updates().stream().anyMatch(Update.Grant.class::isInstance));
+        stage.restartAgents("b");
+        stage.sim.run(1_500);
+
+        leader.program().pause(true);
+        leader.program().disconnect("for the test");
+        stage.fail("a", Failure.KILL);
+        stage.elections.drop(packet -> false);
+        stage.sim.run(2_000);
+        leader.program().pause(false);
+        stage.settle("bcd");
+
+        assertThat(leader.isSelectedWith(token)).isTrue();
+    }
+
+    @Test
+    void aResumedLockOutlastsThePermitOfTheEarlierConnection() {
+        Stage stage = new Stage();
+        Entry leader = stage.join("b", ElectionLimits.DEFAULT_TTL);
+        Entry next = stage.join("c");
+        stage.restartAgents("b");
+        stage.sim.until(() -> stage.elections.elector(stage.sim.host("b")).isPresent());
+        stage.sim.until(() -> stage.elector("b").status().coordinator().isPresent());
+        stage.elector("b").holdAnswers(true);
+        stage.sim.until(() -> !leader.isResuming());
+
+        leader.program().pause(true);
+        leader.program().disconnect("for the test");
+        stage.elector("b").holdAnswers(false);
+        stage.sim.until(next::isSelected);
+
+        assertThat(leader.isSelected()).isFalse();
+    }
+
+    @Test
+    void aPausedLeaderOutlastsARestartOfAllAgents() {
+        Stage stage = new Stage();
+        Entry leader = stage.join("b");
+        Entry next = stage.join("c");
+
+        leader.program().pause(true);
+        stage.restartAgents("abcd");
+        stage.settle("abcd");
+
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    @Test
+    void noPermitIsLongerThanTheDiskSays() {
+        Stage stage = new Stage();
+        stage.elections.stallSaves(true);
+        Entry first = stage.join("b");
+        first.program().pause(true);
+
+        stage.restartAgents("abcd");
+        stage.elections.stallSaves(false);
+        Entry next = stage.join("c");
+        stage.settle("abcd");
+
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    /** Each of these hides the ttl of the leader on d from a cluster whose agents have all restarted. */
+    enum Loss {
+        MISSING,
+        DISK,
+        REMOVED
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaderThatNobodyKnowsOfIsOutwaited(Loss loss) {
+        SimConfig all = SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x"));
+        Stage stage = new Stage(all, SimElections.MAX_GRANTS);
+        Entry leader = stage.join("d", ElectionLimits.MAX_TTL);
+        Entry next = stage.join("c", ElectionLimits.MIN_TTL);
+        leader.program().pause(true);
+        stage.sim.host("d").kill();
+        switch (loss) {
+            case MISSING -> {}
+            case DISK -> {
+                stage.sim.host("d").loseDisk();
+                stage.sim.host("d").start();
+            }
+            case REMOVED ->
+                stage.cluster.offer(stage.sim.host("a"), all.with(all.servers().subList(0, 3), all.systems()));
+        }
+        stage.sim.run(SETTLE_MILLIS);
+
+        stage.restartAgents(loss == Loss.DISK ? "abcd" : "abc");
+        stage.sim.run(100_000);
+        stage.sim.until(next::isSelected);
+
+        assertThat(leader.isSelected()).isFalse();
+    }
+
+    @Test
+    void aFormerLeaderCannotResumeInAClusterThatHasForgottenItsSuccessor() {
+        Stage stage = new Stage();
+        Entry former = stage.joinForGood("b");
+        Entry next = stage.join("c", ElectionLimits.DEFAULT_TTL);
+        former.program().pause(true);
+        stage.sim.until(next::isSelected);
+
+        next.program().pause(true);
+        stage.restartAgents("abcd");
+        former.program().pause(false);
+        stage.sim.run(4_000);
+
+        assertThat(former.isSelected()).isFalse();
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    @Test
+    void aLeaderResumesBeforeItsServerIsMatureAndTheDataDoNot() {
+        Timing slow = Swarm.timing(250, 1000, 250, 8000, 3);
+        Stage stage = new Stage(SimFixture.driven(SimFixture.simConfig(4, 4, slow, "x")), SimElections.MAX_GRANTS);
+        Entry leader = stage.join("a");
+        stage.join("c");
+        long token = leader.token();
+
+        stage.restartAgents("a");
+        stage.sim.until(() -> stage.holders().equals(ids("b")));
+
+        assertThat(stage.millisUntil(() -> !stage.holders().equals(ids("b")))).isGreaterThan(7_000);
+        stage.settle("abcd");
+        assertThat(stage.holders()).isEqualTo(ids("a"));
+        assertThat(leader.isSelectedWith(token)).isTrue();
+    }
+
+    @Test
+    void aDrainedLeaderThatDoesNotStopGetsNoPermitAfterItsGrace() {
+        Stage stage = new Stage();
+        SimProgram program = stage.elections.startProgram(stage.sim.host("a"));
+        program.stubborn(true);
+        Entry leader = program.join(PATH, TTL, Duration.ofSeconds(1));
+        stage.sim.until(leader::isSelected);
+        Entry next = stage.join("b");
+
+        new DegradedPhase(stage.cluster).requireProgress(stage.sim.host("a"), DegradedPhase.Trigger.DRAIN);
+        stage.settle("abcd");
+
+        assertThat(next.isSelected()).isTrue();
+    }
+
+    @Test
+    void aLeaderWhoseServerLacksTheSystemMakesRoom() {
+        SimConfig three = SimFixture.driven(SimFixture.simConfig(4, 3, TIMING, "x"));
+        Stage stage = new Stage(SimConfigs.following(three, PATH), SimElections.MAX_GRANTS);
+        assertThat(stage.join("d").isSelected()).isTrue();
+
+        stage.join("c");
+        stage.settle("abcd");
+
+        assertThat(stage.holders()).isEqualTo(ids("c"));
+    }
+
     // The bounds, in virtual time.
 
     @Test
@@ -418,8 +650,8 @@ class SimElectionsTest {
     }
 
     @Test
-    void aKilledLeaderIsReplacedWithin1500Millis() {
-        assertThat(millisToReplace(it -> it.program().kill())).isLessThanOrEqualTo(1_500);
+    void aKilledLeaderIsReplacedWithin100Millis() {
+        assertThat(millisToReplace(it -> it.program().kill())).isLessThanOrEqualTo(100);
     }
 
     @Test
@@ -440,7 +672,7 @@ class SimElectionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLeaderOfALostServerIsReplacedWithin1500MillisOfItsAddress(Failure failure) {
+    void theLeaderOfALostServerIsReplacedATtlAfterItsAddress(Failure failure) {
         Stage stage = new Stage();
         Entry leader = stage.join("a");
         Entry next = stage.join("c");
@@ -450,6 +682,6 @@ class SimElectionsTest {
         stage.fail("a", failure);
         stage.sim.until(() -> stage.holders().containsAll(ids("b")));
 
-        assertThat(stage.millisUntil(next::isSelected)).isLessThanOrEqualTo(1_500);
+        assertThat(stage.millisUntil(next::isSelected)).isLessThanOrEqualTo(TTL.toMillis() * 102 / 100 + 500);
     }
 }

@@ -33,6 +33,8 @@ final class Channel {
     private final ServerId self;
     private final ServerId peer;
     private final Map<String, Update> updates = new LinkedHashMap<>();
+
+    /** Updates on which no lock depends. They wait for the others. */
     private final Map<String, Update> announcements = new LinkedHashMap<>();
 
     private ImmutableList<Update> inFlight = ImmutableList.of();
@@ -64,6 +66,30 @@ final class Channel {
             announcements.remove(path); // It would arrive after this newer update.
             updates.put(path, update);
         }
+    }
+
+    /** Queues an update about the table. A record takes the place of one that waits for the same path. */
+    void put(Update update) {
+        // Only replicas must have a record in time. A report always goes to one.
+        (term.replicas().contains(peer) ? updates : announcements).put(keyOf(update), update);
+    }
+
+    /** No path is empty, or has a space. */
+    private static String keyOf(Update update) {
+        return update instanceof Update.Store store ? recordKey(store.path()) : "";
+    }
+
+    private static String recordKey(String path) {
+        return " " + path;
+    }
+
+    /** Returns whether a replica on another server has not yet acknowledged the newest record of the path. */
+    boolean lacksRecord(String path) {
+        return !peer.equals(self)
+                && (updates.containsKey(recordKey(path))
+                        || inFlight.stream()
+                                .anyMatch(it -> it instanceof Update.Store store
+                                        && store.path().equals(path)));
     }
 
     /** Drops what waits for a path. */
@@ -172,6 +198,16 @@ final class Channel {
             waiting.remove();
         }
         return batch.build();
+    }
+
+    /** Returns whether a lock may wait for this channel. */
+    boolean isUrgent() {
+        return ackDue || !updates.isEmpty() || term.replicas().contains(peer);
+    }
+
+    /** Number of all updates that wait. */
+    int size() {
+        return updates.size() + announcements.size();
     }
 
     /** Number of paths whose update waits. */

@@ -10,17 +10,23 @@ public sealed interface ClientEvent {
     /** The path has this leader, or none. Such events may lag, and skip a leader. */
     record Changed(long ref, Optional<Leader> leader) implements ClientEvent {}
 
+    /** The leader must stop its work and leave. After its grace, the connection gets no permit until then. */
+    record Resign(long ref, ResignReason reason) implements ClientEvent {}
+
     /** The last event of a ref. */
     record Left(long ref) implements ClientEvent {}
 
-    /** Permit for {@link ElectionLimits#PERMIT} from the moment at which that ping was sent. */
+    /**
+     * Permit for each lock of the connection. It lasts the ttl of that lock, from the moment at which that ping was
+     * sent.
+     */
     record Permit(long n) implements ClientEvent {}
 
     /** That ping gets no permit. An earlier permit stays valid. */
     record Wait(long n, WaitReason reason) implements ClientEvent {}
 
     /**
-     * A request has changed nothing.
+     * A request has changed nothing. Only {@link Refusal#LOST} may come later than the answers to other requests.
      *
      * @param bound the upper bound that applies; for a stale ref the last one; otherwise 0
      */
@@ -33,7 +39,9 @@ public sealed interface ClientEvent {
         /** The server reaches a quorum, but is not up yet, or has no lease. */
         NOT_UP,
         /** The server is drained, or its agent stops. */
-        DRAINED
+        DRAINED,
+        /** A leader of this connection was asked to resign, and its grace is over. */
+        RESIGNED
     }
 
     /** Reason why a request is refused. */
@@ -42,6 +50,9 @@ public sealed interface ClientEvent {
         BAD_ID,
         BAD_VALUE,
         BAD_TTL,
+        BAD_GRACE,
+        /** The lock that the candidate wanted to resume is not its own any more. The ref has ended. */
+        LOST,
         /** The ref is not above all earlier ones of the connection. */
         STALE_REF,
         UNKNOWN_REF,

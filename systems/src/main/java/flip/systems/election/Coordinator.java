@@ -5,28 +5,49 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants the locks of one term. It learns of earlier locks from the reports of all members, so nothing is stored. It
- * never takes a lock back: only the holder's server frees it (E3).
+ * Grants the locks of one term. It never takes a lock back: only the holder's server frees it (E3).
+ *
+ * <p>It learns of earlier locks from the reports of all members. Each member claims those that it holds. A complete
+ * {@link LockTable} adds those of incarnations that have ended, which stay <em>reserved</em> until their permits are
+ * over. Without such a table, nothing is granted while any earlier permit may be valid. In both cases the former leader
+ * may resume its lock meanwhile. This is close to the grace period of Chubby (Burrows 2006, §2.8).
  */
 final class Coordinator {
     private static final Duration VIEW_RETRY_DELAY = Duration.ofSeconds(5);
+
+    /** Shortest time between two requests to resign, for one path. */
+    private static final Duration RESIGN_INTERVAL = Duration.ofMinutes(1);
+
+    /** Time in which a new leader's checks may fail, because its service still starts. */
+    private static final Duration START_TIME = Duration.ofSeconds(15);
+
+    /** Most records that wait for one member. It bounds the memory while that member takes none. */
+    private static final int MAX_BACKLOG = 4 * ElectionLimits.MAX_REFS_PER_CLUSTER;
 
     /** One server's part in a path. */
     private static final class Claimant {
         final ServerId server;
         long ticket;
+        Candidacy candidacy = Candidacy.NONE;
+        long formerToken = Leader.VACANT;
+        boolean canServe;
         Moment waitingSince = Moment.FOREVER;
 
         /** Token of the leader that the server will know after all updates so far. */
@@ -36,6 +57,8 @@ final class Coordinator {
             this.server = server;
         }
     }
+
+    private record Reservation(LockRecord lock, Moment until) {}
 
     private static final class Lock {
         final Map<ServerId, Claimant> claimants = new TreeMap<>();
@@ -48,13 +71,35 @@ final class Coordinator {
         /** Empty until the holder's server has announced its leader. */
         Optional<Leader> leader = Optional.empty();
 
+        Optional<Reservation> reservation = Optional.empty();
+
+        /** What the members were sent last, without the time of a reservation. */
+        Optional<LockRecord> published = Optional.empty();
+
+        /** The holder is not asked to resign before this moment. */
+        Moment startEndsAt = Moment.NEVER;
+
         void assign(@Nullable Claimant newHolder, long newToken) {
             holder = newHolder;
             token = newToken;
             leader = Optional.empty();
+            startEndsAt = Moment.NEVER;
+        }
+
+        Stream<Claimant> waiting() {
+            return claimants.values().stream().filter(it -> it.ticket != 0 && it != holder);
+        }
+
+        Optional<LockRecord> record(Duration reservedFor) {
+            return holder == null
+                    ? reservation.map(it -> it.lock().with(false, reservedFor))
+                    : Optional.of(new LockRecord(holder.server, token, holder.candidacy, true, reservedFor));
         }
     }
 
+    private record Expiry(Moment at, String path) {}
+
+    private final Term term;
     private final Function<ServerId, Channel> channels;
     private final ElectionWorld world;
     private final long maxGrantsPerEpoch;
@@ -62,46 +107,98 @@ final class Coordinator {
     private final Set<ServerId> unreported;
     private final Map<String, Lock> locks = new LinkedHashMap<>();
 
-    /** Paths that may need a grant or an announcement. */
+    /** Paths that may need a grant, a record or an announcement. */
     private final Set<String> dirty = new LinkedHashSet<>();
 
-    /** E1: a server that is gone may have given a permit just before the view that ended it. */
-    private boolean awaitsFormerPermits = true;
+    /** Paths whose grant waits until all replicas have its record, oldest first. */
+    private final Set<String> replicating = new LinkedHashSet<>();
+
+    private final Queue<Expiry> expiries = new PriorityQueue<>(Comparator.comparing(Expiry::at));
+
+    /** Paths whose leader is to be asked to resign, each with the earliest moment. */
+    private final Map<String, Moment> resignations = new TreeMap<>();
+
+    /** When the leader of each followed path was asked last. It outlasts the term. */
+    private final Map<String, Moment> askedAt;
+
+    /** Earliest end of unknown permits that a complete table vouches for. */
+    private Moment vouchedEndAt = Moment.FOREVER;
+
+    /** Latest end of earlier permits that a member admits to. */
+    private Moment formerPermitsEndAt = Moment.NEVER;
+
+    private boolean isNewCluster = true;
+    private boolean synced;
+
+    /** E1: set while a permit may be valid whose lock is in no record. */
+    private boolean awaitsUnknownPermits = true;
 
     private long epoch;
     private long grantsInEpoch;
     private Moment requestViewAt = Moment.FOREVER;
 
     Coordinator(
-            Moment now, Term term, Function<ServerId, Channel> channels, ElectionWorld world, long maxGrantsPerEpoch) {
+            Moment now,
+            Term term,
+            Function<ServerId, Channel> channels,
+            ElectionWorld world,
+            long maxGrantsPerEpoch,
+            Map<String, Moment> askedAt) {
+        this.term = term;
         this.channels = channels;
         this.world = world;
         this.maxGrantsPerEpoch = maxGrantsPerEpoch;
+        this.askedAt = askedAt;
         startedAt = now;
         unreported = new TreeSet<>(term.members());
     }
 
     void receive(Moment now, ServerId from, Update update) {
-        if (update instanceof Update.Reported) {
-            unreported.remove(from);
+        if (update instanceof Update.Reported report) {
+            reported(now, from, report);
+        } else if (update instanceof Update.Store store && unreported.contains(from)) {
+            store.lock().ifPresent(lock -> reserve(store.path(), new Reservation(lock, now.plus(lock.reservedFor()))));
         } else if (update instanceof Update.Claim claim) {
             claim(now, from, claim);
         } else if (update instanceof Update.Withdraw withdraw) {
             withdraw(from, withdraw.path());
         } else if (update instanceof Update.Announce announce) {
-            setLeader(announce.path(), announce.leader());
+            setLeader(from, announce.path(), announce.leader());
         }
+    }
+
+    private void reported(Moment now, ServerId from, Update.Reported report) {
+        if (unreported.remove(from)) {
+            report.unknownPermitsFor().ifPresent(it -> vouchedEndAt = Moment.earlier(vouchedEndAt, now.plus(it)));
+            formerPermitsEndAt = Moment.later(formerPermitsEndAt, now.plus(report.formerPermitsFor()));
+            isNewCluster &= report.isNew();
+        }
+    }
+
+    /** A table may have missed the end of a lock. A higher token was granted only after the lower one was over. */
+    private void reserve(String path, Reservation reported) {
+        Lock lock = locks.computeIfAbsent(path, it -> new Lock());
+        Comparator<Reservation> order =
+                Comparator.<Reservation>comparingLong(it -> it.lock().token()).thenComparing(Reservation::until);
+        lock.reservation =
+                Stream.concat(lock.reservation.stream(), Stream.of(reported)).max(order);
+        expiries.add(new Expiry(reported.until(), path));
+        dirty.add(path);
     }
 
     private void claim(Moment now, ServerId from, Update.Claim claim) {
         Lock lock = locks.computeIfAbsent(claim.path(), path -> new Lock());
         Claimant claimant = lock.claimants.computeIfAbsent(from, Claimant::new);
-        if (claim.token() != Leader.VACANT) {
-            lock.assign(claimant, claim.token());
-        } else if (claimant == lock.holder && claimant.ticket != claim.ticket()) {
-            lock.assign(null, Leader.VACANT);
+        boolean isHolder = claimant == lock.holder;
+        if (claim.token() != Leader.VACANT && !(isHolder && claim.token() == lock.token)) {
+            assign(claim.path(), lock, claimant, claim.token());
+        } else if (claim.token() == Leader.VACANT && isHolder && claimant.ticket != claim.ticket()) {
+            assign(claim.path(), lock, null, Leader.VACANT);
         }
         claimant.ticket = claim.ticket();
+        claimant.candidacy = claim.candidacy();
+        claimant.formerToken = claim.formerToken();
+        claimant.canServe = claim.canServe();
         claimant.waitingSince = now.minus(claim.waited());
         // After the report, a claim may have crossed an announcement.
         if (unreported.contains(from) || claim.knownToken() == Leader.UNKNOWN) {
@@ -110,9 +207,18 @@ final class Coordinator {
         dirty.add(claim.path());
     }
 
-    private void setLeader(String path, Optional<Leader> leader) {
+    private void assign(String path, Lock lock, @Nullable Claimant holder, long token) {
+        lock.assign(holder, token);
+        replicating.remove(path);
+        dirty.add(path);
+    }
+
+    private void setLeader(ServerId from, String path, Optional<Leader> leader) {
         Lock lock = locks.get(path);
-        if (lock != null && lock.token == Leader.tokenOf(leader)) {
+        if (lock != null
+                && lock.holder != null
+                && lock.holder.server.equals(from)
+                && lock.token == Leader.tokenOf(leader)) {
             lock.leader = leader;
             dirty.add(path);
         }
@@ -125,13 +231,17 @@ final class Coordinator {
         }
         channels.apply(from).cancel(path);
         if (lock.claimants.remove(from) == lock.holder) {
-            lock.assign(null, Leader.VACANT);
-            dirty.add(path);
+            assign(path, lock, null, Leader.VACANT);
         }
-        if (lock.claimants.isEmpty()) {
+        dirty.add(path);
+        if (isUnused(lock)) {
             locks.remove(path);
             dirty.remove(path);
         }
+    }
+
+    private static boolean isUnused(Lock lock) {
+        return lock.claimants.isEmpty() && lock.reservation.isEmpty() && lock.published.isEmpty();
     }
 
     /** Grants free locks, and announces leaders. The epoch is that of the newest known view. */
@@ -144,18 +254,12 @@ final class Coordinator {
             grantsInEpoch = 0;
             requestViewAt = Moment.FOREVER;
         }
-        if (awaitsFormerPermits && !formerPermitsEndAt().isAfter(now)) {
-            awaitsFormerPermits = false;
-            dirty.addAll(locks.keySet());
-        }
         // E1: a member that has not reported may have any lock.
         if (unreported.isEmpty()) {
-            for (String path : dirty) {
-                Lock lock = Objects.requireNonNull(locks.get(path));
-                grant(now, path, lock);
-                announce(path, lock);
-            }
-            dirty.clear();
+            expire(now);
+            decideAll(now);
+            sendGrants();
+            askToResign(now);
         }
         if (!requestViewAt.isAfter(now)) {
             requestViewAt = now.plus(VIEW_RETRY_DELAY);
@@ -163,28 +267,138 @@ final class Coordinator {
         }
     }
 
-    private void grant(Moment now, String path, Lock lock) {
-        if (lock.holder != null || awaitsFormerPermits || grantsInEpoch == maxGrantsPerEpoch) {
+    private void expire(Moment now) {
+        if (awaitsUnknownPermits && !unknownPermitsEndAt().isAfter(now)) {
+            awaitsUnknownPermits = false;
+            dirty.addAll(locks.keySet());
+        }
+        while (!expiries.isEmpty() && !expiries.element().at().isAfter(now)) {
+            String path = expiries.remove().path();
+            Lock lock = locks.get(path);
+            if (lock != null
+                    && lock.reservation.filter(it -> !it.until().isAfter(now)).isPresent()) {
+                lock.reservation = Optional.empty();
+                dirty.add(path);
+            }
+        }
+    }
+
+    /** Each of the two bounds is enough by itself. */
+    private Moment unknownPermitsEndAt() {
+        return isNewCluster ? Moment.NEVER : Moment.earlier(vouchedEndAt, formerPermitsEndAt);
+    }
+
+    private void decideAll(Moment now) {
+        if (dirty.isEmpty() && synced) {
             return;
         }
-        Optional<Claimant> first = lock.claimants.values().stream()
-                .filter(it -> it.ticket != 0)
-                .min(Comparator.comparing(it -> it.waitingSince));
+        if (term.replicas().stream().anyMatch(it -> channels.apply(it).size() > MAX_BACKLOG)) {
+            return;
+        }
+        for (String path : dirty) {
+            Lock lock = Objects.requireNonNull(locks.get(path));
+            decide(now, path, lock);
+            if (isUnused(lock)) {
+                locks.remove(path);
+            }
+        }
+        dirty.clear();
+        if (!synced) {
+            publish(new Update.Synced(ElectionLimits.remaining(now, unknownPermitsEndAt())));
+            synced = true;
+        }
+    }
+
+    private void decide(Moment now, String path, Lock lock) {
+        // Only now does the holder's server answer for the permits of the earlier connection.
+        boolean endsReservation = lock.leader.isPresent() && lock.reservation.isPresent();
+        if (endsReservation) {
+            lock.reservation = Optional.empty();
+        }
+        for (Claimant claimant : lock.waiting().toList()) {
+            if (claimant.formerToken != Leader.VACANT) {
+                resume(path, lock, claimant);
+            }
+        }
+        grant(now, path, lock);
+        if (endsReservation || !lock.published.equals(lock.record(Duration.ZERO))) {
+            lock.published = lock.record(Duration.ZERO);
+            Moment reservedUntil = lock.reservation.map(Reservation::until).orElse(now);
+            publish(new Update.Store(path, lock.record(ElectionLimits.remaining(now, reservedUntil))));
+        }
+        announce(path, lock);
+        planResignation(path, lock);
+    }
+
+    /**
+     * Without a record, the candidate's word counts. It takes the answer only while its former permit is valid, and
+     * until then nobody else can have got the lock (E1).
+     */
+    private void resume(String path, Lock lock, Claimant claimant) {
+        boolean isOwn = lock.reservation
+                .map(Reservation::lock)
+                .map(it -> it.token() == claimant.formerToken && it.candidacy().isResumedBy(claimant.candidacy))
+                .orElse(awaitsUnknownPermits);
+        if (isOwn && lock.holder == null) {
+            lock.assign(claimant, claimant.formerToken);
+            replicating.add(path);
+        } else {
+            channels.apply(claimant.server).put(path, new Update.Deny(claimant.ticket));
+            claimant.ticket = 0;
+        }
+        claimant.knownToken = Leader.UNKNOWN;
+    }
+
+    private void grant(Moment now, String path, Lock lock) {
+        if (lock.holder != null || mayHaveLeader(lock) || grantsInEpoch == maxGrantsPerEpoch) {
+            return;
+        }
+        Optional<Claimant> first = lock.waiting()
+                .min(Comparator.comparing((Claimant it) -> !it.canServe).thenComparing(it -> it.waitingSince));
         if (first.isEmpty()) {
             return;
         }
         Claimant winner = first.get();
         // E2: each later term has only higher epochs.
         lock.assign(winner, Math.multiplyExact(epoch, ElectionLimits.TOKENS_PER_EPOCH) + ++grantsInEpoch);
+        lock.startEndsAt = winner.canServe ? now.plus(START_TIME) : Moment.NEVER;
         winner.knownToken = Leader.UNKNOWN;
-        channels.apply(winner.server).put(path, new Update.Grant(winner.ticket, lock.token));
+        replicating.add(path);
         if (grantsInEpoch == maxGrantsPerEpoch / 2 + 1) {
             requestViewAt = now;
         }
     }
 
+    /** Returns whether a program may lead with a permit of an incarnation that has ended. */
+    private boolean mayHaveLeader(Lock lock) {
+        return lock.reservation.isPresent() || awaitsUnknownPermits;
+    }
+
+    private void publish(Update update) {
+        for (ServerId member : term.members()) {
+            Channel channel = channels.apply(member);
+            if (!synced || term.replicas().contains(member) || channel.size() < MAX_BACKLOG) {
+                channel.put(update);
+            }
+        }
+    }
+
+    /** E1: a lock is granted only when each replica could tell a later coordinator of it. */
+    private void sendGrants() {
+        for (Iterator<String> paths = replicating.iterator(); paths.hasNext(); ) {
+            String path = paths.next();
+            if (term.replicas().stream().anyMatch(it -> channels.apply(it).lacksRecord(path))) {
+                return;
+            }
+            Lock lock = Objects.requireNonNull(locks.get(path));
+            Claimant holder = Objects.requireNonNull(lock.holder);
+            channels.apply(holder.server).put(path, new Update.Grant(holder.ticket, lock.token));
+            paths.remove();
+        }
+    }
+
     private void announce(String path, Lock lock) {
-        if (lock.holder != null && lock.leader.isEmpty()) {
+        if (lock.leader.isEmpty() && (lock.holder != null || mayHaveLeader(lock))) {
             return;
         }
         for (Claimant claimant : lock.claimants.values()) {
@@ -195,12 +409,45 @@ final class Coordinator {
         }
     }
 
-    private Moment formerPermitsEndAt() {
-        return startedAt.plus(ElectionLimits.LOCK_DELAY);
+    private void planResignation(String path, Lock lock) {
+        if (isMisplaced(lock)) {
+            Moment allowedAt = askedAt.getOrDefault(path, Moment.NEVER).plus(RESIGN_INTERVAL);
+            resignations.put(path, Moment.later(allowedAt, lock.startEndsAt));
+        } else {
+            resignations.remove(path);
+        }
+    }
+
+    private static boolean isMisplaced(Lock lock) {
+        return lock.holder != null
+                && lock.leader.isPresent()
+                && !lock.holder.canServe
+                && lock.waiting().anyMatch(it -> it.canServe);
+    }
+
+    private void askToResign(Moment now) {
+        for (String path : List.copyOf(
+                Maps.filterValues(resignations, at -> !at.isAfter(now)).keySet())) {
+            resignations.remove(path);
+            Lock lock = locks.get(path);
+            if (lock != null && isMisplaced(lock)) {
+                askedAt.values().removeIf(at -> at.plus(RESIGN_INTERVAL).isBefore(now));
+                askedAt.put(path, now);
+                channels.apply(Objects.requireNonNull(lock.holder).server)
+                        .put(path, new Update.Resign(path, lock.token));
+            }
+        }
     }
 
     Moment wakeAt() {
-        return awaitsFormerPermits ? formerPermitsEndAt() : requestViewAt;
+        if (!unreported.isEmpty()) {
+            return requestViewAt;
+        }
+        Moment wake = Moment.earlier(requestViewAt, awaitsUnknownPermits ? unknownPermitsEndAt() : Moment.FOREVER);
+        wake = expiries.isEmpty()
+                ? wake
+                : Moment.earlier(wake, expiries.element().at());
+        return resignations.values().stream().reduce(wake, Moment::earlier);
     }
 
     /** Members whose report is missing, and for how long. */

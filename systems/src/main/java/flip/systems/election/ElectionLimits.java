@@ -2,19 +2,19 @@ package flip.systems.election;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
+import flip.membership.protocol.Moment;
 import java.time.Duration;
 
 /** Times and bounds of elections (docs/reference/elections.md). */
 public final class ElectionLimits {
-    /** Time for which a permit is valid, from the moment at which the client sent its ping. */
-    public static final Duration PERMIT = Duration.ofSeconds(1);
-
-    /** Time after which a permit is surely over. The margin covers clock drift, and the kill of a command. */
-    public static final Duration LOCK_DELAY = PERMIT.plusMillis(250);
-
+    // A permit is valid for the ttl, from the moment at which the client sent its ping.
     public static final Duration MIN_TTL = Duration.ofSeconds(2);
-    public static final Duration MAX_TTL = Duration.ofHours(1);
+    public static final Duration MAX_TTL = Duration.ofSeconds(120);
     public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+
+    // A leader that is asked to resign gets permits for its grace.
+    public static final Duration MAX_GRACE = Duration.ofMinutes(10);
+    public static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
     public static final int MAX_PATH_LENGTH = 128;
     public static final int MAX_ID_BYTES = 64;
@@ -29,13 +29,26 @@ public final class ElectionLimits {
     private static final int MAX_REFS_PER_SERVER = 1_000;
 
     /** Bounds the memory of the coordinator. */
-    private static final int MAX_REFS_PER_CLUSTER = 16_000;
+    static final int MAX_REFS_PER_CLUSTER = 16_000;
+
+    /** Time that the kill of a command may take beyond its permit. */
+    private static final Duration KILL_MARGIN = Duration.ofMillis(100);
 
     private ElectionLimits() {}
 
+    /** Time after which a permit is surely over. Two percent of the ttl cover the drift of the clocks. */
+    public static Duration lockDelay(Duration ttl) {
+        return ttl.plus(ttl.dividedBy(50)).plus(KILL_MARGIN);
+    }
+
+    /** Time from now to the end; zero if that has passed. */
+    static Duration remaining(Moment now, Moment end) {
+        return end.isAfter(now) ? end.since(now) : Duration.ZERO;
+    }
+
     /** Most candidates and watchers on one of so many servers. */
     public static int maxRefs(int servers) {
-        return Math.min(MAX_REFS_PER_SERVER, MAX_REFS_PER_CLUSTER / servers);
+        return Math.min(MAX_REFS_PER_SERVER, MAX_REFS_PER_CLUSTER / Math.max(1, servers));
     }
 
     /** Returns whether the text has 1 to {@link #MAX_PATH_LENGTH} visible ASCII characters. */

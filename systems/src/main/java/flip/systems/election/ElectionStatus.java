@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param awaited servers whose report or acknowledgement is missing here, each with the time of that wait
  * @param waitReason why this server enters no candidates; empty if it does
  * @param maxRefs most candidates and watchers on this server
+ * @param unknownPermitsFor time for which the cluster grants nothing, because it cannot know all earlier permits
+ * @param locks all locks of the cluster, by path; empty while this server is not up
  * @param paths those with a candidate, a watcher or a lock on this server, sorted
  */
 public record ElectionStatus(
@@ -21,12 +23,14 @@ public record ElectionStatus(
         Optional<ClientEvent.WaitReason> waitReason,
         int connections,
         int maxRefs,
+        Duration unknownPermitsFor,
+        ImmutableSortedMap<String, LockRecord> locks,
         ImmutableList<PathStatus> paths) {
     /**
      * One path.
      *
      * @param leader last one that this server has heard of; empty if there is none, or none is known
-     * @param locked whether this server has the lock. The lock outlasts a closed connection by a moment
+     * @param locked whether this server has the lock. The lock outlasts a closed connection by its last permit
      * @param candidates on this server, with the leader
      * @param watchers on this server
      */

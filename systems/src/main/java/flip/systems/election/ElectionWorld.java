@@ -2,6 +2,7 @@ package flip.systems.election;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ServerId;
+import java.time.Duration;
 
 /**
  * Operations that an {@link Elector} calls. The agent and the simulator carry them out. None may block, or call the
@@ -23,6 +24,18 @@ public interface ElectionWorld {
      */
     void askNode();
 
+    /**
+     * Watches the process of a connection that is closed, or about to be. An {@link ElectionEvent.Exited} follows if it
+     * is seen to exit within that time. Calls for one connection may repeat.
+     */
+    void awaitExit(long connection, Duration timeout);
+
+    /** Writes to the disk, durably. Exactly one {@link ElectionEvent.TtlSaved} must follow, before the next call. */
+    void saveTtl(SavedTtl ttl);
+
+    /** Tells the node that a leader wants to resume, so that this server comes up before it is mature. */
+    void leaderReturned();
+
     /** Asks for any new view, because the tokens of this epoch run out. The call is repeated if none comes. */
     void requestView();
 
@@ -32,6 +45,9 @@ public interface ElectionWorld {
     /** Reports that a candidate of this server has got a lock. */
     void elected(String path, Leader leader);
 
-    /** Reports the end of a leader on this server. */
+    /** Reports that a leader has its lock again, on a new connection. */
+    void resumed(String path, Leader leader);
+
+    /** Reports that a leader of this server has left, or that its last permit is over. */
     void deposed(String path, Leader leader, EndReason reason);
 }

@@ -16,9 +16,10 @@ import java.util.function.Function;
  * The elections of one server, as a state machine: takes events, and calls the {@link ElectionWorld}. Not thread-safe.
  *
  * <p>A program leads while it has two things. The <em>lock</em> of its path comes from the {@link Coordinator}, and is
- * kept in {@link LocalLocks}. A <em>permit</em> comes from {@link Sessions}, lasts one second, and needs the lease of
- * this server. So a server that is voted down has no leader a second later. The coordinator of the next {@link Term}
- * waits for that, and asks all other servers for their locks.
+ * kept in {@link LocalLocks}. A <em>permit</em> comes from {@link Sessions}, lasts the candidate's ttl, and needs the
+ * lease of this server. So a server that is voted down has no leader a ttl later. The coordinator of the next
+ * {@link Term} learns of its locks from a {@link LockTable}, and reserves them for that time. A leader that connects
+ * again resumes its lock.
  *
  * <p>Elections only read the node's state, so no failover waits for them (E4). docs/internals/elections.md has the
  * invariants E1 to E4.
@@ -28,7 +29,7 @@ public final class Elector {
      * Time from a new term to the report. The failover of addresses goes first, and the coordinator learns of the view
      * meanwhile.
      */
-    private static final Duration REPORT_DELAY = Duration.ofMillis(200);
+    private static final Duration REPORT_DELAY = Duration.ofMillis(100);
 
     private final ServerId self;
     private final ElectionWorld world;
@@ -36,37 +37,70 @@ public final class Elector {
     private final Transport transport;
     private final LocalLocks locks;
     private final Sessions sessions;
+    private final LockTable table;
+    private final TtlTracker ttls;
+
+    /** When a coordinator on this server last asked the leader of a path to resign. */
+    private final Map<String, Moment> askedToResignAt = new TreeMap<>();
 
     private NodeState node = NodeState.NONE;
     private Term term = Term.NONE;
     private Moment reportAt = Moment.FOREVER;
+    private boolean hasAskedToComeUp;
     private Optional<OwnCoordinator> own = Optional.empty();
     private ImmutableSortedSet<String> followedLocks = ImmutableSortedSet.of();
 
     /** The coordinator on this server, with the channels to and from it, which need no network. */
     private record OwnCoordinator(Coordinator coordinator, Channel inbound, Channel outbound) {}
 
-    public Elector(ServerId self, ElectionWorld world) {
-        this(self, world, ElectionLimits.TOKENS_PER_EPOCH - 1);
+    /**
+     * Makes the elector of a process. The previous process of this server must have ended.
+     *
+     * @param saved what the last {@link ElectionWorld#saveTtl} wrote; empty only if there was none
+     */
+    public Elector(Moment now, ServerId self, Optional<SavedTtl> saved, ElectionWorld world) {
+        this(now, self, saved, world, ElectionLimits.TOKENS_PER_EPOCH - 1);
     }
 
     /** Makes an elector whose tokens run out sooner, for tests. */
-    public Elector(ServerId self, ElectionWorld world, long maxGrantsPerEpoch) {
+    public Elector(Moment now, ServerId self, Optional<SavedTtl> saved, ElectionWorld world, long maxGrantsPerEpoch) {
         this.self = self;
         this.world = world;
         this.maxGrantsPerEpoch = maxGrantsPerEpoch;
         transport = new Transport(self, world);
         locks = new LocalLocks(self, world);
         sessions = new Sessions(locks, world);
+        table = new LockTable(self);
+        ttls = new TtlTracker(now, saved, world);
     }
 
     /** Takes one event. The moment is read from a monotonic clock, after the event has come. */
     public void step(Moment now, ElectionEvent event) {
         handle(now, event);
-        locks.freeOrphans(now);
-        own.ifPresent(it -> coordinate(now, it));
+        do {
+            own.ifPresent(it -> coordinate(now, it));
+            sessions.removeDenied(now);
+            locks.freeOrphans(now);
+            saveTtl(now);
+        } while (own.isPresent() && !own.get().inbound().isEmpty());
         transport.flush(now);
         publishFollowedLocks();
+        boolean asksToComeUp = locks.isResuming() && !node.mature();
+        if (asksToComeUp && !hasAskedToComeUp) {
+            world.leaderReturned();
+        }
+        hasAskedToComeUp = asksToComeUp;
+    }
+
+    private void saveTtl(Moment now) {
+        if (table.isSettled(now)) {
+            ttls.forgetFormerPermits();
+        }
+        ttls.update(
+                now,
+                locks.longestTtl(),
+                locks.isResuming() || !table.allKnownAt().isAfter(now));
+        locks.setDurableTtl(now, ttls.durable());
     }
 
     private void handle(Moment now, ElectionEvent event) {
@@ -80,9 +114,13 @@ public final class Elector {
         } else if (event instanceof ElectionEvent.Received received) {
             receive(now, received.packet());
         } else if (event instanceof ElectionEvent.Connected connected) {
-            sessions.connected(connected.connection());
+            sessions.connected(connected.connection(), connected.peer());
         } else if (event instanceof ElectionEvent.Disconnected gone) {
             sessions.disconnected(now, gone.connection());
+        } else if (event instanceof ElectionEvent.Exited exit) {
+            locks.exited(now, exit.connection());
+        } else if (event instanceof ElectionEvent.TtlSaved saved) {
+            ttls.saveEnded(saved.succeeded());
         } else {
             tick(now);
         }
@@ -92,26 +130,30 @@ public final class Elector {
         NodeState former = node;
         node = next;
         boolean sameIncarnation = next.incarnation().equals(former.incarnation());
-        if (!sameIncarnation || !next.view().equals(former.view())) {
+        if (!sameIncarnation
+                || !next.view().equals(former.view())
+                || !next.servers().equals(former.servers())) {
+            if (next.isUp(self)) {
+                ttls.setBasis(now, next.basis());
+            }
             Term nextTerm = next.isUp(self) ? Term.of(next.view()) : Term.NONE;
             if (!nextTerm.equals(term)) {
                 startTerm(now, nextTerm);
             }
         }
-        locks.setEligible(now, next.waitReason().isEmpty());
         if (former.isUp(self) && !(sameIncarnation && next.isUp(self))) {
-            // E1: a later incarnation must give no permit for a lock of this one.
-            sessions.closeIf(now, connection -> true, EndReason.NOT_UP);
-            locks.dropOrphans();
-        } else if (next.drained() && !former.drained()) {
-            sessions.closeIf(now, locks::leads, EndReason.DRAINED);
+            // E1: a later incarnation gives a permit for a lock of this one only after the coordinator has agreed.
+            sessions.closeAll(now, EndReason.NOT_UP);
+            locks.endIncarnation();
         }
+        locks.nodeChanged(now, next);
     }
 
     private void startTerm(Moment now, Term next) {
         term = next;
         transport.startTerm(next);
         locks.endTerm();
+        table.startTerm(now, next);
         reportAt = next.coordinator().isPresent() ? now.plus(REPORT_DELAY) : Moment.FOREVER;
         own = next.coordinator().filter(self::equals).map(it -> newCoordinator(now));
     }
@@ -120,7 +162,7 @@ public final class Elector {
         Channel outbound = new Channel(term, self, self);
         Function<ServerId, Channel> channels = server -> server.equals(self) ? outbound : transport.channel(server);
         return new OwnCoordinator(
-                new Coordinator(now, term, channels, world, maxGrantsPerEpoch),
+                new Coordinator(now, term, channels, world, maxGrantsPerEpoch, askedToResignAt),
                 new Channel(term, self, self),
                 outbound);
     }
@@ -130,8 +172,19 @@ public final class Elector {
             if (own.isPresent()) {
                 own.get().coordinator().receive(now, packet.from(), update);
             } else {
-                locks.receive(update);
+                apply(now, update);
             }
+        }
+    }
+
+    /** Takes an update of the coordinator. */
+    private void apply(Moment now, Update update) {
+        if (update instanceof Update.Store store) {
+            table.store(now, store);
+        } else if (update instanceof Update.Synced synced) {
+            table.synced(now, synced);
+        } else {
+            locks.receive(now, update);
         }
     }
 
@@ -139,7 +192,7 @@ public final class Elector {
         sessions.expire(now);
         if (!reportAt.isAfter(now)) {
             reportAt = Moment.FOREVER;
-            locks.report(
+            report(
                     now,
                     own.map(OwnCoordinator::inbound)
                             .orElseGet(
@@ -147,12 +200,22 @@ public final class Elector {
         }
     }
 
+    private void report(Moment now, Channel coordinator) {
+        locks.report(now, coordinator);
+        table.report(now, coordinator);
+        Moment formerPermitsEndAt = node.lacksServer()
+                ? now.plus(ElectionLimits.lockDelay(ElectionLimits.MAX_TTL))
+                : Moment.later(ttls.formerPermitsEndAt(), locks.formerPermitsEndAt());
+        coordinator.put(new Update.Reported(
+                table.vouch(now),
+                ElectionLimits.remaining(now, formerPermitsEndAt),
+                ttls.isNew() && node.hasLostNothing()));
+    }
+
     private void coordinate(Moment now, OwnCoordinator local) {
-        do {
-            local.inbound().drain(update -> local.coordinator().receive(now, self, update));
-            local.coordinator().advance(now, node.view().epoch());
-            local.outbound().drain(locks::receive);
-        } while (!local.inbound().isEmpty());
+        local.inbound().drain(update -> local.coordinator().receive(now, self, update));
+        local.coordinator().advance(now, node.view().epoch());
+        local.outbound().drain(update -> apply(now, update));
     }
 
     private void publishFollowedLocks() {
@@ -167,13 +230,17 @@ public final class Elector {
     }
 
     private int maxRefs() {
-        return ElectionLimits.maxRefs(node.serverCount());
+        return ElectionLimits.maxRefs(node.servers().size());
     }
 
     /** Moment at which {@link ElectionEvent.Ticked} is due; {@link Moment#FOREVER} if there is none. */
     public Moment wakeAt() {
         Moment wake = Moment.earlier(reportAt, transport.wakeAt());
         wake = Moment.earlier(wake, Moment.earlier(sessions.wakeAt(), locks.wakeAt()));
+        wake = Moment.earlier(wake, ttls.wakeAt());
+        if (ttls.isNew()) {
+            wake = Moment.earlier(wake, table.allKnownAt());
+        }
         return own.isPresent() ? Moment.earlier(wake, own.get().coordinator().wakeAt()) : wake;
     }
 
@@ -192,6 +259,8 @@ public final class Elector {
                 node.waitReason(),
                 sessions.size(),
                 maxRefs(),
+                table.unknownPermitsFor(now),
+                table.locks(now),
                 locks.status());
     }
 }

@@ -10,8 +10,10 @@ public enum EndReason {
     SILENT,
     /** The connection had a lock, and was refused permits. */
     NO_LEASE,
-    /** The server is drained, or its agent stops. */
+    /** The leader was asked to resign, because its server is drained. */
     DRAINED,
+    /** The leader was asked to resign, because its server cannot hold the data that follow it. */
+    UNFIT,
     /** The incarnation of the server has ended. */
     NOT_UP
 }

@@ -1,11 +1,15 @@
 package flip.systems.election;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Multiset;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Sets;
 import com.google.common.collect.TreeMultiset;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +43,9 @@ final class LocalLocks {
         /** Set while the ticket has the lock. Its connection may be closed by now. */
         Optional<Leader> lock = Optional.empty();
 
+        /** Set once the leader is asked to resign. */
+        Optional<Resignation> resignation = Optional.empty();
+
         Optional<Leader> leader = Optional.empty();
         long knownToken = Leader.UNKNOWN;
 
@@ -46,8 +54,10 @@ final class LocalLocks {
         }
     }
 
-    /** Lock of a closed connection, whose last permit may still be valid. */
-    private record Orphan(Moment freeAt, PathState path) {}
+    private record Resignation(ResignReason reason, Moment graceEndsAt) {}
+
+    /** Lock of a closed connection, whose last permit may still be valid. Its incarnation may have ended. */
+    private record Orphan(Moment freeAt, PathState path, Participant owner, Leader leader, EndReason reason) {}
 
     private final ServerId self;
     private final ElectionWorld world;
@@ -55,13 +65,24 @@ final class LocalLocks {
     private final Map<Long, PathState> waitingTickets = new TreeMap<>();
     private final Queue<Orphan> orphans = new PriorityQueue<>(Comparator.comparing(Orphan::freeAt));
 
-    /** The connection of each leader. */
-    private final Multiset<Long> leaders = TreeMultiset.create();
+    /** The paths that each open connection leads. */
+    private final Multimap<Long, PathState> leaders = LinkedHashMultimap.create();
+
+    /** The ttl of each candidate and orphan. */
+    private final TreeMultiset<Duration> ttls = TreeMultiset.create();
+
+    /** Candidates whose former lock is known to be gone. {@link Sessions} removes them. */
+    private final Set<Participant> denied = new LinkedHashSet<>();
+
+    private final Set<Participant> resuming = new LinkedHashSet<>();
 
     /** Empty until this server reports in the present term. */
     private Optional<Channel> coordinator = Optional.empty();
 
     private boolean eligible;
+    private boolean drained;
+    private Duration durableTtl = Duration.ZERO;
+    private ImmutableSet<String> unservedPaths = ImmutableSet.of();
     private long lastTicket;
     private int refs;
 
@@ -84,44 +105,132 @@ final class LocalLocks {
         boolean isNew = !paths.containsKey(participant.path);
         PathState path = paths.computeIfAbsent(participant.path, PathState::new);
         path.participants.add(participant);
+        participant.join.ifPresent(join -> ttls.add(join.ttl()));
         refs++;
+        if (participant.formerToken() != Leader.VACANT) {
+            resuming.add(participant);
+        }
+        if (formerSelf(participant)
+                .filter(it -> !path.participants.contains(it))
+                .isPresent()) {
+            path.entered = participant;
+            select(now, path, participant.formerToken());
+            claim(now, path);
+            return;
+        }
         sendLeader(path, participant);
+        if (path.lock.isPresent()) {
+            denyResumes(path);
+        }
         if (enterFirst(path) || isNew) {
             claim(now, path);
         }
     }
 
-    /** Removes a participant. If it has the lock, that stays until {@code freeAt}. */
-    void remove(Moment now, Participant participant, Moment freeAt, EndReason reason) {
+    /** Returns the leader on this server that the participant proves to be, on an earlier connection. */
+    Optional<Participant> formerSelf(Participant participant) {
+        return Optional.ofNullable(paths.get(participant.path))
+                .filter(path -> path.lock.isPresent() && path.lock.get().token() == participant.formerToken())
+                .map(path -> path.entered)
+                .filter(it -> it.candidacy().isResumedBy(participant.candidacy()));
+    }
+
+    /**
+     * Removes a participant. If it has the lock and does not leave, the lock stays until its permits are over.
+     *
+     * @param permittedAt when its connection got the last permit
+     */
+    void remove(Moment now, Participant participant, Moment permittedAt, EndReason reason) {
         PathState path = Objects.requireNonNull(paths.get(participant.path));
         path.participants.remove(participant);
+        resuming.remove(participant);
+        denied.remove(participant);
         refs--;
         if (participant == path.entered && path.lock.isPresent()) {
-            leaders.remove(participant.connection);
-            orphans.add(new Orphan(freeAt, path));
-            // A program that joins now must not take its own predecessor for the leader.
-            path.leader = Optional.empty();
-            path.knownToken = Leader.UNKNOWN;
-            world.deposed(path.name, path.lock.get(), reason);
+            leaders.remove(participant.connection, path);
+            orphan(now, path, participant, permittedAt, reason);
         } else {
+            participant.join.ifPresent(join -> ttls.remove(join.ttl()));
             update(now, path);
+        }
+    }
+
+    private void orphan(Moment now, PathState path, Participant owner, Moment permittedAt, EndReason reason) {
+        // E1: the program may not know of the end yet, and lead until its permit is over.
+        Moment freeAt = reason == EndReason.LEFT
+                ? now
+                : Moment.later(permittedAt, owner.resumedAt)
+                        .plus(ElectionLimits.lockDelay(owner.candidacy().ttl()));
+        EndReason cause = path.resignation.map(it -> it.reason().endReason()).orElse(reason);
+        orphans.add(new Orphan(freeAt, path, owner, path.lock.orElseThrow(), cause));
+        // A program that joins now must not take its own predecessor for the leader.
+        path.leader = Optional.empty();
+        path.knownToken = Leader.UNKNOWN;
+        if (freeAt.isAfter(now) && owner.join.orElseThrow().exclusive()) {
+            world.awaitExit(owner.connection, freeAt.since(now));
         }
     }
 
     /** Frees the locks whose leader is gone, and can have no permit any more. */
     void freeOrphans(Moment now) {
         while (!wakeAt().isAfter(now)) {
-            PathState path = orphans.remove().path();
+            free(now, orphans.remove());
+        }
+    }
+
+    /** Frees the locks of a closed connection whose process has exited, unless another process may act on them. */
+    void exited(Moment now, long connection) {
+        takeOrphans(it -> it.owner().connection == connection
+                        && it.owner().join.orElseThrow().exclusive())
+                .forEach(orphan -> free(now, orphan));
+    }
+
+    private List<Orphan> takeOrphans(Predicate<Orphan> test) {
+        List<Orphan> taken = orphans.stream().filter(test).toList();
+        orphans.removeIf(test);
+        return taken;
+    }
+
+    private void free(Moment now, Orphan orphan) {
+        PathState path = orphan.path();
+        ttls.remove(orphan.owner().candidacy().ttl());
+        world.deposed(path.name, orphan.leader(), orphan.reason());
+        if (isPresent(path)) {
             path.lock = Optional.empty();
+            path.resignation = Optional.empty();
             update(now, path);
         }
     }
 
+    /** Returns whether the path belongs to this incarnation. */
+    private boolean isPresent(PathState path) {
+        return paths.get(path.name) == path;
+    }
+
     /** Enters candidates, or withdraws those that wait. A lock would be of no use where there are no permits. */
-    void setEligible(Moment now, boolean isEligible) {
-        if (eligible != isEligible) {
-            eligible = isEligible;
-            List.copyOf(paths.values()).forEach(path -> update(now, path));
+    void nodeChanged(Moment now, NodeState node) {
+        if (eligible != node.waitReason().isEmpty()) {
+            eligible = !eligible;
+            updateAll(now);
+        }
+        if (drained != node.drained()) {
+            drained = !drained;
+            if (drained) {
+                leaders.values().forEach(path -> askToResign(now, path, ResignReason.DRAINED));
+            }
+        }
+        if (!unservedPaths.equals(node.unservedPaths())) {
+            Set<String> changed = Sets.symmetricDifference(unservedPaths, node.unservedPaths());
+            unservedPaths = node.unservedPaths();
+            changed.stream().map(paths::get).filter(Objects::nonNull).forEach(path -> claim(now, path));
+        }
+    }
+
+    /** Enters no candidate with a longer ttl. After a restart, this server must know how long its permits were (E1). */
+    void setDurableTtl(Moment now, Duration ttl) {
+        if (!durableTtl.equals(ttl)) {
+            durableTtl = ttl;
+            updateAll(now);
         }
     }
 
@@ -134,21 +243,27 @@ final class LocalLocks {
         coordinator = Optional.empty();
     }
 
-    /** Forgets the locks of an incarnation that has ended. The next term waits for their permits. */
-    void dropOrphans() {
-        orphans.forEach(orphan -> paths.remove(orphan.path().name));
-        orphans.clear();
+    /** Forgets the locks of an incarnation that has ended. The next coordinator reserves them. */
+    void endIncarnation() {
+        orphans.forEach(orphan -> paths.remove(orphan.path().name, orphan.path()));
+    }
+
+    /** End of the last permit that an earlier incarnation of this process has given. */
+    Moment formerPermitsEndAt() {
+        return orphans.stream()
+                .filter(it -> !isPresent(it.path()))
+                .map(Orphan::freeAt)
+                .reduce(Moment.NEVER, Moment::later);
     }
 
     /** Tells the coordinator of a new term everything. From now on it hears of each change. */
     void report(Moment now, Channel channel) {
         coordinator = Optional.of(channel);
         paths.values().forEach(path -> claim(now, path));
-        channel.put("", new Update.Reported()); // No path is empty, so nothing replaces this.
     }
 
     /** Takes an update of the coordinator. */
-    void receive(Update update) {
+    void receive(Moment now, Update update) {
         if (update instanceof Update.Announce announce) {
             PathState path = paths.get(announce.path());
             if (path != null && path.lock.isEmpty()) {
@@ -157,20 +272,62 @@ final class LocalLocks {
         } else if (update instanceof Update.Grant grant) {
             PathState path = waitingTickets.remove(grant.ticket());
             if (path != null) {
-                select(path, Objects.requireNonNull(path.entered), grant.token());
+                select(now, path, grant.token());
+                send(path, new Update.Announce(path.name, path.lock));
+            }
+        } else if (update instanceof Update.Deny deny) {
+            PathState path = waitingTickets.remove(deny.ticket());
+            if (path != null) {
+                denied.add(Objects.requireNonNull(path.entered));
+            }
+        } else if (update instanceof Update.Resign resign) {
+            PathState path = paths.get(resign.path());
+            if (path != null && Leader.tokenOf(path.lock) == resign.token() && hasLeader(path.name)) {
+                askToResign(now, path, ResignReason.UNFIT);
             }
         }
     }
 
-    private void select(PathState path, Participant winner, long token) {
-        ClientRequest.Join join = winner.candidacy.orElseThrow();
+    private void select(Moment now, PathState path, long token) {
+        Participant winner = Objects.requireNonNull(path.entered);
+        ClientRequest.Join join = winner.join.orElseThrow();
         Leader leader = new Leader(join.id(), join.value(), self, token);
         path.lock = Optional.of(leader);
-        leaders.add(winner.connection);
+        leaders.put(winner.connection, path);
         setLeader(path, path.lock);
         world.reply(winner.connection, new ClientEvent.Selected(winner.ref, token));
-        send(path, new Update.Announce(path.name, path.lock));
-        world.elected(path.name, leader);
+        if (resuming.remove(winner)) {
+            winner.resumedAt = now;
+            takeOrphans(it -> it.path().name.equals(path.name) && it.leader().token() == token)
+                    .forEach(it -> ttls.remove(it.owner().candidacy().ttl()));
+            world.resumed(path.name, leader);
+        } else {
+            world.elected(path.name, leader);
+        }
+        denyResumes(path);
+        if (drained || path.resignation.isPresent()) {
+            askToResign(now, path, ResignReason.DRAINED);
+        }
+    }
+
+    private void denyResumes(PathState path) {
+        path.participants.stream().filter(resuming::contains).forEach(denied::add);
+    }
+
+    /** A second request changes neither the reason nor the end of the grace. */
+    private void askToResign(Moment now, PathState path, ResignReason reason) {
+        Participant leader = Objects.requireNonNull(path.entered);
+        Resignation resignation = path.resignation.orElseGet(
+                () -> new Resignation(reason, now.plus(leader.join.orElseThrow().grace())));
+        path.resignation = Optional.of(resignation);
+        if (!leader.askedToResign) {
+            leader.askedToResign = true;
+            world.reply(leader.connection, new ClientEvent.Resign(leader.ref, resignation.reason()));
+        }
+    }
+
+    private void updateAll(Moment now) {
+        List.copyOf(paths.values()).forEach(path -> update(now, path));
     }
 
     private void update(Moment now, PathState path) {
@@ -188,12 +345,10 @@ final class LocalLocks {
         if (path.lock.isPresent()) {
             return false;
         }
-        Participant first = eligible
-                ? path.participants.stream()
-                        .filter(it -> it.isCandidate() && !it.suspended)
-                        .findFirst()
-                        .orElse(null)
-                : null;
+        // A leader that resumes has the lock already, so it goes first, also on a drained server.
+        Participant first = firstOf(path, resuming::contains)
+                .or(() -> firstOf(path, it -> eligible && !it.suspended))
+                .orElse(null);
         if (first == path.entered) {
             return false;
         }
@@ -206,9 +361,26 @@ final class LocalLocks {
         return true;
     }
 
+    private Optional<Participant> firstOf(PathState path, Predicate<Participant> test) {
+        return path.participants.stream()
+                .filter(it -> it.isCandidate() && it.candidacy().ttl().compareTo(durableTtl) <= 0)
+                .filter(test)
+                .findFirst();
+    }
+
     private void claim(Moment now, PathState path) {
-        Duration waited = path.entered == null ? Duration.ZERO : now.since(path.entered.joinedAt);
-        send(path, new Update.Claim(path.name, path.ticket, Leader.tokenOf(path.lock), waited, path.knownToken));
+        Participant entered = path.entered;
+        send(
+                path,
+                new Update.Claim(
+                        path.name,
+                        path.ticket,
+                        entered == null ? Candidacy.NONE : entered.candidacy(),
+                        Leader.tokenOf(path.lock),
+                        entered == null || path.lock.isPresent() ? Leader.VACANT : entered.formerToken(),
+                        !unservedPaths.contains(path.name),
+                        entered == null ? Duration.ZERO : now.since(entered.joinedAt),
+                        path.knownToken));
         if (path.lock.isPresent()) {
             send(path, new Update.Announce(path.name, path.lock));
         }
@@ -233,13 +405,34 @@ final class LocalLocks {
 
     /** Returns whether a candidate of the connection has a lock. */
     boolean leads(long connection) {
-        return leaders.contains(connection);
+        return leaders.containsKey(connection);
+    }
+
+    /** Returns whether a leader of the connection was asked to resign, and its grace is over. */
+    boolean isOverdue(Moment now, long connection) {
+        return leaders.get(connection).stream()
+                .anyMatch(path -> path.resignation.isPresent()
+                        && !path.resignation.get().graceEndsAt().isAfter(now));
     }
 
     /** Returns whether a program that is still connected has the lock of the path. */
     boolean hasLeader(String name) {
         PathState path = paths.get(name);
         return path != null && path.lock.isPresent() && path.participants.contains(path.entered);
+    }
+
+    /** Returns whether a candidate waits to resume a lock. */
+    boolean isResuming() {
+        return !resuming.isEmpty();
+    }
+
+    Collection<Participant> denied() {
+        return denied;
+    }
+
+    /** Longest ttl of a candidate, or of a permit that this process has given; zero if there is none. */
+    Duration longestTtl() {
+        return ttls.isEmpty() ? Duration.ZERO : ttls.elementSet().last();
     }
 
     Moment wakeAt() {

@@ -15,13 +15,17 @@ public final class PacketCodec {
     static final int MAX_UPDATE_BYTES = 920;
 
     /** First byte of each packet. It is far from the versions of the membership's messages, which use the same port. */
-    private static final int VERSION = 0xE1;
+    private static final int VERSION = 0xE2;
 
     private static final int CLAIM = 0;
     private static final int WITHDRAW = 1;
     private static final int REPORTED = 2;
     private static final int GRANT = 3;
     private static final int ANNOUNCE = 4;
+    private static final int STORE = 5;
+    private static final int SYNCED = 6;
+    private static final int DENY = 7;
+    private static final int RESIGN = 8;
 
     private PacketCodec() {}
 
@@ -81,7 +85,10 @@ public final class PacketCodec {
             out.octet(CLAIM);
             writePath(out, claim.path());
             out.number(claim.ticket());
+            writeCandidacy(out, claim.candidacy());
             out.number(claim.token());
+            out.number(claim.formerToken());
+            out.flag(claim.canServe());
             out.number(claim.waited().toMillis());
             out.signed(claim.knownToken());
         } else if (update instanceof Update.Grant grant) {
@@ -96,9 +103,44 @@ public final class PacketCodec {
         } else if (update instanceof Update.Withdraw withdraw) {
             out.octet(WITHDRAW);
             writePath(out, withdraw.path());
+        } else if (update instanceof Update.Store store) {
+            out.octet(STORE);
+            writePath(out, store.path());
+            out.number(store.lock().map(LockRecord::token).orElse(Leader.VACANT));
+            store.lock().ifPresent(lock -> writeLock(out, lock));
+        } else if (update instanceof Update.Synced synced) {
+            out.octet(SYNCED);
+            out.number(synced.unknownPermitsFor().toNanos());
+        } else if (update instanceof Update.Deny deny) {
+            out.octet(DENY);
+            out.number(deny.ticket());
+        } else if (update instanceof Update.Resign resign) {
+            out.octet(RESIGN);
+            writePath(out, resign.path());
+            out.number(resign.token());
         } else {
+            Update.Reported report = (Update.Reported) update;
             out.octet(REPORTED);
+            out.flag(report.unknownPermitsFor().isPresent());
+            report.unknownPermitsFor().ifPresent(it -> out.number(it.toNanos()));
+            out.number(report.formerPermitsFor().toNanos());
+            out.flag(report.isNew());
         }
+    }
+
+    private static void writeLock(WireWriter out, LockRecord lock) {
+        out.id(lock.server());
+        writeCandidacy(out, lock.candidacy());
+        out.flag(lock.held());
+        out.number(lock.reservedFor().toNanos());
+    }
+
+    private static void writeCandidacy(WireWriter out, Candidacy candidacy) {
+        out.text(candidacy.id(), ElectionLimits.MAX_ID_BYTES);
+        out.text(candidacy.peer().user(), Peer.MAX_USER_BYTES);
+        out.number(candidacy.peer().pid());
+        out.number(candidacy.ttl().toNanos());
+        out.fixed(candidacy.secret());
     }
 
     private static void writePath(WireWriter out, String path) {
@@ -113,19 +155,56 @@ public final class PacketCodec {
 
     private static Update readUpdate(WireReader in) throws WireException {
 
-        return switch (in.choice(ANNOUNCE, "the kind of update")) {
+        return switch (in.choice(RESIGN, "the kind of update")) {
             case CLAIM ->
                 new Update.Claim(
                         readPath(in),
                         in.number("the ticket"),
+                        readCandidacy(in),
                         in.number("the token"),
+                        in.number("the former token"),
+                        in.flag("whether the server can serve"),
                         readWait(in),
                         in.signed("the known token"));
             case WITHDRAW -> new Update.Withdraw(readPath(in));
-            case REPORTED -> new Update.Reported();
+            case REPORTED ->
+                new Update.Reported(
+                        in.flag("whether the table is complete") ? Optional.of(readTime(in)) : Optional.empty(),
+                        readTime(in),
+                        in.flag("whether the server is new"));
+            case STORE -> new Update.Store(readPath(in), readLock(in));
+            case SYNCED -> new Update.Synced(readTime(in));
+            case DENY -> new Update.Deny(in.number("the ticket"));
+            case RESIGN -> new Update.Resign(readPath(in), in.number("the token"));
             case GRANT -> readGrant(in);
             default -> new Update.Announce(readPath(in), readLeader(in));
         };
+    }
+
+    private static Optional<LockRecord> readLock(WireReader in) throws WireException {
+        long token = in.number("the token");
+        if (token == Leader.VACANT) {
+            return Optional.empty();
+        }
+        return Optional.of(new LockRecord(
+                in.id("the server"), token, readCandidacy(in), in.flag("whether the lock is held"), readTime(in)));
+    }
+
+    private static Candidacy readCandidacy(WireReader in) throws WireException {
+        return new Candidacy(
+                in.text("the id", ElectionLimits.MAX_ID_BYTES),
+                new Peer(in.text("the user", Peer.MAX_USER_BYTES), in.number("the process")),
+                readTime(in),
+                in.fixed("the secret"));
+    }
+
+    /** Reads a ttl, or what is left of a permit, in nanoseconds. */
+    private static Duration readTime(WireReader in) throws WireException {
+        Duration time = Duration.ofNanos(in.number("the time"));
+        if (time.compareTo(Duration.ofDays(1)) > 0) {
+            throw in.refusal("the time of a permit must be at most a day");
+        }
+        return time;
     }
 
     /** A standby may wait for years, which is more than {@link WireReader} allows for a duration. */

@@ -10,25 +10,44 @@ final class Participant {
     final String path;
 
     /** Empty for a watcher. */
-    final Optional<ClientRequest.Join> candidacy;
+    final Optional<ClientRequest.Join> join;
 
+    final Peer peer;
     final Moment joinedAt;
 
     /** Whether it is passed over until its connection gets a permit. */
     boolean suspended;
 
+    /** When it got its former lock back. A permit of the earlier connection may be as new as that. */
+    Moment resumedAt = Moment.NEVER;
+
+    boolean askedToResign;
+
     /** Token of the leader of which the program was told last. */
     long knownToken = Leader.UNKNOWN;
 
-    Participant(long connection, long ref, String path, Optional<ClientRequest.Join> candidacy, Moment joinedAt) {
+    Participant(long connection, long ref, String path, Optional<ClientRequest.Join> join, Peer peer, Moment joinedAt) {
         this.connection = connection;
         this.ref = ref;
         this.path = path;
-        this.candidacy = candidacy;
+        this.join = join;
+        this.peer = peer;
         this.joinedAt = joinedAt;
     }
 
     boolean isCandidate() {
-        return candidacy.isPresent();
+        return join.isPresent();
+    }
+
+    Candidacy candidacy() {
+        return join.isPresent()
+                ? new Candidacy(
+                        join.get().id(), peer, join.get().ttl(), join.get().secret())
+                : Candidacy.NONE;
+    }
+
+    /** Token of the lock that it has asked to resume. */
+    long formerToken() {
+        return join.isPresent() ? join.get().token() : Leader.VACANT;
     }
 }

@@ -8,14 +8,18 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** The connections of programs on this server: their requests, permits and timeouts. */
 final class Sessions {
+    /** Silence after which the candidates of a connection are passed over. It is four missed pings. */
+    private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(1);
+
     private static final class Session {
         final long connection;
+        final Peer peer;
         final TreeMap<Long, Participant> participants = new TreeMap<>();
 
         /** The ttl of each candidate. A connection without one may be silent for ever. */
@@ -30,7 +34,7 @@ final class Sessions {
 
         boolean hasPinged;
 
-        /** Set from a refused ping, or a silence as long as a permit, until the next permit. */
+        /** Set from a refused ping, or a silence, until the next permit. */
         boolean suspended;
 
         Moment suspendAt = Moment.FOREVER;
@@ -38,12 +42,13 @@ final class Sessions {
         /** Kept, because each step asks all sessions for it. */
         Moment expiresAt = Moment.FOREVER;
 
-        Session(long connection) {
+        Session(long connection, Peer peer) {
             this.connection = connection;
+            this.peer = peer;
         }
 
         void updateExpiry() {
-            suspendAt = hasPinged && !suspended ? heardAt.plus(ElectionLimits.PERMIT) : Moment.FOREVER;
+            suspendAt = hasPinged && !suspended ? heardAt.plus(SUSPEND_TIMEOUT) : Moment.FOREVER;
             expiresAt = ttls.isEmpty()
                     ? Moment.FOREVER
                     : Moment.earlier(heardAt, refusedSince)
@@ -66,8 +71,8 @@ final class Sessions {
         this.world = world;
     }
 
-    void connected(long connection) {
-        sessions.put(connection, new Session(connection));
+    void connected(long connection, Peer peer) {
+        sessions.put(connection, new Session(connection, peer));
     }
 
     void requested(Moment now, long connection, ClientRequest request, int maxRefs) {
@@ -81,9 +86,15 @@ final class Sessions {
             newPings.put(connection, ping.n());
             askNode();
         } else if (request instanceof ClientRequest.Join join) {
-            add(session, new Participant(connection, join.ref(), join.path(), Optional.of(join), now), maxRefs);
+            add(
+                    session,
+                    new Participant(connection, join.ref(), join.path(), Optional.of(join), session.peer, now),
+                    maxRefs);
         } else if (request instanceof ClientRequest.Watch watch) {
-            add(session, new Participant(connection, watch.ref(), watch.path(), Optional.empty(), now), maxRefs);
+            add(
+                    session,
+                    new Participant(connection, watch.ref(), watch.path(), Optional.empty(), session.peer, now),
+                    maxRefs);
         } else if (request instanceof ClientRequest.Leave leave) {
             leave(now, session, leave.ref());
         }
@@ -93,7 +104,7 @@ final class Sessions {
 
     private void add(Session session, Participant participant, int maxRefs) {
         Optional<ClientEvent> refusal =
-                participant.candidacy.flatMap(Sessions::validate).or(() -> admit(session, participant, maxRefs));
+                participant.join.flatMap(Sessions::validate).or(() -> admit(session, participant, maxRefs));
         if (refusal.isPresent()) {
             world.reply(session.connection, refusal.get());
             return;
@@ -101,7 +112,11 @@ final class Sessions {
         session.lastRef = participant.ref;
         participant.suspended = session.suspended;
         session.participants.put(participant.ref, participant);
-        participant.candidacy.ifPresent(join -> session.ttls.add(join.ttl()));
+        participant.join.ifPresent(join -> session.ttls.add(join.ttl()));
+        // The end of the earlier connection may not have come yet.
+        locks.formerSelf(participant)
+                .filter(it -> it.connection != session.connection && sessions.containsKey(it.connection))
+                .ifPresent(it -> close(participant.joinedAt, it.connection, EndReason.DISCONNECTED));
         locks.add(participant.joinedAt, participant);
     }
 
@@ -115,7 +130,12 @@ final class Sessions {
         if (!Range.closed(ElectionLimits.MIN_TTL, ElectionLimits.MAX_TTL).contains(join.ttl())) {
             return refuse(join.ref(), Refusal.BAD_TTL, ElectionLimits.MAX_TTL.toSeconds());
         }
-        return Optional.empty();
+        if (!Range.closed(Duration.ZERO, ElectionLimits.MAX_GRACE).contains(join.grace())) {
+            return refuse(join.ref(), Refusal.BAD_GRACE, ElectionLimits.MAX_GRACE.toSeconds());
+        }
+        return join.token() != Leader.VACANT && join.secret() == 0
+                ? refuse(join.ref(), Refusal.LOST, 0)
+                : Optional.empty();
     }
 
     private Optional<ClientEvent> admit(Session session, Participant participant, int maxRefs) {
@@ -133,14 +153,29 @@ final class Sessions {
     }
 
     private void leave(Moment now, Session session, long ref) {
-        Participant participant = session.participants.remove(ref);
+        Participant participant = session.participants.get(ref);
         if (participant == null) {
             world.reply(session.connection, new ClientEvent.Refused(ref, Refusal.UNKNOWN_REF, 0));
             return;
         }
-        participant.candidacy.ifPresent(join -> session.ttls.remove(join.ttl()));
-        locks.remove(now, participant, now, EndReason.LEFT);
-        world.reply(session.connection, new ClientEvent.Left(ref));
+        end(now, session, participant, new ClientEvent.Left(ref));
+    }
+
+    /** Ends the candidates that cannot resume their locks. */
+    void removeDenied(Moment now) {
+        while (!locks.denied().isEmpty()) {
+            Participant participant = locks.denied().iterator().next();
+            Session session = Objects.requireNonNull(sessions.get(participant.connection));
+            end(now, session, participant, new ClientEvent.Refused(participant.ref, Refusal.LOST, 0));
+        }
+    }
+
+    private void end(Moment now, Session session, Participant participant, ClientEvent lastEvent) {
+        session.participants.remove(participant.ref);
+        participant.join.ifPresent(join -> session.ttls.remove(join.ttl()));
+        session.updateExpiry();
+        locks.remove(now, participant, session.permittedAt, EndReason.LEFT);
+        world.reply(session.connection, lastEvent);
     }
 
     private void askNode() {
@@ -165,11 +200,13 @@ final class Sessions {
 
     private void answer(Moment now, Session session, long n, NodeState node) {
         boolean leads = locks.leads(session.connection);
-        // E3: a leader needs only the lease. So does a watcher. Other candidates learn why they
-        // wait.
+        // E3: a leader needs only the lease. So does a watcher. Other candidates learn why they wait.
         boolean needsOnlyLease = leads || session.ttls.isEmpty();
         Optional<ClientEvent.WaitReason> reason =
                 needsOnlyLease && node.leased() ? Optional.empty() : node.waitReason();
+        if (locks.isOverdue(now, session.connection)) {
+            reason = Optional.of(ClientEvent.WaitReason.RESIGNED);
+        }
         if (reason.isEmpty()) {
             session.permittedAt = now;
             world.reply(session.connection, new ClientEvent.Permit(n));
@@ -207,9 +244,8 @@ final class Sessions {
         }
     }
 
-    /** Closes the connections that pass a test. */
-    void closeIf(Moment now, Predicate<Long> test, EndReason reason) {
-        sessions.keySet().stream().filter(test).toList().forEach(connection -> close(now, connection, reason));
+    void closeAll(Moment now, EndReason reason) {
+        List.copyOf(sessions.keySet()).forEach(connection -> close(now, connection, reason));
     }
 
     private void close(Moment now, long connection, EndReason reason) {
@@ -230,9 +266,7 @@ final class Sessions {
             return;
         }
         newPings.remove(connection);
-        // E1: the program may not know of the end yet, and lead until its permit is over.
-        Moment freeAt = session.permittedAt.plus(ElectionLimits.LOCK_DELAY);
-        session.participants.descendingMap().values().forEach(it -> locks.remove(now, it, freeAt, reason));
+        session.participants.descendingMap().values().forEach(it -> locks.remove(now, it, session.permittedAt, reason));
     }
 
     Optional<Duration> ttl(long connection) {

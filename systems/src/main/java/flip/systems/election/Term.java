@@ -2,6 +2,9 @@ package flip.systems.election;
 
 import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.membership.wire.Wire;
@@ -17,11 +20,12 @@ import java.util.Set;
  * newest one whether its term has ended.
  *
  * @param id digest of those facts; the same on all servers
- * @param members servers that are up: voters first, then by id. Empty for {@link #NONE}
+ * @param incarnations of the servers that are up: voters first, then by id. Empty for {@link #NONE}
+ * @param replicas members that must have the record of a lock before it is granted: the voters and the coordinator
  */
-record Term(long id, ImmutableList<ServerId> members) {
+record Term(long id, ImmutableMap<ServerId, Incarnation> incarnations, ImmutableList<ServerId> replicas) {
     /** The term of a server that is not up. */
-    static final Term NONE = new Term(0, ImmutableList.of());
+    static final Term NONE = new Term(0, ImmutableMap.of(), ImmutableList.of());
 
     static Term of(View view) {
         StringBuilder facts = new StringBuilder(view.clusterId() + " " + view.generation());
@@ -29,16 +33,31 @@ record Term(long id, ImmutableList<ServerId> members) {
                 .forEach((id, it) -> Joiner.on(' ')
                         .appendTo(facts, "", id, it.identity(), it.incarnation().number(), it.state()));
         Set<ServerId> voters = view.voters();
+        ImmutableList<ServerId> members = view.serverStates().keySet().stream()
+                .filter(view::isUp)
+                .sorted(Comparator.comparing((ServerId id) -> !voters.contains(id))
+                        .thenComparing(ServerId::value))
+                .collect(ImmutableList.toImmutableList());
         return new Term(
                 Wire.digest(facts.toString()),
-                view.serverStates().keySet().stream()
-                        .filter(view::isUp)
-                        .sorted(Comparator.comparing((ServerId id) -> !voters.contains(id))
-                                .thenComparing(ServerId::value))
+                Maps.toMap(members, id -> view.stateOf(id).orElseThrow().incarnation()),
+                members.stream()
+                        .filter(id -> voters.contains(id) || id.equals(members.get(0)))
                         .collect(ImmutableList.toImmutableList()));
     }
 
+    /** Servers that are up: voters first, then by id. */
+    Set<ServerId> members() {
+        return incarnations.keySet();
+    }
+
     Optional<ServerId> coordinator() {
-        return members.isEmpty() ? Optional.empty() : Optional.of(members.get(0));
+        return members().stream().findFirst();
+    }
+
+    /** Returns whether the server has been up, in one incarnation, from that term to this one. */
+    boolean continues(Term former, ServerId server) {
+        Incarnation incarnation = incarnations.get(server);
+        return incarnation != null && incarnation.equals(former.incarnations.get(server));
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The channels of one server. They take turns, and share a limited rate, so that elections cannot crowd out the packets
@@ -79,10 +80,15 @@ final class Transport {
 
     /** Sends what is due, as far as the rate allows. */
     void flush(Moment now) {
+        flush(now, Channel::isUrgent);
+        flush(now, channel -> true);
+    }
+
+    private void flush(Moment now, Predicate<Channel> test) {
         for (int left = turns.size(); left > 0 && !rate.readyAt().isAfter(now); left--) {
             Channel channel = turns.remove();
             turns.add(channel);
-            if (!channel.dueAt().isAfter(now)) {
+            if (!channel.dueAt().isAfter(now) && test.test(channel)) {
                 channel.poll(now).forEach(it -> send(now, it.relay().orElse(it.to()), it));
             }
         }

@@ -1,5 +1,6 @@
 package flip.systems.placement;
 
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -29,6 +30,17 @@ public final class Leadership {
     static boolean rulesOut(SystemSpec spec, View view, ServerId server) {
         return lacksLock(spec, view, server)
                 && (view.isStandby(server, spec.name()) || leader(spec, view).isPresent());
+    }
+
+    /** Returns whether the server could hold all data of the system, if it had the leader. */
+    static boolean canServe(SystemSpec spec, View view, ServerId server) {
+        Fitness fitness = view.fitness(server, spec.name());
+        return spec.servers().contains(server)
+                && fitness != Fitness.UNFIT
+                && fitness != Fitness.RISING
+                && spec.groups().stream()
+                        .allMatch(group -> group.blockingConstraint(server).isEmpty()
+                                && !view.isExcluded(server, spec.name(), group.name()));
     }
 
     /** Says why a group is on no server; empty if its system follows no path. */

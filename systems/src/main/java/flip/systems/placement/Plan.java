@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class Plan {
     private final View view;
     private final Timing timing;
-    private final int serverCount;
+    private final ImmutableSet<ServerId> servers;
     private final Revision revision;
     private final ImmutableSortedMap<String, SystemSpec> systems;
     private final ImmutableSortedMap<DataGroupName, PlacedGroup> groups;
@@ -38,18 +38,23 @@ public final class Plan {
     private final ImmutableSet<ResourceAgent> resourceAgents;
     private final boolean drained;
     private final ImmutableSet<String> followedPaths;
+    private final ImmutableSet<String> unservedPaths;
 
     /** Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's configuration. */
     public Plan(ClusterSpec clusterSpec, View view, ServerId self) {
         this.view = view;
         timing = clusterSpec.configuration().timing();
-        serverCount = clusterSpec.configuration().roster().servers().size();
+        servers = ImmutableSet.copyOf(clusterSpec.configuration().roster().ids());
         systems = clusterSpec.systems();
         revision = clusterSpec.revision();
         drained = revision.constraints().stream()
                 .anyMatch(
                         it -> it.kind() == Constraint.Kind.DRAIN && it.server().equals(self.value()));
         followedPaths = systems.values().stream()
+                .flatMap(it -> it.supervision().follow().stream())
+                .collect(ImmutableSet.toImmutableSet());
+        unservedPaths = systems.values().stream()
+                .filter(it -> it.isFollower() && !Leadership.canServe(it, view, self))
                 .flatMap(it -> it.supervision().follow().stream())
                 .collect(ImmutableSet.toImmutableSet());
         String text = clusterSpec.configuration().text();
@@ -83,7 +88,12 @@ public final class Plan {
 
     /** Number of configured servers. */
     public int serverCount() {
-        return serverCount;
+        return servers.size();
+    }
+
+    /** The configured servers. */
+    public ImmutableSet<ServerId> servers() {
+        return servers;
     }
 
     public Revision revision() {
@@ -98,6 +108,11 @@ public final class Plan {
     /** Paths of the elections that any system follows. */
     public ImmutableSet<String> followedPaths() {
         return followedPaths;
+    }
+
+    /** Followed paths whose data this server could not hold, even if it had the leader. */
+    public ImmutableSet<String> unservedPaths() {
+        return unservedPaths;
     }
 
     public long epoch() {

@@ -52,10 +52,18 @@ class ElectionCompatibilityTest {
                     new ServerState(new Incarnation(12, 13), ServerState.State.UP, true)),
             ImmutableSortedSet.of()));
 
+    private static final Candidacy CANDIDACY = new Candidacy("id", new Peer("www", 99), Duration.ofSeconds(10), -5);
+
     private static final ImmutableMap<String, Packet> MEANINGS = ImmutableMap.of(
-            "claim", packet(new Update.Claim("/db", 3, 4, Duration.ofMillis(1500), -1)),
+            "claim", packet(new Update.Claim("/db", 3, CANDIDACY, 4, 5, true, Duration.ofMillis(1500), -1)),
             "withdraw", packet(new Update.Withdraw("/db")),
-            "reported", packet(new Update.Reported()),
+            "reported", packet(new Update.Reported(Optional.of(Duration.ofSeconds(1)), Duration.ofSeconds(2), false)),
+            "store",
+                    packet(new Update.Store(
+                            "/db", Optional.of(new LockRecord(B, 7_000_001, CANDIDACY, true, Duration.ofSeconds(3))))),
+            "synced", packet(new Update.Synced(Duration.ofSeconds(4))),
+            "deny", packet(new Update.Deny(3)),
+            "resign", packet(new Update.Resign("/db", 7_000_001)),
             "grant", packet(new Update.Grant(3, 7_000_001)),
             "announce", packet(new Update.Announce("/db", Optional.of(new Leader("id", "é", B, 7_000_001)))),
             "vacancy-by-a-relay",

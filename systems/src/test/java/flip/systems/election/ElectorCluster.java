@@ -28,6 +28,9 @@ import java.util.stream.Stream;
 final class ElectorCluster {
     private static final Incarnation FIRST = new Incarnation(7, 1);
 
+    static final long SECRET = 42;
+    static final Duration GRACE = Duration.ofSeconds(3);
+
     private record Hop(ServerId to, Packet packet) {}
 
     final Host a;
@@ -36,6 +39,7 @@ final class ElectorCluster {
     private final Map<ServerId, Host> hosts = new TreeMap<>();
     private final Queue<Hop> network = new ArrayDeque<>();
     private final Map<ServerId, ServerState> states = new TreeMap<>();
+    ImmutableSet<ServerId> servers = ImmutableSet.of(new ServerId("a"), new ServerId("b"), new ServerId("c"));
     private Moment now = new Moment(0);
     private long epoch;
 
@@ -63,8 +67,19 @@ final class ElectorCluster {
 
     void voteDown(Host host, Host... learners) {
         host.leased = false;
-        states.put(host.id, new ServerState(FIRST, ServerState.State.DOWN, true));
+        states.put(host.id, new ServerState(host.incarnation, ServerState.State.DOWN, true));
         nextView(learners);
+    }
+
+    /** Starts the agents anew. All of them are up in the next view, which everybody learns. */
+    void restart(Host... restarted) {
+        for (Host host : restarted) {
+            host.elector = new Elector(now, host.id, host.saved, host, host.maxGrantsPerEpoch);
+            host.incarnation = host.incarnation.next();
+            host.leased = true;
+            states.put(host.id, new ServerState(host.incarnation, ServerState.State.UP, true));
+        }
+        nextView(a, b, c);
     }
 
     void advance(int millis) {
@@ -75,6 +90,7 @@ final class ElectorCluster {
                 Objects.requireNonNull(hosts.get(hop.to())).step(new ElectionEvent.Received(hop.packet()));
             }
             for (Host host : hosts.values()) {
+                host.endSave();
                 if (!host.elector.wakeAt().isAfter(now)) {
                     host.step(new ElectionEvent.Ticked());
                 }
@@ -92,7 +108,17 @@ final class ElectorCluster {
 
     final class Host implements ElectionWorld {
         final ServerId id;
-        final Elector elector;
+        private final long maxGrantsPerEpoch;
+        Elector elector;
+        Incarnation incarnation = FIRST;
+        Optional<SavedTtl> saved = Optional.empty();
+        private Optional<SavedTtl> saving = Optional.empty();
+        boolean diskWorks = true;
+        final List<Long> awaitedExits = new ArrayList<>();
+        boolean mature = true;
+        boolean stopping;
+        ImmutableSet<String> unservedPaths = ImmutableSet.of();
+        int earlyStarts;
         final List<Packet> sent = new ArrayList<>();
         final List<EndReason> endReasons = new ArrayList<>();
         final Set<ServerId> unreachable = new TreeSet<>();
@@ -107,15 +133,24 @@ final class ElectorCluster {
 
         private Host(String name, long maxGrantsPerEpoch) {
             id = new ServerId(name);
-            elector = new Elector(id, this, maxGrantsPerEpoch);
+            elector = new Elector(now, id, saved, this, maxGrantsPerEpoch);
+            this.maxGrantsPerEpoch = maxGrantsPerEpoch;
             hosts.put(id, this);
             states.put(id, new ServerState(FIRST, ServerState.State.UP, true));
+        }
+
+        private void endSave() {
+            if (saving.isPresent()) {
+                saved = diskWorks ? saving : saved;
+                saving = Optional.empty();
+                step(new ElectionEvent.TtlSaved(diskWorks));
+            }
         }
 
         Client connect() {
             Client client = new Client(this, clients.size());
             clients.add(client);
-            step(new ElectionEvent.Connected(client.connection));
+            step(new ElectionEvent.Connected(client.connection, new Peer("www", 100 + client.connection)));
             return client;
         }
 
@@ -136,7 +171,17 @@ final class ElectorCluster {
         }
 
         private NodeState state() {
-            return new NodeState(view, FIRST, leased, quorum, drained, 3, ImmutableSet.of("/db"));
+            return new NodeState(
+                    view,
+                    incarnation,
+                    leased,
+                    quorum,
+                    mature,
+                    drained,
+                    stopping,
+                    servers,
+                    ImmutableSet.of("/db"),
+                    unservedPaths);
         }
 
         void step(ElectionEvent event) {
@@ -169,6 +214,24 @@ final class ElectorCluster {
         public void askNode() {
             questions++;
         }
+
+        @Override
+        public void awaitExit(long connection, Duration timeout) {
+            awaitedExits.add(connection);
+        }
+
+        @Override
+        public void saveTtl(SavedTtl ttl) {
+            saving = Optional.of(ttl);
+        }
+
+        @Override
+        public void leaderReturned() {
+            earlyStarts++;
+        }
+
+        @Override
+        public void resumed(String path, Leader leader) {}
 
         @Override
         public void requestView() {
@@ -205,7 +268,22 @@ final class ElectorCluster {
         }
 
         void join(long ref, String path, String id) {
-            send(new ClientRequest.Join(ref, path, id, "", ElectionLimits.DEFAULT_TTL));
+            send(new ClientRequest.Join(ref, path, id, "", ElectionLimits.DEFAULT_TTL, GRACE, SECRET, 0, true));
+        }
+
+        /** Asks for /db with the token of an earlier connection. */
+        Client resume(long token, long secret) {
+            send(new ClientRequest.Join(1, "/db", "again", "", ElectionLimits.DEFAULT_TTL, GRACE, secret, token, true));
+            return this;
+        }
+
+        void exit() {
+            disconnect();
+            host.step(new ElectionEvent.Exited(connection));
+        }
+
+        boolean hasLost() {
+            return events.contains(new ClientEvent.Refused(1, ClientEvent.Refusal.LOST, 0));
         }
 
         void leave(long ref) {

@@ -54,12 +54,14 @@ class ElectorTest {
         Client leader = b.candidate("old");
         leader.ping();
         leader.disconnect();
-        Client restarted = b.candidate("new");
+        Client restarted = b.connect();
+        restarted.send(new ClientRequest.Join(1, "/db", "new", "", Duration.ofSeconds(20)));
+        cluster.advance(10);
 
-        cluster.advance(1239);
-        assertThat(restarted.events).isEmpty();
+        cluster.advance(10_289);
+        assertThat(restarted.tokens()).isEmpty();
         assertThat(b.followedLocks).isEmpty();
-        cluster.advance(5);
+        cluster.advance(10);
         assertThat(restarted.tokens()).hasSize(1);
         assertThat(b.followedLocks).containsExactly("/db");
     }
@@ -92,12 +94,13 @@ class ElectorTest {
     }
 
     @Test
-    void aNewCoordinatorWaitsForPermitsAndAllReports() {
+    void aNewCoordinatorWaitsForAllReports() {
         a.candidate("lost");
-        Client next = b.candidate("next");
+        Client next = b.connect();
+        next.send(new ClientRequest.Join(1, "/db", "next", "", ElectionLimits.MAX_TTL));
 
         cluster.voteDown(a, b);
-        cluster.advance(3000);
+        cluster.advance(12_000);
         assertThat(next.tokens()).isEmpty();
         assertThat(b.status().awaited()).containsOnlyKeys(c.id);
 
@@ -119,19 +122,20 @@ class ElectorTest {
 
     @Test
     void aGrantThatCrossesAWithdrawalIsNotTaken() {
+        a.connect().join(1, "/other", "");
         Client first = b.connect();
         first.join(1, "/db", "first");
-        cluster.advance(1);
+        cluster.advance(4);
 
         first.leave(1);
         Client second = a.connect();
         second.join(1, "/db", "second");
         first.join(2, "/db", "again");
-        cluster.advance(10);
+        cluster.advance(20);
 
         assertThat(first.tokens()).isEmpty();
-        assertThat(second.tokens()).containsExactly(1_000_002L);
-        assertThat(first.leaders()).containsExactly("second");
+        assertThat(second.tokens()).containsExactly(1_000_003L);
+        assertThat(first.leaders()).endsWith("second");
     }
 
     @Test
@@ -170,7 +174,7 @@ class ElectorTest {
         b.leased = false;
 
         leader.ping();
-        leader.disconnect();
+        leader.exit();
 
         assertThat(b.endReasons).containsExactly(EndReason.NO_LEASE);
     }
@@ -207,20 +211,28 @@ class ElectorTest {
         assertThat(client.tokens()).isEmpty();
 
         client.ping();
+        cluster.advance(10);
         assertThat(client.tokens()).hasSize(1);
     }
 
     @Test
-    void aDrainedServerClosesItsLeadersAndEntersNobody() {
+    void aDrainedServerAsksItsLeadersToResignAndEntersNobody() {
         Client leader = b.candidate("leader");
         Client neighbour = b.candidate("neighbour");
         Client other = c.candidate("other");
 
         b.drained = true;
         b.nodeChanged();
+        cluster.advance(2999);
+        assertThat(leader.events).endsWith(new ClientEvent.Resign(1, ResignReason.DRAINED));
+        assertThat(leader.ping()).isEqualTo(new ClientEvent.Permit(1));
+        cluster.advance(1);
+        assertThat(leader.ping()).isEqualTo(new ClientEvent.Wait(1, WaitReason.RESIGNED));
+        assertThat(other.tokens()).isEmpty();
+        leader.leave(1);
         cluster.advance(10);
 
-        assertThat(leader.closed).contains(EndReason.DRAINED);
+        assertThat(b.endReasons).containsExactly(EndReason.DRAINED);
         assertThat(neighbour.ping()).isEqualTo(new ClientEvent.Wait(1, WaitReason.DRAINED));
         assertThat(other.tokens()).hasSize(1);
     }
@@ -234,6 +246,9 @@ class ElectorTest {
 
         assertThat(leader.closed).contains(EndReason.NOT_UP);
         assertThat(b.status().paths()).isEmpty();
+        assertThat(b.endReasons).as("it may still resume").isEmpty();
+        cluster.advance(12_000);
+        assertThat(b.endReasons).containsExactly(EndReason.NOT_UP);
         assertThat(b.elector.wakeAt()).isEqualTo(Moment.FOREVER);
     }
 
@@ -245,7 +260,7 @@ class ElectorTest {
         for (int ref = 0; ref < 1000; ref++) {
             client.join(ref, "/path/" + ref, "");
         }
-        cluster.advance(300);
+        cluster.advance(600);
 
         assertThat(client.tokens()).hasSize(1000);
     }
@@ -296,15 +311,20 @@ class ElectorTest {
         for (Client client : clients) {
             for (int ref = 0; ref < 1000; ref++) {
                 client.send(new ClientRequest.Join(
-                        ref, "%0128d".formatted(ref), "i".repeat(64), "v".repeat(512), Duration.ofHours(1)));
+                        ref, "%0128d".formatted(ref), "i".repeat(64), "v".repeat(512), ElectionLimits.MAX_TTL));
             }
             cluster.advance(3000);
         }
+        assertThat(clients.get(0).tokens()).hasSize(1000);
 
         cluster.voteDown(a, b, c);
-        cluster.advance(1249);
+        for (int second = 0; second < 122; second++) {
+            clients.subList(1, 3).forEach(it -> it.leave(-1)); // Any line keeps a connection open.
+            cluster.advance(1000);
+        }
+        cluster.advance(499);
         assertThat(clients.get(1).tokens()).isEmpty();
-        cluster.advance(50);
+        cluster.advance(1500);
 
         assertThat(clients.get(1).tokens()).hasSize(1000);
     }
@@ -318,6 +338,8 @@ class ElectorTest {
         client.join(2, "/a", "é".repeat(33));
         client.send(new ClientRequest.Join(2, "/a", "", "\ud800", ElectionLimits.MIN_TTL));
         client.send(new ClientRequest.Join(2, "/a", "", "", Duration.ofMillis(1999)));
+        client.send(new ClientRequest.Join(2, "/a", "", "", Duration.ofMillis(120_001)));
+        client.send(new ClientRequest.Join(2, "/a", "", "", ElectionLimits.MIN_TTL, Duration.ofHours(1), 0, 0, false));
         client.join(1, "/a", "");
         client.leave(2);
 
@@ -327,6 +349,8 @@ class ElectorTest {
                         Refusal.BAD_ID,
                         Refusal.BAD_VALUE,
                         Refusal.BAD_TTL,
+                        Refusal.BAD_TTL,
+                        Refusal.BAD_GRACE,
                         Refusal.STALE_REF,
                         Refusal.UNKNOWN_REF);
         assertThat(b.status()).isEqualTo(before);

@@ -17,10 +17,19 @@ class PacketCodecTest {
     /** 1,200 bytes, less the seal. */
     private static final int DATAGRAM_PAYLOAD_BYTES = 1158;
 
+    private static final Candidacy CANDIDACY =
+            new Candidacy("é", new Peer("www", 99), Duration.ofNanos(2_000_000_001), -5);
+
     private final Packet sample = packet(
-            new Update.Claim("/a", 3, 4, Duration.ofDays(800), -1),
+            claim(Duration.ofDays(800)),
             new Update.Withdraw("/b"),
-            new Update.Reported(),
+            new Update.Reported(Optional.empty(), Duration.ofNanos(1), true),
+            new Update.Reported(Optional.of(Duration.ZERO), ElectionLimits.MAX_TTL, false),
+            new Update.Store("/c", Optional.empty()),
+            new Update.Store("/c", Optional.of(new LockRecord(LONGEST, 7, CANDIDACY, true, Duration.ofNanos(8)))),
+            new Update.Synced(Duration.ofNanos(9)),
+            new Update.Deny(10),
+            new Update.Resign("/c", 11),
             new Update.Grant(5, Long.MAX_VALUE),
             new Update.Announce("/d", Optional.empty()),
             new Update.Announce("/e", Optional.of(new Leader("é", "", LONGEST, 6))));
@@ -32,7 +41,7 @@ class PacketCodecTest {
 
     @Test
     void aWaitThatIsTooLongIsCutToWholeMilliseconds() throws WireException {
-        Packet sent = packet(new Update.Claim("/a", 3, 4, Duration.ofDays(1_000_000), -1));
+        Packet sent = packet(claim(Duration.ofDays(1_000_000)));
 
         Packet read = PacketCodec.decode(PacketCodec.encode(sent));
 
@@ -58,6 +67,10 @@ class PacketCodecTest {
                 .isLessThan(PacketCodec.MAX_UPDATE_BYTES);
         assertThat(PacketCodec.encode(packet()).length + PacketCodec.MAX_UPDATE_BYTES)
                 .isLessThan(DATAGRAM_PAYLOAD_BYTES);
+    }
+
+    private static Update claim(Duration waited) {
+        return new Update.Claim("/a", 3, CANDIDACY, 4, 5, true, waited, -1);
     }
 
     private static Packet packet(Update... updates) {

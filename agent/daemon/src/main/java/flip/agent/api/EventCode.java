@@ -115,10 +115,15 @@ public enum EventCode {
             Severity.INFO,
             "A program on this server has got the lock of a path.",
             "path candidate token"),
+    LEADER_RESUMED(
+            Topic.ELECTIONS,
+            Severity.INFO,
+            "A leader on this server has kept its lock through a restart of the agent, or through a cut.",
+            "path candidate token"),
     LEADER_DEPOSED(
             Topic.ELECTIONS,
             Severity.INFO,
-            "A program on this server leads no more. The reason is `left`, `disconnected`, `silent`, `no_lease`, `drained` or `not_up`.",
+            "A program on this server leads no more. The reason is `left`, `disconnected`, `silent`, `no_lease`, `drained`, `unfit` or `not_up`.",
             "path candidate token reason"),
     LEADERS_CHANGED(
             Topic.ELECTIONS, Severity.INFO, "Counts the changes that got no event of their own.", "elected deposed"),

@@ -73,7 +73,8 @@ public enum ProblemCode {
 
     // Elections.
     ELECTIONS_STALLED(
-            Severity.ERROR, "Check the load of that server, and the network to it. If it lasts, restart its agent."),
+            Severity.ERROR,
+            "Check the load and disk of that server, and the network to it. If it lasts, restart its agent."),
     ELECTION_SOCKET_FAILED(Severity.ERROR, "Repair the cause, or correct `elections.socket`. Then restart the agent."),
 
     // Addresses and network.

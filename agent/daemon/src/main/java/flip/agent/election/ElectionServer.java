@@ -6,8 +6,8 @@ import flip.membership.protocol.RateLimit;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;
-import flip.systems.election.ElectionLimits;
 import flip.systems.election.EndReason;
+import flip.systems.election.Peer;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoOps;
 import java.io.IOException;
@@ -46,6 +46,9 @@ final class ElectionServer {
 
     /** Pause when the rate is used up. It makes few large batches of a flood, and so few questions to the node. */
     private static final Duration THROTTLE_DELAY = Duration.ofMillis(10);
+
+    /** Time for which the lines of a program that is gone are still read. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration ACCEPT_RETRY_DELAY = Duration.ofSeconds(1);
     private static final String NO_CANDIDATES =
@@ -244,7 +247,7 @@ final class ElectionServer {
         void open() {
             connections.put(id, this);
             updateInterest();
-            elector.accept(new ElectionEvent.Connected(id));
+            elector.accept(new ElectionEvent.Connected(id, Peer.UNKNOWN));
         }
 
         private void onReady(SelectionKey key) {
@@ -290,8 +293,8 @@ final class ElectionServer {
         void flush() {
             writer.flush();
             if (writer.hasFailed()) {
-                // Its lines may last for minutes. After this time, no leave among them matters.
-                closeTimer.runBy(ElectionLoop.now().plus(ElectionLimits.PERMIT));
+                // Its lines may last for minutes. A leave among them is not awaited for so long.
+                closeTimer.runBy(ElectionLoop.now().plus(LEAVE_TIMEOUT));
             } else if (writer.unreadBytes() < EventWriter.MAX_UNREAD_BYTES) {
                 closeTimer.cancel();
             } else {

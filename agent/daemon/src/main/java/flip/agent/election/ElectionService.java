@@ -1,5 +1,6 @@
 package flip.agent.election;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
@@ -9,6 +10,8 @@ import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.ElectionSettings;
+import flip.agent.disk.TtlFile;
+import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -21,6 +24,7 @@ import flip.systems.election.Elector;
 import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
 import flip.systems.election.Packet;
+import flip.systems.election.SavedTtl;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -50,7 +54,7 @@ public final class ElectionService implements AutoCloseable {
     private record Snapshot(Moment takenAt, ElectionStatus status) {}
 
     private final ElectionLoop loop;
-    private final Elector elector;
+    private final ServerId self;
     private final NodeBridge bridge;
     private final ElectionServer server;
     private final Runnable viewRequester;
@@ -59,6 +63,12 @@ public final class ElectionService implements AutoCloseable {
     private final ElectionReporter reporter = new ElectionReporter();
     private final ElectionLoop.Timer tickTimer;
     private final ElectionLoop.Timer statusTimer;
+
+    /** Only on the loop. The first one stands in until the disk may be read. */
+    private Elector elector;
+
+    private volatile Optional<TtlFile> ttlFile = Optional.empty();
+    private volatile Optional<String> saveFailure = Optional.empty();
     private volatile Snapshot snapshot;
     private volatile Optional<SocketMonitor> socket = Optional.empty();
     private volatile Optional<String> socketFailure = Optional.empty();
@@ -77,12 +87,24 @@ public final class ElectionService implements AutoCloseable {
             ServerId self, Runnable viewRequester, Consumer<Throwable> broken, Function<SocketChannel, String> users) {
         this.viewRequester = viewRequester;
         loop = new ElectionLoop(broken);
-        elector = new Elector(self, new AgentWorld());
-        server = new ElectionServer(loop, this::step, elector::ttl, quota, users);
+        this.self = self;
+        elector = new Elector(ElectionLoop.now(), self, Optional.of(SavedTtl.UNKNOWN), new AgentWorld());
+        server = new ElectionServer(loop, this::step, id -> elector.ttl(id), quota, users);
         bridge = new NodeBridge(loop, this::step, server::setAdmitsCandidates);
         tickTimer = loop.newTimer(this::tick);
         statusTimer = loop.newTimer(() -> snapshot = capture());
         snapshot = capture();
+    }
+
+    /**
+     * Reads what earlier processes have saved. Call it once, before the socket is opened and a node runs. The folder
+     * must be locked, which proves that those processes give no more permits.
+     */
+    public void restore(Path dataDir) {
+        TtlFile file = new TtlFile(dataDir);
+        ttlFile = Optional.of(file);
+        Optional<SavedTtl> saved = file.read();
+        loop.execute(() -> elector = new Elector(ElectionLoop.now(), self, saved, new AgentWorld()));
     }
 
     public NodeBridge bridge() {
@@ -117,11 +139,12 @@ public final class ElectionService implements AutoCloseable {
         return socket.map(SocketMonitor::path);
     }
 
-    /** Reasons why programs cannot connect. Does not block. */
+    /** Reasons why programs cannot connect or lead. Does not block. */
     public List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         socketFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it)));
         socket.flatMap(SocketMonitor::problem).ifPresent(problems::add);
+        saveFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTIONS_STALLED, it)));
         problems.addAll(quota.problems());
         return problems;
     }
@@ -142,6 +165,8 @@ public final class ElectionService implements AutoCloseable {
                 status.waitReason(),
                 status.connections(),
                 status.maxRefs(),
+                Comparators.max(Duration.ZERO, status.unknownPermitsFor().minus(age)),
+                status.locks(),
                 status.paths());
     }
 
@@ -209,6 +234,37 @@ public final class ElectionService implements AutoCloseable {
         }
 
         @Override
+        public void awaitExit(long connection, Duration timeout) {}
+
+        @Override
+        public void saveTtl(SavedTtl ttl) {
+            TtlFile file = ttlFile.orElseThrow();
+            Threads.reportIfFails(Threads.supplyAsync(() -> write(file, ttl))
+                    .exceptionally(failure -> Optional.of(failure.toString()))
+                    .thenAccept(failure -> {
+                        saveFailure =
+                                failure.map(it -> "candidates on %s may have to wait, because %s cannot be written: %s"
+                                        .formatted(self, file.path(), it));
+                        loop.execute(() -> step(new ElectionEvent.TtlSaved(failure.isEmpty())));
+                    }));
+        }
+
+        /** Returns the cause of a failure. */
+        private static Optional<String> write(TtlFile file, SavedTtl ttl) {
+            try {
+                file.write(ttl);
+                return Optional.empty();
+            } catch (IOException e) {
+                return Optional.of(e.toString());
+            }
+        }
+
+        @Override
+        public void leaderReturned() {
+            bridge.leaderReturned();
+        }
+
+        @Override
         public void requestView() {
             viewRequester.run();
         }
@@ -222,6 +278,11 @@ public final class ElectionService implements AutoCloseable {
         public void elected(String path, Leader leader) {
             reporter.countElected();
             events.elected(ElectionLoop.now(), path, leader);
+        }
+
+        @Override
+        public void resumed(String path, Leader leader) {
+            events.resumed(ElectionLoop.now(), path, leader);
         }
 
         @Override

@@ -14,6 +14,8 @@ import java.util.Optional;
 final class EventEncoder {
     static final String TTL_BOUNDS = "ttl must be a number of seconds from %s to %s"
             .formatted(ElectionLimits.MIN_TTL.toSeconds(), ElectionLimits.MAX_TTL.toSeconds());
+    static final String GRACE_BOUNDS =
+            "grace must be a number of seconds from 0 to " + ElectionLimits.MAX_GRACE.toSeconds();
 
     private EventEncoder() {}
 
@@ -31,11 +33,19 @@ final class EventEncoder {
         } else if (event instanceof ClientEvent.Changed changed) {
             json = event("changed", "ref", changed.ref());
             json.add("leader", changed.leader().map(EventEncoder::leader).orElse(null));
+        } else if (event instanceof ClientEvent.Resign resign) {
+            json = event("resign", "ref", resign.ref());
+            json.addProperty("reason", Ascii.toLowerCase(resign.reason().name()));
+            json.addProperty("message", describe(resign.reason().endReason()));
         } else if (event instanceof ClientEvent.Left left) {
             json = event("left", "ref", left.ref());
         } else {
             ClientEvent.Refused refused = (ClientEvent.Refused) event;
-            String code = refused.refusal() == ClientEvent.Refusal.TOO_MANY_REFS ? "limit" : "invalid";
+            String code = switch (refused.refusal()) {
+                case TOO_MANY_REFS -> "limit";
+                case LOST -> "lost";
+                default -> "invalid";
+            };
             json = error(Optional.of(refused.ref()), code, describe(refused));
         }
         return line(json);
@@ -55,7 +65,8 @@ final class EventEncoder {
             case DISCONNECTED -> "the connection has ended";
             case SILENT -> "the connection was silent for its ttl";
             case NO_LEASE -> "this server has lost its lease";
-            case DRAINED -> "this server is drained, or its agent stops";
+            case DRAINED -> "this server is drained";
+            case UNFIT -> "this server cannot hold the data that follow the path, and another candidate's can";
             case NOT_UP -> "this server has left the cluster, or was voted down";
         };
     }
@@ -64,7 +75,8 @@ final class EventEncoder {
         return switch (reason) {
             case NO_QUORUM -> "this server reaches no quorum";
             case NOT_UP -> "this server is not up, or has no lease";
-            case DRAINED -> describe(EndReason.DRAINED);
+            case DRAINED -> "this server is drained, or its agent stops";
+            case RESIGNED -> "a leader of this connection was asked to resign, and its grace is over";
         };
     }
 
@@ -75,6 +87,8 @@ final class EventEncoder {
             case BAD_ID -> "id must be at most " + bound + " bytes of UTF-8";
             case BAD_VALUE -> "value must be at most " + bound + " bytes of UTF-8";
             case BAD_TTL -> TTL_BOUNDS;
+            case BAD_GRACE -> GRACE_BOUNDS;
+            case LOST -> "the lock is lost: that token and secret are not its leader's any more";
             case STALE_REF -> "ref must be above " + bound + ", the last one of this connection";
             case UNKNOWN_REF -> "ref must name a candidate or watcher of this connection";
             case TOO_MANY_REFS -> "this server takes at most " + bound + " candidates and watchers";

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
  * Writes events to a non-blocking socket, and keeps on the heap what the socket does not take.
  *
  * <p>Two things bound that memory. While the socket is full, each ref keeps only its latest {@code changed}, and its
- * {@code selected}. All other lines are answers, and the server takes no requests while {@link #isFull}.
+ * {@code selected}. All other lines are answers, or come once for a ref. And the server takes no requests while
+ * {@link #isFull}.
  */
 final class EventWriter {
     static final int MAX_UNREAD_BYTES = 64 * 1024;
@@ -50,6 +51,10 @@ final class EventWriter {
             defer(selected.ref(), Bytes.concat(takeDeferred(selected.ref()), line));
         } else if (event instanceof ClientEvent.Left left) {
             add(Bytes.concat(takeDeferred(left.ref()), line));
+        } else if (event instanceof ClientEvent.Resign resign) {
+            add(Bytes.concat(takeDeferred(resign.ref()), line));
+        } else if (event instanceof ClientEvent.Refused refused) {
+            add(Bytes.concat(takeDeferred(refused.ref()), line));
         } else {
             add(line);
         }

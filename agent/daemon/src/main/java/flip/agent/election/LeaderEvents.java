@@ -31,6 +31,10 @@ final class LeaderEvents {
         publish(now, EventCode.LEADER_ELECTED, path, leader, "", "is elected, with token " + leader.token());
     }
 
+    void resumed(Moment now, String path, Leader leader) {
+        publish(now, EventCode.LEADER_RESUMED, path, leader, "", "goes on leading, with token " + leader.token());
+    }
+
     void deposed(Moment now, String path, Leader leader, EndReason reason) {
         publish(
                 now,
@@ -57,11 +61,16 @@ final class LeaderEvents {
         if (!suppressed.isEmpty()) {
             int elected = suppressed.count(EventCode.LEADER_ELECTED);
             int deposed = suppressed.count(EventCode.LEADER_DEPOSED);
+            int resumed = suppressed.count(EventCode.LEADER_RESUMED);
             suppressed.clear();
             Events.of(EventCode.LEADERS_CHANGED)
                     .with("elected", elected)
                     .with("deposed", deposed)
-                    .publish("more leaders have changed here: {} elected, {} deposed", elected, deposed);
+                    .publish(
+                            "more leaders have changed here: {} elected, {} deposed{}",
+                            elected,
+                            deposed,
+                            resumed == 0 ? "" : ", " + resumed + " resumed");
         }
     }
 

@@ -34,6 +34,8 @@ public final class NodeBridge {
         void send(ServerId to, byte[] packet);
 
         void locksChanged(ImmutableSortedSet<String> paths);
+
+        void leaderReturned();
     }
 
     private final Executor electionLoop;
@@ -43,6 +45,7 @@ public final class NodeBridge {
     private final Semaphore outbound = new Semaphore(MAX_QUEUED_PACKETS);
     private final AtomicBoolean isStateQueued = new AtomicBoolean();
     private final AtomicBoolean areLocksQueued = new AtomicBoolean();
+    private final AtomicBoolean isReturnQueued = new AtomicBoolean();
     private volatile Optional<NodeAccess> node = Optional.empty();
     private volatile NodeState state = NodeState.NONE;
     private volatile ImmutableSortedSet<String> locks = ImmutableSortedSet.of();
@@ -106,6 +109,15 @@ public final class NodeBridge {
             node.get().execute(() -> {
                 outbound.release();
                 node.get().send(to, payload);
+            });
+        }
+    }
+
+    void leaderReturned() {
+        if (node.isPresent() && !isReturnQueued.getAndSet(true)) {
+            node.get().execute(() -> {
+                isReturnQueued.set(false);
+                node.get().leaderReturned();
             });
         }
     }

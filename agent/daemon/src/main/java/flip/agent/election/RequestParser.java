@@ -14,6 +14,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import flip.membership.wire.Wire;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionLimits;
 import java.io.IOException;
@@ -75,7 +76,7 @@ final class RequestParser {
     private ClientRequest request() throws InvalidRequestException {
         String op = string("op");
         ClientRequest request = switch (op) {
-            case "join" -> new ClientRequest.Join(number("ref"), string("path"), string("id"), string("value"), ttl());
+            case "join" -> join();
             case "watch" -> new ClientRequest.Watch(number("ref"), string("path"));
             case "leave" -> new ClientRequest.Leave(number("ref"));
             case "ping" -> new ClientRequest.Ping(number("n"));
@@ -88,6 +89,42 @@ final class RequestParser {
             }
         }
         return request;
+    }
+
+    private ClientRequest join() throws InvalidRequestException {
+        return new ClientRequest.Join(
+                number("ref"),
+                string("path"),
+                string("id"),
+                string("value"),
+                seconds("ttl", ElectionLimits.DEFAULT_TTL, EventEncoder.TTL_BOUNDS),
+                seconds("grace", ElectionLimits.DEFAULT_GRACE, EventEncoder.GRACE_BOUNDS),
+                secret(),
+                token(),
+                flag("exclusive"));
+    }
+
+    /** Returns the digest of the secret; 0 without one. */
+    private long secret() throws InvalidRequestException {
+        String secret = string("secret");
+        return secret.isEmpty() ? 0 : Wire.digest(secret) | 1;
+    }
+
+    private long token() throws InvalidRequestException {
+        String text = string("token");
+        if (text.isEmpty()) {
+            return 0;
+        }
+        return Optional.ofNullable(Longs.tryParse(text))
+                .filter(it -> it > 0)
+                .orElseThrow(() -> invalid("token must be the string that came with selected"));
+    }
+
+    private boolean flag(String name) throws InvalidRequestException {
+        if (field(name).orElse(new JsonPrimitive(false)) instanceof JsonPrimitive value && value.isBoolean()) {
+            return value.getAsBoolean();
+        }
+        throw invalid(name + " must be true or false");
     }
 
     /** Returns a string, which is empty if the field is missing. */
@@ -104,15 +141,15 @@ final class RequestParser {
                 .orElseThrow(() -> invalid(name + " must be a whole number from 0 to " + MAX_NUMBER));
     }
 
-    private Duration ttl() throws InvalidRequestException {
-        Optional<JsonElement> ttl = field("ttl");
-        if (ttl.isEmpty()) {
-            return ElectionLimits.DEFAULT_TTL;
+    private Duration seconds(String name, Duration fallback, String bounds) throws InvalidRequestException {
+        Optional<JsonElement> time = field(name);
+        if (time.isEmpty()) {
+            return fallback;
         }
-        if (ttl.get() instanceof JsonPrimitive seconds && seconds.isNumber()) {
+        if (time.get() instanceof JsonPrimitive seconds && seconds.isNumber()) {
             return Duration.ofNanos(Math.round(seconds.getAsDouble() * 1e9));
         }
-        throw invalid(EventEncoder.TTL_BOUNDS);
+        throw invalid(bounds);
     }
 
     private Optional<JsonElement> field(String name) throws InvalidRequestException {

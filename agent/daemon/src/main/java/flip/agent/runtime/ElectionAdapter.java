@@ -89,4 +89,9 @@ final class ElectionAdapter implements NodeAdapter, NodeBridge.NodeAccess {
     public void locksChanged(ImmutableSortedSet<String> paths) {
         input.dispatch(new Event.LocksChanged(paths));
     }
+
+    @Override
+    public void leaderReturned() {
+        input.dispatch(new Event.LeaderReturned());
+    }
 }

@@ -227,6 +227,7 @@ class ReplayTest {
                         text, -1, ImmutableSortedSet.of("ip"), true, ImmutableSortedSet.of(new ServerId("a")), false))),
                 new Event.Validated(3, ImmutableSortedSet.of("ip")),
                 new Event.LocksChanged(ImmutableSortedSet.of("/db", text)),
+                new Event.LeaderReturned(),
                 new Event.Found("a system", text),
                 new Event.Failed("a system", "", Step.SCRIPTS, text),
                 new Event.Propose(7, text),

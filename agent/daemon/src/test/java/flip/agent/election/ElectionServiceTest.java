@@ -57,6 +57,7 @@ class ElectionServiceTest {
     ElectionServiceTest(@TempDir Path folder) {
         this.folder = folder;
         socket = folder.resolve("run/socket");
+        service.restore(folder);
         service.bridge().stateChanged(NodeStates.up(NodeStates.A));
         service.listen(new ElectionSettings(socket, true), folder);
     }
@@ -116,9 +117,9 @@ class ElectionServiceTest {
     {'op':'join','ref':4,'path':'/a','id':null}  | id must be a string
     {'op':'join','ref':4,'path':'/a','id':'*'}   | id must be at most 64 bytes
     {'op':'join','ref':4,'path':'/','value':'*'} | value must be at most 512 bytes
-    {'op':'join','ref':4,'path':'/a','ttl':1.99} | from 2 to 3600
-    {'op':'join','ref':4,'path':'/a','ttl':1e99} | from 2 to 3600
-    {'op':'join','ref':4,'path':'/a','ttl':'9'}  | from 2 to 3600
+    {'op':'join','ref':4,'path':'/a','ttl':1.99} | from 2 to 120
+    {'op':'join','ref':4,'path':'/a','ttl':1e99} | from 2 to 120
+    {'op':'join','ref':4,'path':'/a','ttl':'9'}  | from 2 to 120
     """)
     void aWrongFieldIsRefusedWithItsBound(String line, String message) throws IOException {
         LineClient client = connect();
@@ -351,6 +352,7 @@ class ElectionServiceTest {
     void aServerWithoutItsSocketStillReports() {
         FakeNode node = new FakeNode(Runnable::run);
         try (ElectionService second = new ElectionService(NodeStates.B, () -> {}, broken::add)) {
+            second.restore(folder);
             second.listen(new ElectionSettings(socket, true), folder);
             second.bridge().attach(node);
             second.bridge().stateChanged(NodeStates.up(NodeStates.A, NodeStates.B));

@@ -33,6 +33,9 @@ final class FakeNode implements NodeBridge.NodeAccess {
     }
 
     @Override
+    public void leaderReturned() {}
+
+    @Override
     public void locksChanged(ImmutableSortedSet<String> paths) {
         locks.add(paths);
     }

@@ -11,7 +11,6 @@ import flip.membership.protocol.ServerId;
 import flip.membership.wire.WireException;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ElectionEvent;
-import flip.systems.election.ElectionLimits;
 import flip.systems.election.ElectionWorld;
 import flip.systems.election.Elector;
 import flip.systems.election.EndReason;
@@ -19,7 +18,10 @@ import flip.systems.election.Leader;
 import flip.systems.election.NodeState;
 import flip.systems.election.Packet;
 import flip.systems.election.PacketCodec;
+import flip.systems.election.Peer;
+import flip.systems.election.SavedTtl;
 import java.time.Duration;
+import java.util.Optional;
 
 /** An elector in virtual time, with the connection 1. All that it says must be well-formed. */
 final class FuzzElector implements ElectionWorld {
@@ -27,14 +29,15 @@ final class FuzzElector implements ElectionWorld {
     private final NodeState node;
     private Moment now = new Moment(0);
     private boolean isAsked;
+    private boolean isSaving;
     private long term;
 
     FuzzElector(ServerId self, NodeState node) {
         this.node = node;
-        elector = new Elector(self, this);
+        elector = new Elector(now, self, Optional.empty(), this);
         step(new ElectionEvent.NodeChanged(node));
-        step(new ElectionEvent.Connected(1));
-        advance(ElectionLimits.LOCK_DELAY);
+        step(new ElectionEvent.Connected(1, Peer.UNKNOWN));
+        advance(Duration.ofSeconds(1));
     }
 
     /** Term of the last packet that was sent. */
@@ -44,6 +47,10 @@ final class FuzzElector implements ElectionWorld {
 
     void step(ElectionEvent event) {
         elector.step(now, event);
+        if (isSaving) {
+            isSaving = false;
+            step(new ElectionEvent.TtlSaved(true));
+        }
         if (isAsked) {
             isAsked = false;
             step(new ElectionEvent.NodeAnswered(node));
@@ -85,6 +92,20 @@ final class FuzzElector implements ElectionWorld {
     public void askNode() {
         isAsked = true;
     }
+
+    @Override
+    public void awaitExit(long connection, Duration timeout) {}
+
+    @Override
+    public void saveTtl(SavedTtl ttl) {
+        isSaving = true;
+    }
+
+    @Override
+    public void leaderReturned() {}
+
+    @Override
+    public void resumed(String path, Leader leader) {}
 
     @Override
     public void requestView() {}

@@ -35,6 +35,16 @@ final class NodeStates {
                 servers.length,
                 new ServerStates(states),
                 ImmutableSortedSet.of());
-        return new NodeState(view, first, true, true, false, servers.length, ImmutableSet.of());
+        return new NodeState(
+                view,
+                first,
+                true,
+                true,
+                true,
+                false,
+                false,
+                ImmutableSet.copyOf(servers),
+                ImmutableSet.of(),
+                ImmutableSet.of());
     }
 }

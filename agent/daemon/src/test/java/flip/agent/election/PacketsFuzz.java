@@ -49,6 +49,6 @@ public final class PacketsFuzz {
         elector.step(new ElectionEvent.Received(new Packet(
                 TERM, packet.from(), packet.to(), packet.relay(), packet.ack(), packet.sequence(), packet.updates())));
         elector.step(new ElectionEvent.Disconnected(1));
-        elector.advance(ElectionLimits.LOCK_DELAY);
+        elector.advance(ElectionLimits.lockDelay(ElectionLimits.DEFAULT_TTL));
     }
 }

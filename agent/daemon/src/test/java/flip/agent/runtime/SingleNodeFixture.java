@@ -124,6 +124,7 @@ public final class SingleNodeFixture {
                 ElectionService elections = new ElectionService(settings.self(), () -> {}, broken::add);
                 DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
                 AddressWatch watch = new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
+            elections.restore(folder.resolve("data"));
             Plugins plugins = Plugins.load(settings.pluginsDir());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs(settings),
