@@ -100,10 +100,10 @@ class HealthTest {
 
         fixture.awaitTable(ClusterExtension.ALL_UP);
         assertThat(fixture.ask("flip", "events", "--details"))
-                // The plan is published after its fence has started, so those two lines come in any order.
-                .contains("goes from flip1 to flip, because flip1 is down")
-                .containsSubsequence(
-                        "fence says: flip1", "alive of ip/192.168.0.1", "change says: 192.168.0.1 from flip1 to flip.");
+                // A hook logs on its own thread, so its output may overtake the notices that led to it.
+                .containsSubsequence("because flip1 is down", "alive of ip/192.168.0.1")
+                .containsSubsequence("fence says: flip1", "alive of ip/192.168.0.1")
+                .containsSubsequence("fence says: flip1", "change says: 192.168.0.1 from flip1 to flip.");
         assertThat(fixture.ask("flip1", "events", "--details", "--json"))
                 .containsSubsequence("the agent starts", "the agent starts", "change says: 192.168.0.1 from  to flip.");
     }
