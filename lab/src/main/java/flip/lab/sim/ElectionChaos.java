@@ -75,7 +75,12 @@ final class ElectionChaos {
 
     /** Whether these elections may cause views. Otherwise the nodes run as they would without them. */
     boolean causesViews() {
-        return overflows || elections.hasEarlyStart() || cluster.simConfig().hasFollower();
+        return leadersCauseViews() || elections.hasEarlyStart();
+    }
+
+    /** Whether each new leader may cause a view. Then the cluster has converged only when the elections have. */
+    private boolean leadersCauseViews() {
+        return overflows || cluster.simConfig().hasFollower();
     }
 
     /** Starts the faults, with a random mix of actions at a random pace. */
@@ -195,7 +200,7 @@ final class ElectionChaos {
     /** Whether another view may come because of the elections among these servers. */
     boolean mayCauseView(List<ServerId> connected) {
         noteWaits(connected);
-        return causesViews() && elections.missing(connected).isPresent();
+        return leadersCauseViews() && elections.missing(connected).isPresent();
     }
 
     /**
@@ -203,7 +208,7 @@ final class ElectionChaos {
      * and a longer wait would change the run of the nodes.
      */
     void requireLeaders(List<ServerId> connected, Duration converged) {
-        if (causesViews() || (converged.compareTo(SETTLE_TIME) >= 0 && isSettled(connected))) {
+        if (leadersCauseViews() || (converged.compareTo(SETTLE_TIME) >= 0 && isSettled(connected))) {
             elections.requireLeaders(connected);
         }
     }

@@ -224,6 +224,10 @@ final class ElectionTrial {
     private void heal() {
         cluster.hosts().stream().filter(it -> !it.isRunning()).forEach(SimHost::start);
         await("the cluster has not healed", CONVERGENCE_TIMEOUT, () -> isWhole() && leader().isPresent());
+        await(
+                "permits are still unknown",
+                ElectionLimits.lockDelay(ttl),
+                () -> !elections.awaitsPermit(cluster.servers()));
         // R6: a voter that has just started votes nobody down.
         cluster.run(TIMING.longestBinding().multipliedBy(2).plusMillis(random.nextLong(1000)));
         elections.requireLeaders(cluster.servers());

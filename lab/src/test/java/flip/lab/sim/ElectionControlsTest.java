@@ -86,7 +86,7 @@ class ElectionControlsTest {
                 new Control(
                         "rule 6: a lock of an earlier connection",
                         client("it.token != 0 && !it.resumes", "it.token != 0"),
-                        it -> it.afterAPauseBeyondTheTtlBufferedLinesSelectNobodyAndWaitersRejoin(),
+                        it -> it.aLockEndsWithTheIncarnationOfItsServer(),
                         "E1"),
                 new Control(
                         "rule 7: a close that frees the lock at once",
@@ -101,7 +101,7 @@ class ElectionControlsTest {
                 new Control(
                         "rule 7: a connection that outlives its incarnation",
                         core("Elector", "sessions.closeAll(now, EndReason.NOT_UP);", ""),
-                        it -> it.aLockEndsWithTheIncarnationOfItsServer(),
+                        it -> it.aConnectionThatNeverWasRefusedEndsWithItsIncarnationToo(),
                         "E1"),
                 new Control(
                         "rule 8: a token without the epoch",
@@ -173,8 +173,8 @@ class ElectionControlsTest {
                         "rule 12: a resume that ends the reservation before its grant",
                         core(
                                 "Coordinator",
-                                "lock.leader.isPresent() && lock.reservation",
-                                "lock.holder != null && lock.reservation"),
+                                "lock.assign(claimant, claimant.formerToken);",
+                                "lock.assign(claimant, claimant.formerToken); lock.reservation = Optional.empty();"),
                         it -> it.aResumeThatIsNotGrantedKeepsTheReservation(),
                         "E1"),
                 new Control(

@@ -51,10 +51,14 @@ class RepeatabilityTest {
     @Test
     void electionsChangeNothingForTheNodes() {
         long leaders = 0;
-        for (long seed = 1; seed <= 4; seed++) {
+        for (long seed = 1; seed <= 20 && leaders <= 10; seed++) {
             Trial trial = new Trial(seed, SWARM.withElections(), Rules.ALL, RealCore::new, new Trace());
+            if (trial.electionsCauseViews()) {
+                continue;
+            }
+            Report report = trial.run();
+            // Only the run shows whether a leader brings its server up early.
             if (!trial.electionsCauseViews()) {
-                Report report = trial.run();
                 leaders += report.leaders();
                 assertThat(report.hash())
                         .as("trace of seed %d", seed)

@@ -22,9 +22,11 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Elections in scenarios made by hand. The checkers of E1 to E4 watch all of them, and {@link ElectionControlsTest}
@@ -148,6 +150,7 @@ class SimElectionsTest {
         Entry leader = stage.join("c");
         stage.join("b");
         long token = leader.token();
+        stage.sim.run(TTL.toMillis());
 
         stage.fail("a", failure);
         stage.settle("bcd");
@@ -252,11 +255,32 @@ class SimElectionsTest {
         stage.fail("b", Failure.ISOLATION);
         stage.settle("acd");
 
+        // It gets permits on a new connection before it hears that its lock is lost.
+        stage.elections.drop(packet -> true);
         stage.cluster.network().mendAll();
+        stage.sim.run(SETTLE_MILLIS);
+        stage.elections.drop(packet -> false);
         stage.settle("abcd");
 
         assertThat(leader.token()).isZero();
         assertThat(leader.knows(Optional.of(next))).isTrue();
+    }
+
+    @Test
+    void aConnectionThatNeverWasRefusedEndsWithItsIncarnationToo() {
+        Stage stage = new Stage();
+        Entry leader = stage.joinForGood("b");
+        stage.join("c");
+        stage.elector("b").holdAnswers(true);
+        stage.fail("b", Failure.ISOLATION);
+        stage.settle("acd");
+        stage.cluster.network().mendAll();
+        stage.sim.run(SETTLE_MILLIS);
+
+        stage.elector("b").holdAnswers(false);
+        stage.settle("abcd");
+
+        assertThat(leader.token()).isZero();
     }
 
     @ParameterizedTest
@@ -298,7 +322,7 @@ class SimElectionsTest {
         Entry leader = stage.join("b");
         stage.join("c");
 
-        stage.elections.drop(ofLeader);
+        stage.elections.drop(ofLeader.and(it -> !it.updates().isEmpty()));
         stage.fail("d", Failure.CRASH);
         stage.sim.run(SETTLE_MILLIS);
         emptyReport.forEach(stage.elections::deliver);
@@ -643,6 +667,13 @@ class SimElectionsTest {
     }
 
     // The bounds, in virtual time.
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    @Tag("slow")
+    void eachFaultEndsAsTheTtlPromises(long seed) {
+        assertThat(Seed.run(seed, Swarm.ALL.withTtlContract()).violation()).isEmpty();
+    }
 
     @Test
     void aLeaderThatLeavesIsReplacedWithin100Millis() {
