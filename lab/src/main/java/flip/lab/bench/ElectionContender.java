@@ -2,6 +2,7 @@ package flip.lab.bench;
 
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.Host;
+import flip.lab.e2e.Hosts;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -11,7 +12,14 @@ import java.util.regex.Pattern;
 interface ElectionContender extends AutoCloseable {
     String name();
 
-    List<Host> servers();
+    Hosts hosts();
+
+    default List<Host> servers() {
+        return hosts().servers();
+    }
+
+    /** The newest process of the service on that host. */
+    Daemon server(Host host);
 
     /** Starts the service on these hosts, and waits until it is healthy on all. */
     void start(List<Host> hosts);

@@ -15,26 +15,32 @@ import java.util.stream.Stream;
 
 /** Command {@code bin/bench elections}: new leaders beside etcd, a flood, and many paths. */
 public final class Elections {
-    private static final int DEFAULT_RUNS = 5;
+    private static final int DEFAULT_RUNS = 3;
     private static final int MAX_RUNS_WITH_MANY_PATHS = 2;
     private static final int PATHS = 1_000;
-    private static final Duration MIN_TTL = Duration.ofSeconds(2);
-    private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+    private static final Duration TTL = Duration.ofSeconds(10);
+
+    /** The period of etcd's renewals, and the length of a cut. */
+    private static final Duration THIRD_OF_TTL = TTL.dividedBy(3);
+
+    /** Time after the start of a trouble by which a lost lead would show. */
+    private static final Duration LOSS_TIME = TTL.plusSeconds(3);
+
     private static final Duration SETTLE_TIME = Duration.ofSeconds(12);
 
-    /** Time after a server's return in which flip grants nothing, with a margin. */
+    /** Time in which a server that has returned is a full member again. */
     private static final Duration REJOIN_TIME = Duration.ofSeconds(2);
 
     /** Time in which all servers learn of 1,000 new leaders. That takes memory, too. */
     private static final Duration AFTERMATH = Duration.ofSeconds(4);
 
     private static final String ABOUT_FAULTS = """
-            `bin/bench elections` runs flip and Debian's etcd on three servers each. flip has the timings 1000/1500/375, and etcd its defaults.
-            Candidates are flip's Node client and `etcdctl lock`. The leader has a ttl of 2 s, the least that either allows at these timings.
-            Its successor has 10 s. With 2 s, `etcdctl` can lose its own lease when another member crashes.
+            `bin/bench elections` runs flip and Debian's etcd on three servers each. Both have their default timings, and a ttl of 10 s.
+            Candidates are flip's Node client and `etcdctl lock`. Each talks to the server on its own host.
 
-            The time runs from the fault until a candidate on another host prints that it leads. Each fault comes at a random moment.
-            The hosts take turns, so some crashes also hit flip's coordinator or etcd's own leader. The bounds are those that flip promises.""";
+            The time runs from the fault until a candidate on another host prints that it leads. The faults are spread evenly over a period of etcd's renewals.
+            The hosts take turns, so some crashes also hit flip's coordinator or etcd's own leader. The bounds are those that flip promises.
+            A cut takes the leader's host off the network for a third of the ttl. A rolling restart stops and starts one server after the other.""";
 
     private static final String ABOUT_FLOOD = """
             One of three agents is killed. Its last will moves its address at once, so the time does not depend on the heartbeats.
@@ -50,16 +56,16 @@ public final class Elections {
 
     private static final String USAGE = """
             bin/bench elections [RUNS]
-              measures four faults of a leader beside etcd, a flood of the election socket, and 1,000 paths
-              makes 5 runs in 10 minutes (at most 2 with 1,000 paths), and writes them to docs/internals/benchmarks.md
+              measures six faults of a leader beside etcd, a flood of the election socket, and 1,000 paths
+              makes 3 runs in 12 minutes (at most 2 with 1,000 paths), and writes them to docs/internals/benchmarks.md
               needs root, and Debian's etcd-server, etcd-client and nodejs
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
             """;
 
     private enum Fault {
         LEAVE("leader leaves (bound: 100 ms)"),
-        KILL("leader is killed (bound: 1500 ms)"),
-        PAUSE("leader is paused (bound: 2500 ms)"),
+        KILL("leader is killed (bound: 100 ms)"),
+        PAUSE("leader is paused (bound: 10,700 ms)"),
         CRASH("leader loses its host");
 
         private final String measure;
@@ -120,18 +126,22 @@ public final class Elections {
             for (int run = 0; run < runs; run++) {
                 Host from = servers.get(run % servers.size());
                 Host to = servers.get((run + 1) % servers.size());
+                Duration phase = THIRD_OF_TTL.multipliedBy(2L * run + 1).dividedBy(2L * runs);
                 for (Fault fault : Fault.values()) {
-                    report(measureFault(contender, fault, from, to), table);
+                    report(measureFault(contender, fault, from, to, phase), table);
                 }
+                report(countChanges(contender, from, to, "a cut", () -> cut(contender, from)), table);
+                report(countChanges(contender, from, to, "a rolling restart", () -> restartInTurn(contender)), table);
             }
         }
     }
 
-    private static List<Samples> measureFault(ElectionContender contender, Fault fault, Host from, Host to) {
-        Daemon leader = contender.join(from, MIN_TTL);
+    private static List<Samples> measureFault(
+            ElectionContender contender, Fault fault, Host from, Host to, Duration phase) {
+        Daemon leader = contender.join(from, TTL);
         ProgramOutput.awaitLines(List.of(leader), contender.elected(), 1);
-        Daemon successor = contender.join(to, DEFAULT_TTL);
-        waitForRandomPhase();
+        Daemon successor = contender.join(to, TTL);
+        BenchFixture.letPass(phase);
         requireNoLeader(List.of(successor), contender);
 
         long start = System.nanoTime();
@@ -160,19 +170,52 @@ public final class Elections {
         return figures;
     }
 
+    /** Returns 1 if the trouble has made a waiting candidate the leader, and otherwise 0. */
+    private static List<Samples> countChanges(
+            ElectionContender contender, Host from, Host to, String name, Runnable trouble) {
+        Daemon leader = contender.join(from, TTL);
+        ProgramOutput.awaitLines(List.of(leader), contender.elected(), 1);
+        Daemon successor = contender.join(to, TTL);
+        waitForRandomPhase();
+
+        trouble.run();
+        BenchFixture.letPass(LOSS_TIME);
+        double changes = Math.min(1, ProgramOutput.count(List.of(successor), contender.elected()));
+
+        List<Daemon> both = List.of(successor, leader);
+        both.forEach(it -> it.signal(Daemon.TERM));
+        ProgramOutput.await(both, "their end", () -> both.stream().noneMatch(Daemon::isRunning));
+        return List.of(new Samples("leaders changed by " + name, contender.name(), "", List.of(changes)));
+    }
+
+    private static void cut(ElectionContender contender, Host host) {
+        contender.hosts().segment().cut(List.of(host), contender.hosts().others(host));
+        BenchFixture.letPass(THIRD_OF_TTL);
+        contender.hosts().segment().heal();
+    }
+
+    private static void restartInTurn(ElectionContender contender) {
+        for (Host host : contender.servers()) {
+            Daemon server = contender.server(host);
+            server.signal(Daemon.TERM);
+            ProgramOutput.await(List.of(server), "its end", () -> !server.isRunning());
+            contender.start(List.of(host));
+        }
+    }
+
     private static List<Samples> measureFlood(boolean flooded) {
         try (FlipElections flip = new FlipElections(3)) {
             flip.start(flip.servers());
             List<Host> survivors = flip.servers().subList(0, 2);
             Host victim = flip.servers().get(2);
-            List<Daemon> leader = List.of(flip.join(survivors.get(1), MIN_TTL));
+            List<Daemon> leader = List.of(flip.join(survivors.get(1), Duration.ofSeconds(2)));
             long start = System.nanoTime();
             List<Daemon> floods = flooded ? survivors.stream().map(flip::flood).toList() : List.of();
             BenchFixture.letPass(SETTLE_TIME);
             double moves = flip.cluster().movesSince(start);
 
             long killed = System.nanoTime();
-            flip.agent(victim).kill();
+            flip.server(victim).kill();
             long moved = flip.cluster().awaitFailover(victim, killed);
 
             if (!floods.stream().allMatch(Daemon::isRunning)) {
@@ -194,9 +237,9 @@ public final class Elections {
             flip.start(flip.servers());
             Host victim = flip.servers().get(0);
             List<Host> survivors = flip.cluster().hosts().others(victim);
-            ProgramOutput.awaitLines(List.of(flip.join(victim, DEFAULT_TTL, PATHS, fields)), flip.elected(), PATHS);
+            ProgramOutput.awaitLines(List.of(flip.join(victim, TTL, PATHS, fields)), flip.elected(), PATHS);
             List<Daemon> successors = survivors.stream()
-                    .map(host -> flip.join(host, DEFAULT_TTL, PATHS, fields))
+                    .map(host -> flip.join(host, TTL, PATHS, fields))
                     .toList();
             waitForRandomPhase();
             double memoryBefore = maxMebibytes(flip, flip.servers());
@@ -228,12 +271,12 @@ public final class Elections {
     }
 
     private static Samples afterFailover(String contender, long nanos) {
-        return Samples.millis("of that, after the address failover (bound: 1500 ms)", contender, nanos);
+        return Samples.millis("of that, after the address failover (bound: 10,700 ms)", contender, nanos);
     }
 
     private static double maxMebibytes(FlipElections flip, List<Host> hosts) {
         return hosts.stream()
-                .mapToDouble(host -> flip.agent(host).footprint().residentBytes() / (1024.0 * 1024))
+                .mapToDouble(host -> flip.server(host).footprint().residentBytes() / (1024.0 * 1024))
                 .max()
                 .orElseThrow();
     }
@@ -245,7 +288,7 @@ public final class Elections {
         }
     }
 
-    /** Spreads faults over a second, the period of heartbeats and of etcd's renewals. */
+    /** Spreads faults over the periods of the heartbeats. */
     private static void waitForRandomPhase() {
         BenchFixture.letPass(Duration.ofMillis(ThreadLocalRandom.current().nextLong(250, 1250)));
     }

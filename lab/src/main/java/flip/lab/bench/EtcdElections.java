@@ -7,8 +7,10 @@ import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Repository;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,6 +26,7 @@ final class EtcdElections implements ElectionContender {
 
     private final Hosts hosts = Hosts.create(List.of("s1", "s2", "s3"));
     private final Path folder = Repository.newScratch("etcd");
+    private final Map<String, Daemon> running = new HashMap<>();
     private int programs;
 
     @Override
@@ -32,13 +35,19 @@ final class EtcdElections implements ElectionContender {
     }
 
     @Override
-    public List<Host> servers() {
-        return hosts.servers();
+    public Hosts hosts() {
+        return hosts;
+    }
+
+    @Override
+    public Daemon server(Host host) {
+        return Objects.requireNonNull(running.get(host.name()));
     }
 
     @Override
     public void start(List<Host> stopped) {
-        List<Daemon> members = stopped.stream().map(this::startMember).toList();
+        stopped.forEach(host -> running.put(host.name(), startMember(host)));
+        List<Daemon> members = stopped.stream().map(this::server).toList();
         ProgramOutput.awaitLines(members, READY, members.size());
     }
 

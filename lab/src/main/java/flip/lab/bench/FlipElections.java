@@ -3,6 +3,7 @@ package flip.lab.bench;
 import flip.lab.e2e.Daemon;
 import flip.lab.e2e.ElectionCluster;
 import flip.lab.e2e.Host;
+import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Repository;
 import flip.lab.e2e.Timings;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** flip with its documented timings. Candidates use the Node client. */
+/** flip with its default timings. Candidates use the Node client. */
 final class FlipElections implements ElectionContender {
     static final Pattern LEADS = Pattern.compile("^leads ");
     static final Pattern LOST = Pattern.compile("^lost$");
@@ -21,14 +22,15 @@ final class FlipElections implements ElectionContender {
     private final ElectionCluster cluster;
 
     FlipElections(int servers) {
-        cluster = new ElectionCluster(servers, Timings.DOCUMENTED);
+        cluster = new ElectionCluster(servers, Timings.LAN);
     }
 
     ElectionCluster cluster() {
         return cluster;
     }
 
-    Daemon agent(Host host) {
+    @Override
+    public Daemon server(Host host) {
         return cluster.agents().agent(host.name());
     }
 
@@ -38,8 +40,8 @@ final class FlipElections implements ElectionContender {
     }
 
     @Override
-    public List<Host> servers() {
-        return cluster.hosts().servers();
+    public Hosts hosts() {
+        return cluster.hosts();
     }
 
     @Override
