@@ -8,7 +8,7 @@ const vip = require('../../../../clients/node');
 
 const PERIOD_MILLIS = 20;
 
-const [id, journal, pauseRequest, psql, ...psqlOptions] = process.argv.slice(2);
+const [id, journal, pauseRequest, ttl, psql, ...psqlOptions] = process.argv.slice(2);
 const database = spawn(psql, psqlOptions, { stdio: ['pipe', 'ignore', 'inherit'] }).stdin;
 
 function work(currentToken) {
@@ -27,7 +27,7 @@ function work(currentToken) {
 if (process.env.FLIP_TOKEN) {
     setInterval(work, PERIOD_MILLIS, () => process.env.FLIP_TOKEN);
 } else {
-    const candidate = vip()({ path: '/db', id, ttl: 2 });
+    const candidate = vip()({ path: '/db', id, ttl: Number(ttl) });
     candidate.on('deselect', () => console.log('deselected'));
     candidate.start();
     const timer = setInterval(work, PERIOD_MILLIS, () => candidate.isSelected() && candidate.token());

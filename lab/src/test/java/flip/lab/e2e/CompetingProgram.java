@@ -26,12 +26,19 @@ final class CompetingProgram {
     private boolean endExpected;
 
     /** Starts the program. A host can have one of each kind. */
-    CompetingProgram(ElectionCluster cluster, Kind kind, Host host, LeaderJournal journal, PostgresServer database) {
+    CompetingProgram(
+            ElectionCluster cluster,
+            Kind kind,
+            Host host,
+            int ttlSeconds,
+            LeaderJournal journal,
+            PostgresServer database) {
         this.cluster = cluster;
         this.kind = kind;
         this.host = host;
-        command = new ArrayList<>(launcher());
-        command.addAll(List.of(id(), journal.file().toString(), pauseRequest().toString()));
+        command = new ArrayList<>(launcher(ttlSeconds));
+        command.addAll(
+                List.of(id(), journal.file().toString(), pauseRequest().toString(), Integer.toString(ttlSeconds)));
         command.addAll(database.psql());
         process = cluster.run(host, command);
     }
@@ -74,7 +81,7 @@ final class CompetingProgram {
         process = cluster.run(host, command);
     }
 
-    private List<String> launcher() {
+    private List<String> launcher(int ttlSeconds) {
         String script = Repository.root().resolve("lab/src/test/js/writer.js").toString();
         return switch (kind) {
             case JAVA ->
@@ -96,7 +103,7 @@ final class CompetingProgram {
                         "--id",
                         id(),
                         "--ttl",
-                        "2s",
+                        ttlSeconds + "s",
                         "--",
                         "node",
                         script);

@@ -21,12 +21,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
@@ -71,6 +73,8 @@ class ElectionChaosTest {
         KILL_PROGRAM,
         KILL_AGENT,
         KILL_COORDINATOR_AND_PROGRAM,
+        RESTART_AGENT,
+        RESTART_ALL_AGENTS,
         CUT_LINK_AND_LEAVE,
         CUT_OFF_HOST,
         CUT_OFF_TWO_HOSTS,
@@ -87,9 +91,10 @@ class ElectionChaosTest {
     private ElectionCluster cluster;
     private PostgresServer database;
     private LeaderJournal journal;
+    private int resumes;
 
     @BeforeEach
-    void start() throws IOException {
+    void start(TestInfo test) throws IOException {
         cluster = new ElectionCluster(SERVERS, TIMINGS);
         database = new PostgresServer(cluster.hosts().client());
         database.execute(SCHEMA);
@@ -99,7 +104,10 @@ class ElectionChaosTest {
         List<Kind> kinds = List.of(Kind.values());
         for (int i = 0; i < PROGRAMS; i++) {
             Kind kind = kinds.get(i % kinds.size());
-            CompetingProgram program = new CompetingProgram(cluster, kind, servers.get(i % SERVERS), journal, database);
+            // Only the longer ttl outlasts a restart of the agent.
+            int ttlSeconds = test.getTags().contains("long") && i % 2 == 0 ? 10 : 2;
+            CompetingProgram program =
+                    new CompetingProgram(cluster, kind, servers.get(i % SERVERS), ttlSeconds, journal, database);
             programs.put(program.id(), program);
         }
         awaitLeaderAbove(0);
@@ -175,6 +183,8 @@ class ElectionChaosTest {
                 leader.signal(Netns.KILL);
                 killed.add(coordinator);
             }
+            case RESTART_AGENT -> restartAndLeave(List.of(host), tenure);
+            case RESTART_ALL_AGENTS -> restartAndLeave(cluster.hosts().servers(), tenure);
             case CUT_LINK_AND_LEAVE -> {
                 segment.cut(List.of(coordinator), List.of(host == coordinator ? others.get(0) : host));
                 leader.signal(Daemon.TERM);
@@ -202,6 +212,26 @@ class ElectionChaosTest {
         }
         cluster.start(killed);
         injected.merge(fault, 1, Integer::sum);
+    }
+
+    /** The leader may resume, or lose its permit before the agents are back. Both must be safe. */
+    private void restartAndLeave(List<Host> hosts, Tenure tenure) {
+        CompetingProgram leader = programOf(tenure);
+        for (Host host : hosts) {
+            agentOf(host).signal(random.nextBoolean() ? Daemon.TERM : Netns.KILL);
+        }
+        await(
+                "the end of the agents",
+                () -> hosts.stream().noneMatch(it -> agentOf(it).isRunning()));
+        cluster.start(hosts);
+        Pattern resumed = Pattern.compile("goes on leading, with token " + tenure.token());
+        BooleanSupplier hasResumed =
+                () -> !agentOf(leader.host()).lines(resumed).isEmpty();
+        await(
+                "a resume, or a successor of " + tenure,
+                () -> hasResumed.getAsBoolean() || latestTenure().token() > tenure.token());
+        resumes += hasResumed.getAsBoolean() ? 1 : 0;
+        leader.signal(Daemon.TERM);
     }
 
     /** Has a leader stop between its check and its write, and returns its tenure. */
@@ -239,14 +269,15 @@ class ElectionChaosTest {
         List<Tenure> tenures = journal.verifiedTenures();
         int faults = injected.values().stream().mapToInt(Integer::intValue).sum();
         System.out.printf(
-                "%d faults %s%n%d leaders %s%n%d checks, %d writes, %d refused%n",
+                "%d faults %s%n%d leaders %s%n%d checks, %d writes, %d refused, %d resumes%n",
                 faults,
                 injected,
                 tenures.size(),
                 tenures.stream().collect(Collectors.groupingBy(Tenure::program, TreeMap::new, Collectors.counting())),
                 tenures.stream().mapToInt(Tenure::checks).sum(),
                 database.queryLong("SELECT count(*) FROM writes"),
-                database.refusedTokens().size());
+                database.refusedTokens().size(),
+                resumes);
 
         assertThat(database.queryLong("SELECT count(DISTINCT token) FROM writes"))
                 .as("leaders that wrote")

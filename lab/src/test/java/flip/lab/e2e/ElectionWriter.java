@@ -20,6 +20,7 @@ import java.util.OptionalLong;
  *   <li>its id
  *   <li>the file of the {@link LeaderJournal}
  *   <li>a file that requests a pause. The program deletes it, and stops between check and write
+ *   <li>its ttl in seconds
  *   <li>the command line of psql
  * </ol>
  */
@@ -36,13 +37,15 @@ final class ElectionWriter {
         String id = arguments[0];
         Path journal = Path.of(arguments[1]);
         Path pauseRequest = Path.of(arguments[2]);
-        Process psql = new ProcessBuilder(List.of(arguments).subList(3, arguments.length))
+        Process psql = new ProcessBuilder(List.of(arguments).subList(4, arguments.length))
                 .inheritIO()
                 .redirectInput(ProcessBuilder.Redirect.PIPE)
                 .start();
         PrintStream database = new PrintStream(psql.getOutputStream(), true, StandardCharsets.UTF_8);
         Election election = Election.join(
-                "/db", ElectionOptions.defaults().withId(id).withTtl(Duration.ofSeconds(2)), new ElectionListener() {});
+                "/db",
+                ElectionOptions.defaults().withId(id).withTtl(Duration.ofSeconds(Long.parseLong(arguments[3]))),
+                new ElectionListener() {});
         Runtime.getRuntime().addShutdownHook(new Thread(election::close));
 
         while (psql.isAlive()) {
