@@ -31,12 +31,20 @@ declare namespace vip {
         id?: string | number;
         /** What the others learn about the leader, in at most 512 bytes. Default: empty. */
         value?: string | number;
-        /** Seconds for which a paused leader keeps its lock, from 2 to 3600. Default: 10. */
+        /**
+         * Seconds for which a permit lasts, from 2 to 120. Default: 10.
+         * A leader that gets no new permit hears `deselect` after two thirds of that.
+         */
         ttl?: number | string;
+        /** Seconds in which the work must end after a drain or `stop()`, from 0 to 600. Default: 10. */
+        grace?: number | string;
     }
 
     /** The token is a decimal number that may exceed 2^53. Compare tokens as `BigInt`. */
     type LeaderListener = (value: string, id: string, token: string) => void;
+
+    /** May return a promise, which is fulfilled when the work has ended. Other results are ignored. */
+    type DeselectListener = (value: string, id: string, token: string) => unknown;
 
     type WaitReason =
         | 'no_agent'
@@ -46,6 +54,8 @@ declare namespace vip {
         | 'no_quorum'
         | 'not_up'
         | 'drained'
+        | 'resigned'
+        | 'lost'
         | 'limit'
         | 'closed';
 
@@ -61,8 +71,11 @@ declare namespace vip {
     interface CandidateEvents extends WatcherEvents {
         /** This candidate leads: start the work. */
         select: LeaderListener;
-        /** Stop the work before you return. Without a listener, a lost lock ends the process. */
-        deselect: LeaderListener;
+        /**
+         * The lead is over: stop the work before you return, or return a promise of its end.
+         * The process ends if that promise is late or rejected, or if a lost lock has no listener.
+         */
+        deselect: DeselectListener;
         /** Comes every half ttl while this candidate leads. */
         refresh: LeaderListener;
         /** Comes every half ttl while a leader is known. */
@@ -72,7 +85,7 @@ declare namespace vip {
     interface Participant<Events> extends EventEmitter {
         /** Connects, and keeps trying. Calls `done` once, when a leader is known. */
         start(done?: () => void): this;
-        /** Leaves. A leader emits `deselect`, and then frees its lock at once. */
+        /** Leaves. A leader emits `deselect`, and frees its lock when the listeners have ended. */
         stop(): void;
         /** The leader's id, or null if no leader is known. */
         id(): string | null;
@@ -90,7 +103,7 @@ declare namespace vip {
     interface Candidate extends Participant<CandidateEvents> {
         /** Whether this candidate leads now. Reads the clocks at each call. */
         isSelected(): boolean;
-        /** This candidate's fencing token, or null if it has no lock. */
+        /** This candidate's fencing token, or null if it has no lock or has heard `deselect`. */
         token(): string | null;
         /** This candidate's id. */
         localid(): string;

@@ -1,8 +1,11 @@
 'use strict';
 
-const { Permit } = require('./permit');
+const { Pings } = require('./pings');
 
 const RECONNECT_DELAY_MS = 250;
+
+/** A leader has only the rest of its permit to resume its lock. */
+const RESUME_DELAY_MS = 50;
 const LIMIT_RETRY_DELAY_MS = 1000;
 const CLOSE_TIMEOUT_MS = 1000;
 
@@ -27,8 +30,11 @@ class Connection {
   /** For each participant that the agent had no room for, a function that cancels the retry. */
   #retries = new Map();
   #socket = null;
-  #permit = new Permit();
-  #cancelTimer = () => {};
+  #pings = new Pings();
+
+  /** While there is no socket: when to connect, on the monotonic clock. */
+  #connectAt = -Infinity;
+  #cancelTick = () => {};
 
   /** The last reason for waiting that went to stderr. */
   #warnedReason = null;
@@ -42,14 +48,13 @@ class Connection {
     this.#enter(participant);
     if (this.#participants.size === 1) {
       // Later, so that a listener that restarts its candidate cannot reconnect within a disconnect.
-      this.#setTimer(0, () => this.#connect());
+      this.#connectAt = -Infinity;
+      this.#scheduleTick();
     }
   }
 
   remove(participant) {
-    this.#participants.delete(participant.ref);
-    this.#cancelRetry(participant);
-    this.#send({ op: 'leave', ref: participant.ref });
+    this.#leave(participant);
     if (this.#participants.size > 0) {
       return;
     }
@@ -61,8 +66,10 @@ class Connection {
     }
   }
 
-  hasPermit() {
-    return this.#permit.isValid(this.#runtime.now());
+  /** Frees the participant's lock, and enters it as a new candidate. */
+  rejoin(participant) {
+    this.#leave(participant);
+    this.#enter(participant);
   }
 
   #connect() {
@@ -79,40 +86,60 @@ class Connection {
       if (isCurrent() && rest.length > MAX_LINE_LENGTH) {
         this.#wrongSocket();
       }
+      if (isCurrent()) {
+        this.#tick();
+      }
     });
-    this.#participants.forEach(({ request }, ref) => this.#send({ ...request, ref }));
-    this.#tick();
+    this.#participants.forEach((each) => this.#send(each.request()));
   }
 
   #enter(participant) {
     participant.ref = ++this.#lastRef;
     this.#participants.set(participant.ref, participant);
-    this.#send({ ...participant.request, ref: participant.ref });
+    this.#send(participant.request());
   }
 
+  #leave(participant) {
+    this.#participants.delete(participant.ref);
+    this.#cancelRetry(participant);
+    this.#send({ op: 'leave', ref: participant.ref });
+  }
+
+  /** Does all that is due: connects, pings, and deposes leaders without a fresh permit. */
   #tick() {
     const now = this.#runtime.now();
-    if (this.#permit.timeUntilPing(now) <= 0) {
-      const n = this.#permit.ping(now);
+    if (!this.#socket && now.monotonic >= this.#connectAt) {
+      this.#connect();
+    }
+    if (this.#socket && this.#pings.timeUntilNext(now) <= 0) {
+      const n = this.#pings.add(now);
       // Pings for a hung agent must not pile up in memory.
       if (this.#socket.connecting || !this.#socket.writableNeedDrain) {
         this.#send({ op: 'ping', n });
       }
     }
-    if (this.#permit.timeUntilLoss(now) <= 0 && this.#all().some((each) => each.isWorking())) {
-      this.#disconnect('no_permit', 'the agent has not renewed the permit in time');
-      return;
+    for (const participant of this.#all()) {
+      if (participant.isExpired()) {
+        this.#lose(participant, 'no_permit', 'the agent has not renewed the permit in time');
+      }
     }
-    this.#scheduleTick(now);
-    if (this.#permit.isAgentSilent()) {
+    if (this.#pings.isAgentSilent()) {
       this.#wait(this.#all(), 'no_answer', `the agent at ${this.#path} does not answer`);
     }
+    this.#scheduleTick();
   }
 
-  #scheduleTick(now) {
-    const untilPing = Math.max(0, this.#permit.timeUntilPing(now));
-    const untilLoss = this.#permit.timeUntilLoss(now);
-    this.#setTimer(untilLoss > 0 ? Math.min(untilPing, untilLoss) : untilPing, () => this.#tick());
+  #scheduleTick() {
+    this.#cancelTick();
+    if (this.#participants.size === 0) {
+      return;
+    }
+    const now = this.#runtime.now();
+    const delay = Math.min(
+      this.#socket ? this.#pings.timeUntilNext(now) : this.#connectAt - now.monotonic,
+      ...this.#all().map((each) => each.timeUntilExpiry(now)),
+    );
+    this.#cancelTick = this.#runtime.schedule(Math.max(0, delay), () => this.#tick());
   }
 
   #receive(line) {
@@ -124,13 +151,21 @@ class Connection {
         participant?.changed(event.leader);
         break;
       case 'selected':
-        participant?.selected(event.token);
+        if (participant) {
+          this.#selected(participant, event.token);
+        }
+        break;
+      case 'resign':
+        if (participant) {
+          participant.resign(event.message);
+          this.#wait([participant], 'resigned', event.message);
+        }
         break;
       case 'permit':
         this.#permitted(event.n);
         break;
       case 'wait':
-        this.#permit.answer(event.n, false);
+        this.#pings.answer(event.n, false);
         this.#wait(this.#admitted(), event.reason, event.message);
         break;
       case 'error':
@@ -142,16 +177,22 @@ class Connection {
     }
   }
 
-  #permitted(n) {
-    this.#permit.answer(n, true);
-    if (!this.hasPermit()) {
-      return;
+  #selected(participant, token) {
+    const nextPing = this.#pings.expedite();
+    if (!participant.hasLock()) {
+      participant.selected(token, this.#pings.permitted);
+    } else if (!participant.resumed(token, nextPing)) {
+      this.#lose(participant, 'lost', 'the agent has not confirmed the lock in time');
     }
+  }
+
+  #permitted(n) {
+    this.#pings.answer(n, true);
     if (this.#retries.size === 0) {
       this.#warnedReason = null;
     }
-    this.#scheduleTick(this.#runtime.now());
-    this.#admitted().forEach((each) => each.permitted());
+    const ping = this.#pings.permitted;
+    this.#admitted().forEach((each) => each.permitted(ping));
   }
 
   #refused(participant, { code, message }) {
@@ -164,9 +205,17 @@ class Connection {
       });
       this.#retries.set(participant, cancel);
       this.#wait([participant], 'limit', message);
+    } else if (participant?.hasLock()) {
+      // Whatever the code, the lock is not resumed. A lasting refusal comes again for the new join.
+      this.#lose(participant, 'lost', message);
     } else {
       participant?.refused(code, message);
     }
+  }
+
+  #lose(participant, reason, message) {
+    participant.lose(message);
+    this.#wait([participant], reason, message);
   }
 
   #failed({ code }) {
@@ -193,26 +242,22 @@ class Connection {
     this.#disconnect('no_agent', `${this.#path} is not the election socket of an agent`);
   }
 
-  /** Deposes all leaders, and connects again later. Without a `leave`, locks outlast the permit. */
+  /** Connects again later. Leaders go on with their permits, and then resume their locks. */
   #disconnect(reason, message) {
-    const participants = this.#all();
-    const socket = this.#detach();
-    this.#setTimer(RECONNECT_DELAY_MS, () => this.#connect());
-    const stillWorking = participants.filter((each) => !each.disconnected());
-    if (stillWorking.length > 0) {
-      const paths = stillWorking.map((each) => each.request.path).join(', ');
-      this.#runtime.fatal(`lost ${paths}, and no "deselect" listener stops the work: ${message}`);
-    }
-    socket.destroy();
+    this.#detach().destroy();
+    this.#all().forEach((each) => each.disconnected());
+    const delay = this.#all().some((each) => each.hasLock()) ? RESUME_DELAY_MS : RECONNECT_DELAY_MS;
+    this.#connectAt = this.#runtime.now().monotonic + delay;
+    this.#scheduleTick();
     this.#wait(this.#all(), reason, message);
   }
 
-  /** Forgets the socket with its permit and timers. Returns the socket, or null. */
+  /** Forgets the socket with its pings and timers. Returns the socket, or null. */
   #detach() {
     const socket = this.#socket;
     this.#socket = null;
-    this.#permit = new Permit();
-    this.#cancelTimer();
+    this.#pings = new Pings();
+    this.#cancelTick();
     this.#all().forEach((each) => this.#cancelRetry(each));
     return socket;
   }
@@ -240,11 +285,6 @@ class Connection {
 
   #send(request) {
     this.#socket?.write(`${JSON.stringify(request)}\n`);
-  }
-
-  #setTimer(delay, task) {
-    this.#cancelTimer();
-    this.#cancelTimer = this.#runtime.schedule(delay, task);
   }
 }
 

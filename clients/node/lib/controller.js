@@ -1,5 +1,6 @@
 'use strict';
 
+const { randomUUID } = require('node:crypto');
 const { EventEmitter } = require('node:events');
 const { Connection } = require('./connection');
 const { parseSocket, parseCandidate, parsePath, checkCallback } = require('./options');
@@ -11,7 +12,8 @@ function createController(address, runtime) {
 
   function controller(options, fn) {
     checkCallback('fn', fn);
-    const request = { op: 'join', ...parseCandidate(options, runtime.warn) };
+    const fields = parseCandidate(options, runtime.warn);
+    const request = { op: 'join', ...fields, secret: randomUUID(), exclusive: true };
     const candidate = new Candidate(request, connection, runtime);
     return fn ? candidate.once('select', fn) : candidate;
   }
@@ -76,7 +78,7 @@ class Candidate extends Watcher {
 
   /** Never another leader's token: with that, a deposed leader would pass the fencing check. */
   token() {
-    return this[PARTICIPANT]?.token ?? null;
+    return this[PARTICIPANT]?.token() ?? null;
   }
 
   localid() {

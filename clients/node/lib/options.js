@@ -8,8 +8,10 @@ const MAX_PATH_LENGTH = 128;
 const MAX_ID_BYTES = 64;
 const MAX_VALUE_BYTES = 512;
 const MIN_TTL_SECONDS = 2;
-const MAX_TTL_SECONDS = 3600;
+const MAX_TTL_SECONDS = 120;
 const DEFAULT_TTL_SECONDS = 10;
+const MAX_GRACE_SECONDS = 600;
+const DEFAULT_GRACE_SECONDS = 10;
 
 /** Leaves room for the rest of a generated id. */
 const MAX_HOSTNAME_LENGTH = 40;
@@ -30,6 +32,7 @@ function parseCandidate(options, warn) {
     id: parseText('id', options.id, MAX_ID_BYTES) || generateId(),
     value: parseText('value', options.value, MAX_VALUE_BYTES),
     ttl: parseTtl(options, warn),
+    grace: parseGrace(options.grace ?? DEFAULT_GRACE_SECONDS),
   };
 }
 
@@ -63,6 +66,14 @@ function parseTtl({ path, ttl }, warn) {
     warn(`${path}: ${problem}; using ${clamped}`);
   }
   return clamped;
+}
+
+function parseGrace(grace) {
+  const seconds = typeof grace === 'string' && grace.trim() ? Number(grace) : grace;
+  if (typeof seconds !== 'number' || !(seconds >= 0 && seconds <= MAX_GRACE_SECONDS)) {
+    throw new RangeError(`grace must be 0 to ${MAX_GRACE_SECONDS} seconds, not ${inspect(grace)}`);
+  }
+  return seconds;
 }
 
 function generateId() {

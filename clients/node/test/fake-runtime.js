@@ -42,6 +42,12 @@ class ScriptedSocket extends EventEmitter {
     this.reply({ event: 'wait', n: this.sent('ping').at(-1).n, reason, message: `why: ${reason}` });
   }
 
+  /** Asks the candidate that has joined last to resign. */
+  resign() {
+    const { ref } = this.sent('join').at(-1);
+    this.reply({ event: 'resign', ref, reason: 'drained', message: 'drained' });
+  }
+
   /** Gives the lock to the candidate that has joined last. */
   grant(token) {
     const { ref, id, value } = this.sent('join').at(-1);
