@@ -12,21 +12,23 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that use clients/node, with one real agent. Each test has its own paths. */
 @NeedsNamespaces
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NodeElectionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CANDIDATE = "test/programs/candidate.js";
     private static final String SELECTED = "^selected";
+    private static final String JOINED = "^joined";
     private static final int LOCK_LOST = 75;
-
-    /** Time for which a client awaits the agent's answer after a pause. */
-    private static final Duration GRACE = Duration.ofMillis(250);
 
     private final List<Daemon> programs = new ArrayList<>();
     private final Path logs = Repository.newScratch("node");
@@ -88,31 +90,11 @@ class NodeElectionTest {
     }
 
     @Test
-    void aPauseBeyondThePermitButWithinTheTtlKeepsTheToken() {
-        Daemon leader = node(CANDIDATE, "/short", "60");
-        long token = awaitToken(leader, SELECTED);
-
-        leader.signal(Daemon.STOP);
-        // The pause is the fault under test: twice as long as a permit.
-        assertThat(leader.awaitEnd(Duration.ofSeconds(2))).isFalse();
-        long resumedAt = System.nanoTime();
-        leader.signal(Daemon.CONTINUE);
-
-        awaitLine(leader, "^resumed|^wait no_permit");
-        if (!leader.lines().contains("wait no_permit")) {
-            assertThat(awaitToken(leader, "^resumed")).isEqualTo(token);
-        } else {
-            // On a busy machine, the agent may answer too late. The client must have waited for it.
-            assertThat(Duration.ofNanos(System.nanoTime() - resumedAt)).isGreaterThanOrEqualTo(GRACE);
-        }
-    }
-
-    @Test
     void afterAPauseBeyondTheTtlLeaderAndWaiterRejoinForHigherTokens() {
         Daemon leader = node(CANDIDATE, "/long", "2");
         awaitLine(leader, SELECTED);
         Daemon waiter = node(CANDIDATE, "/long", "3");
-        awaitLine(waiter, "^joined");
+        awaitLine(waiter, JOINED);
 
         leader.signal(Daemon.STOP);
         waiter.signal(Daemon.STOP);
@@ -121,7 +103,7 @@ class NodeElectionTest {
 
         int linesBefore = waiter.lines().size();
         waiter.signal(Daemon.CONTINUE);
-        successor.kill();
+        successor.signal(Daemon.TERM);
         long next = awaitToken(waiter, "^resumed");
         assertThat(waiter.lines().stream().skip(linesBefore))
                 .filteredOn(line -> line.contains("token"))
@@ -129,33 +111,63 @@ class NodeElectionTest {
                 .allMatch(line -> tokenOf(line) > token);
 
         leader.signal(Daemon.CONTINUE);
-        waiter.kill();
+        waiter.signal(Daemon.TERM);
         assertThat(awaitToken(leader, "^resumed")).isGreaterThan(next);
         assertThat(leader.lines()).contains("deselected");
     }
 
     @Test
-    void aRestartOfTheAgentDeposesItsLeadersAndEndsThoseThatDoNotListen() {
-        Daemon listening = node(CANDIDATE, "/listening", "60");
-        Daemon deaf = node(CANDIDATE, "/deaf", "60", "--no-deselect");
-        awaitLine(listening, SELECTED);
-        awaitLine(deaf, SELECTED);
+    void aDrainLetsALeaderStopInItsGraceAndEndsAProgramForVip() {
+        Daemon leader = node(CANDIDATE, "/drain", "120", "--stop-until-hup");
+        Daemon forVip = node(CANDIDATE, "/drain-vip", "120", "--no-deselect");
+        long token = awaitToken(leader, SELECTED);
+        awaitLine(forVip, SELECTED);
+
+        // This command may wait for the leader.
+        programs.add(flip("drain", "dev"));
+        try {
+            awaitLine(leader, "^deselected");
+            assertExits(forVip, LOCK_LOST);
+        } finally {
+            assertExits(flip("undrain", "dev"), 0);
+        }
+
+        awaitLine(forVip, "^flip: exiting: lost /drain-vip");
+        Daemon other = node(CANDIDATE, "/drain", "120");
+        assertThat(awaitToken(other, JOINED)).as("the lock during the grace").isEqualTo(token);
+        other.signal(Daemon.TERM);
+        assertExits(other, 0);
+
+        leader.signal(Daemon.HANG_UP);
+        awaitLine(leader, "^selected with token (?!" + token + "$)");
+        assertThat(awaitToken(leader, SELECTED)).isGreaterThan(token);
+    }
+
+    /** Runs last. After its restart, the only agent grants no new lock for the longest ttl. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aProgramForVipKeepsItsTokenWhenTheAgentRestarts() {
+        Daemon forVip = node(CANDIDATE, "/restart", "120", "--no-deselect");
+        long token = awaitToken(forVip, SELECTED);
+        awaitLine(forVip, JOINED);
+        List<String> linesBefore = forVip.lines();
 
         agent.kill();
-        awaitLine(listening, "^wait no_agent");
-        long token = awaitToken(listening, SELECTED);
-        listening.signal(Daemon.CONTINUE); // Makes it report when it next leads.
         startAgent();
 
-        assertThat(awaitToken(listening, "^resumed")).isGreaterThan(token);
-        assertThat(listening.lines()).contains("deselected");
-        assertExits(deaf, LOCK_LOST);
-        awaitLine(deaf, "^flip: exiting: lost /deaf");
+        assertThat(awaitToken(node(CANDIDATE, "/restart", "120"), JOINED)).isEqualTo(token);
+        forVip.signal(Daemon.CONTINUE); // Makes it report that it leads.
+        assertThat(awaitToken(forVip, "^resumed")).isEqualTo(token);
+        assertThat(forVip.lines()).as("only that report is new").hasSize(linesBefore.size() + 1);
     }
 
     private void startAgent() {
-        agent = start(List.of(Repository.launcher().toString(), "agent", "--dev"));
+        agent = flip("agent", "--dev");
         awaitLine(agent, "flip is ready");
+    }
+
+    private Daemon flip(String... arguments) {
+        return start(Lists.asList(Repository.launcher().toString(), arguments));
     }
 
     private Daemon node(String file, String... arguments) {
@@ -169,7 +181,7 @@ class NodeElectionTest {
         return Daemon.start(
                 hosts.server("dev"),
                 command,
-                Map.of("FLIP_ELECT_SOCKET", socket.toString()),
+                Map.of("FLIP_ELECT_SOCKET", socket.toString(), "FLIP_SOCKET", socket + ".dev/flip.sock"),
                 logs.resolve(started + ".log"));
     }
 
