@@ -44,7 +44,7 @@
     <unit.forkCount>1C</unit.forkCount>
     <!-- Most tests end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <test.options>-XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED</test.options>
+    <test.options>-XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</test.options>
     <!-- The profile "coverage" fills this in. -->
     <jacoco.agent/>
   </properties>

@@ -151,6 +151,8 @@
                     <Implementation-Version>${project.version}</Implementation-Version>
                     <Multi-Release>true</Multi-Release>
                     <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                    <!-- For the descriptor of a socket, in PeerProcesses. -->
+                    <Add-Exports>java.base/sun.nio.ch</Add-Exports>
                   </manifestEntries>
                 </transformer>
               </transformers>

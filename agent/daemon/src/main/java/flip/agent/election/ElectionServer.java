@@ -7,7 +7,6 @@ import flip.systems.election.ClientEvent;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;
 import flip.systems.election.EndReason;
-import flip.systems.election.Peer;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.nio.NioIoOps;
 import java.io.IOException;
@@ -63,6 +62,7 @@ final class ElectionServer {
     private final Consumer<ElectionEvent> elector;
     private final LongFunction<Duration> ttls;
     private final ConnectionQuota quota;
+    private final PeerMonitor peers;
     private final Function<SocketChannel, String> users;
     private final Map<Long, Connection> connections = new HashMap<>();
 
@@ -82,11 +82,13 @@ final class ElectionServer {
             Consumer<ElectionEvent> elector,
             LongFunction<Duration> ttls,
             ConnectionQuota quota,
+            PeerMonitor peers,
             Function<SocketChannel, String> users) {
         this.loop = loop;
         this.elector = elector;
         this.ttls = ttls;
         this.quota = quota;
+        this.peers = peers;
         this.users = users;
         turnTimer = loop.newTimer(this::serve);
         flushTimer = loop.newTimer(this::flushAll);
@@ -118,6 +120,7 @@ final class ElectionServer {
     /** Closes a connection that the elector has forgotten. */
     void close(long id, EndReason reason) {
         Objects.requireNonNull(connections.get(id)).close(EventEncoder.describe(reason));
+        peers.forget(id);
     }
 
     void disconnectAll(String message) {
@@ -180,7 +183,13 @@ final class ElectionServer {
 
         private void awaitTurn() {
             registration.submit(NioIoOps.NONE);
-            enqueue(this);
+            peers.whenReady(this::enqueueIfOpen);
+        }
+
+        private void enqueueIfOpen() {
+            if (socket.isOpen()) {
+                enqueue(this);
+            }
         }
 
         @Override
@@ -221,9 +230,7 @@ final class ElectionServer {
             } else {
                 connection.close(quota.refusal(user));
             }
-            if (socket.isOpen()) {
-                enqueue(this);
-            }
+            enqueueIfOpen();
         }
     }
 
@@ -247,7 +254,7 @@ final class ElectionServer {
         void open() {
             connections.put(id, this);
             updateInterest();
-            elector.accept(new ElectionEvent.Connected(id, Peer.UNKNOWN));
+            elector.accept(new ElectionEvent.Connected(id, peers.identify(id, socket)));
         }
 
         private void onReady(SelectionKey key) {
@@ -315,6 +322,7 @@ final class ElectionServer {
         void disconnect(String message) {
             close(message);
             elector.accept(new ElectionEvent.Disconnected(id));
+            peers.forget(id);
         }
 
         void close(String message) {

@@ -56,6 +56,7 @@ public final class ElectionService implements AutoCloseable {
     private final ElectionLoop loop;
     private final ServerId self;
     private final NodeBridge bridge;
+    private final PeerMonitor peers;
     private final ElectionServer server;
     private final Runnable viewRequester;
     private final ConnectionQuota quota = new ConnectionQuota();
@@ -89,7 +90,8 @@ public final class ElectionService implements AutoCloseable {
         loop = new ElectionLoop(broken);
         this.self = self;
         elector = new Elector(ElectionLoop.now(), self, Optional.of(SavedTtl.UNKNOWN), new AgentWorld());
-        server = new ElectionServer(loop, this::step, id -> elector.ttl(id), quota, users);
+        peers = new PeerMonitor(loop, connection -> step(new ElectionEvent.Exited(connection)));
+        server = new ElectionServer(loop, this::step, id -> elector.ttl(id), quota, peers, users);
         bridge = new NodeBridge(loop, this::step, server::setAdmitsCandidates);
         tickTimer = loop.newTimer(this::tick);
         statusTimer = loop.newTimer(() -> snapshot = capture());
@@ -234,7 +236,9 @@ public final class ElectionService implements AutoCloseable {
         }
 
         @Override
-        public void awaitExit(long connection, Duration timeout) {}
+        public void awaitExit(long connection, Duration timeout) {
+            peers.awaitExit(connection, timeout);
+        }
 
         @Override
         public void saveTtl(SavedTtl ttl) {

@@ -1,5 +1,6 @@
 package flip.agent.election;
 
+import flip.systems.election.Peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,6 +48,9 @@ class ElectionServiceTest {
     private static final String PERMIT = "{'event':'permit','n':1}";
     private static final String PING = "{'op':'ping','n':1}";
 
+    /** The ttl outlasts any test. */
+    private static final String EXCLUSIVE_JOIN = "{'op':'join','ref':1,'path':'/1','ttl':120,'exclusive':true}";
+
     private final BlockingQueue<Throwable> broken = new LinkedBlockingQueue<>();
     private volatile Function<SocketChannel, String> users = ElectionSocket::peerUser;
     private final ElectionService service = newService();
@@ -83,6 +87,42 @@ class ElectionServiceTest {
                         "{'event':'changed','ref':2,'leader':{'id':'web1','value':'é','server':'a','token':'7000001'}}");
         assertThat(client.send("{'op':'leave','ref':1}").next()).isEqualTo("{'event':'left','ref':1}");
         assertThat(client.next()).isEqualTo("{'event':'changed','ref':2,'leader':null}");
+    }
+
+    @Test
+    void theLockOfAKilledLeaderIsFreeLongBeforeItsTtl() throws Exception {
+        Process leader = RemoteLeader.start(socket, EXCLUSIVE_JOIN);
+        try {
+            await().atMost(TIMEOUT).until(() -> service.status().locks().containsKey("/1"));
+            assertThat(service.status().locks().values())
+                    .extracting(it -> it.candidacy().peer())
+                    .containsExactly(new Peer(System.getProperty("user.name"), leader.pid()));
+            LineClient successor = connect().send(join(1));
+            successor.next("changed");
+
+            leader.destroyForcibly();
+
+            assertThat(successor.next("selected")).contains("'token':'7000002'");
+        } finally {
+            leader.destroyForcibly();
+        }
+    }
+
+    @Test
+    void aClosedConnectionFreesItsLockOnlyWithTheExit() throws Exception {
+        Process leader = RemoteLeader.start(socket, EXCLUSIVE_JOIN);
+        try {
+            await().atMost(TIMEOUT).until(() -> service.status().connections() == 1);
+
+            leader.getOutputStream().close();
+            await().atMost(TIMEOUT).until(() -> service.status().connections() == 0);
+
+            assertThat(service.status().locks()).containsKey("/1");
+            leader.destroyForcibly();
+            await().atMost(TIMEOUT).until(() -> service.status().locks().isEmpty());
+        } finally {
+            leader.destroyForcibly();
+        }
     }
 
     @Test

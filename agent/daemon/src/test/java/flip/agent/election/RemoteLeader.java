@@ -1,0 +1,30 @@
+package flip.agent.election;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A leader in a process of its own. It closes its connection at the end of its input, and still lives on. */
+final class RemoteLeader {
+    private RemoteLeader() {}
+
+    static Process start(Path socket, String join) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        RemoteLeader.class.getName(),
+                        socket.toString(),
+                        join)
+                .start();
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        try (LineClient client = new LineClient(Path.of(arguments[0]))) {
+            client.send(arguments[1]).next("selected");
+            client.ping();
+            System.in.readAllBytes();
+        }
+        ProcessHandle.current().parent().orElseThrow().onExit().join();
+    }
+}
