@@ -168,6 +168,20 @@ class AgentApiTest {
     }
 
     @Test
+    void onlyTheElectionsListTheLocksOfTheCluster() throws IOException {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(printed("status", "--elections"))
+                    .contains(
+                            "locks of the cluster",
+                            " " + ProcessHandle.current().pid());
+            assertThat(printed("status", "--elections", "--json")).contains("\"ttl_ms\"");
+            assertThat(asAdmin("GET /v1/elections?after=%7E", "").body()).contains("\"cluster_locks\": []");
+        });
+
+        assertThat(status("web1").elections().clusterLocks()).isEmpty();
+    }
+
+    @Test
     void theMetricsCountLeaders() {
         try (Election election = Election.join("/brief", electionOptions(), new ElectionListener() {})) {
             waitUntil(election::isSelected);

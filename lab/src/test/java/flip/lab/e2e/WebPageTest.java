@@ -102,6 +102,11 @@ class WebPageTest {
                     """).getAsBoolean());
             browser.click(CLOSE);
 
+            browser.click("//button[.='11 locks in the cluster']");
+            browser.awaitText(
+                    DIALOG, "\ufffd" + MARKUP, "pid " + ProcessHandle.current().pid());
+            browser.click(CLOSE);
+
             browser.click(card(ARBITER) + "//button[.='What if it fails?']");
             browser.awaitText(DIALOG, "Programs that lead on flip2 would lose their locks");
             browser.click(CLOSE);

@@ -2,6 +2,7 @@ package flip.agent.cli;
 
 import flip.agent.api.ElectionReport;
 import flip.agent.api.ElectionReport.LeaderReport;
+import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.ElectionReport.PathReport;
 import flip.agent.cli.common.DurationText;
 import flip.agent.cli.common.Table;
@@ -24,7 +25,7 @@ final class ElectionTable {
         this.columns = Terminal.bounded(columns);
     }
 
-    /** A summary, and the listed paths with their leaders. */
+    /** A summary, the listed paths with their leaders, and the listed locks of the cluster. */
     List<String> lines(ElectionReport report) {
         List<String> lines = new ArrayList<>();
         lines.add(Terminal.wrapped(summary(report), columns));
@@ -32,6 +33,10 @@ final class ElectionTable {
         if (!report.waitReason().isEmpty()) {
             lines.add(textColors.warning(
                     "  nobody is elected here: " + report.waitReason().replace('_', ' ')));
+        }
+        if (report.unknownPermitsMs() > 0) {
+            lines.add("  no new leader for " + DurationText.text(report.unknownPermitsMs())
+                    + ": earlier permits may still be valid");
         }
         report.awaitedMs().forEach((server, ms) -> {
             if (ms >= MIN_SHOWN_WAIT_MS) {
@@ -45,6 +50,14 @@ final class ElectionTable {
         int omitted = report.pathCount() - report.paths().size();
         if (omitted > 0) {
             lines.add(textColors.faint("and " + omitted + " more: `flip status --elections` lists all"));
+        }
+        if (!report.clusterLocks().isEmpty()) {
+            lines.add("");
+            lines.add(textColors.strong("locks of the cluster") + (isCutOff(report) ? " (unconfirmed)" : ""));
+            lines.addAll(locks(report).lines(textColors, columns));
+        } else if (report.clusterLockCount() > report.locks()) {
+            lines.add(textColors.faint(
+                    count(report.clusterLockCount(), "lock") + " in the cluster: see `flip status --elections`"));
         }
         return lines;
     }
@@ -67,17 +80,39 @@ final class ElectionTable {
             if (leader == null) {
                 table.add(name, textColors.warning("none known"), "-", "-", here(path));
             } else {
-                String id = leader.id().isEmpty() ? "(no id)" : leader.id().replace('\t', ' ');
-                boolean isCutOff = Set.of("no_quorum", "not_up").contains(report.waitReason());
                 table.add(
                         name,
-                        id,
-                        isCutOff ? textColors.warning(leader.server() + " (unconfirmed)") : leader.server(),
+                        id(leader.id()),
+                        isCutOff(report) ? textColors.warning(leader.server() + " (unconfirmed)") : leader.server(),
                         leader.token(),
                         here(path));
             }
         }
         return table;
+    }
+
+    private Table locks(ElectionReport report) {
+        Table table = new Table("PATH", "LEADER", "ON", "TOKEN", "TTL", "USER", "PID");
+        for (LockReport lock : report.clusterLocks()) {
+            String reserved = lock.server() + " (reserved for " + DurationText.text(lock.reservedMs()) + ")";
+            table.add(
+                    textColors.strong(lock.path()),
+                    id(lock.id()),
+                    lock.held() ? lock.server() : textColors.warning(reserved),
+                    lock.token(),
+                    DurationText.text(lock.ttlMs()),
+                    lock.user().isEmpty() ? "-" : lock.user(),
+                    lock.pid() == 0 ? "-" : Long.toString(lock.pid()));
+        }
+        return table;
+    }
+
+    private static boolean isCutOff(ElectionReport report) {
+        return Set.of("no_quorum", "not_up").contains(report.waitReason());
+    }
+
+    private static String id(String id) {
+        return id.isEmpty() ? "(no id)" : id.replace('\t', ' ');
     }
 
     private String here(PathReport path) {

@@ -94,6 +94,25 @@ class StatusTableTest {
     }
 
     @Test
+    void theLocksOfTheClusterHaveUserAndProcess() {
+        String text = shown("\"cluster_locks\": []", """
+                cluster_locks: [
+                  {path: '/a', server: b, id: x, token: '7', ttl_ms: 10000, user: ann, pid: 42, held: true},
+                  {path: '/b', server: c, id: '', token: '8', ttl_ms: 60000, user: '', reserved_ms: 8200}]
+                """);
+
+        assertThat(text)
+                .containsPattern("/a +x +b +7 +10.0 s +ann +42")
+                .containsPattern("/b +\\(no id\\) +c \\(reserved for 8.2 s\\) +8 +1m 0s +- +-");
+    }
+
+    @Test
+    void theElectionsSayHowLongNobodyIsElected() {
+        assertThat(shown("\"unknown_permits_ms\": 0", "unknown_permits_ms: 122000"))
+                .contains("no new leader for 2m 2s");
+    }
+
+    @Test
     void withoutAQuorumALeaderIsUnconfirmed() {
         String text = shown(
                 "\"wait_reason\": \"\"",

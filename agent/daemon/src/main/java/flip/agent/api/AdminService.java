@@ -12,7 +12,7 @@ public interface AdminService {
     /** Reports the latest snapshot of this server, with its age. Never waits for the node. */
     StatusReport status();
 
-    /** Reports the elections with all paths of this server. Does not block. */
+    /** Reports the elections with all paths of this server, and all locks of the cluster. Does not block. */
     ElectionReport elections();
 
     /**

@@ -1,12 +1,16 @@
 package flip.agent.api;
 
+import com.google.common.collect.Lists;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elections as one server sees them. A server knows only the paths of its own programs.
+ * Elections as one server sees them. A server knows the paths of its own programs, and all locks of the cluster.
  *
  * @param socket path to which programs connect; empty while the agent does not listen
  * @param coordinator server that grants the locks; empty while this server is not up
@@ -19,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param deposed leaders that ended on this server since then, by reason
  * @param pathCount number of paths, with those that are not listed
  * @param paths sorted by name. A status lists at most {@link #MAX_STATUS_PATHS}, and prefers local locks
+ * @param unknownPermitsMs time for which the cluster grants no lock, because it cannot know all earlier permits
+ * @param clusterLockCount number of locks on all servers, with those that are not listed
+ * @param clusterLocks sorted by path. A status lists none. Empty while this server is not up
  */
 public record ElectionReport(
         String socket,
@@ -33,14 +40,25 @@ public record ElectionReport(
         long elected,
         Map<String, Long> deposed,
         int pathCount,
-        List<PathReport> paths) {
+        List<PathReport> paths,
+        long unknownPermitsMs,
+        int clusterLockCount,
+        List<LockReport> clusterLocks) {
 
     /** The page asks for the status every second, and all paths may take a megabyte. */
     public static final int MAX_STATUS_PATHS = 10;
 
+    /** Most locks in one answer. All locks of a cluster may not fit into the memory as JSON. */
+    public static final int MAX_PAGE_LOCKS = 1000;
+
     /** Report of an agent that runs no elections. */
     public static final ElectionReport NONE =
-            new ElectionReport("", "", Map.of(), "", 0, 0, 0, 0, 0, 0, Map.of(), 0, List.of());
+            new ElectionReport("", "", Map.of(), "", 0, 0, 0, 0, 0, 0, Map.of(), 0, List.of(), 0, 0, List.of());
+
+    /** An older agent reports no locks of the cluster. */
+    public ElectionReport {
+        clusterLocks = Objects.requireNonNullElse(clusterLocks, List.of());
+    }
 
     /**
      * One path.
@@ -60,13 +78,54 @@ public record ElectionReport(
      */
     public record LeaderReport(String id, String value, String server, String token) {}
 
-    /** Returns this report with only the paths that a status lists. */
+    /**
+     * One lock of the cluster.
+     *
+     * @param server where its leader is, or was last
+     * @param id label that the program chose
+     * @param token decimal
+     * @param user name or number of the program's user; empty if unknown
+     * @param pid of the process that has connected; 0 if unknown
+     * @param held false if that server is away or has restarted
+     * @param reservedMs time for which a lock that is not held is kept for its leader
+     */
+    public record LockReport(
+            String path,
+            String server,
+            String id,
+            String token,
+            long ttlMs,
+            String user,
+            long pid,
+            boolean held,
+            long reservedMs) {}
+
+    /** Finds the lock of a path in {@link #clusterLocks}. */
+    public Optional<LockReport> lock(String path) {
+        int index = search(path);
+        return index < 0 ? Optional.empty() : Optional.of(clusterLocks.get(index));
+    }
+
+    /** Returns this report with only the paths that a status lists, and without the locks of the cluster. */
     public ElectionReport abridged() {
         List<PathReport> listed = paths.stream()
                 .sorted(Comparator.comparing(it -> !it.locked()))
                 .limit(MAX_STATUS_PATHS)
                 .sorted(Comparator.comparing(PathReport::path))
                 .toList();
+        return with(listed, List.of());
+    }
+
+    /** Returns this report with the next {@link #MAX_PAGE_LOCKS} locks after a path, which may be empty. */
+    public ElectionReport page(String after) {
+        int index = search(after);
+        int first = index < 0 ? -index - 1 : index + 1;
+        int end = Math.min(clusterLocks.size(), first + MAX_PAGE_LOCKS);
+        return with(paths, List.copyOf(clusterLocks.subList(first, end)));
+    }
+
+    /** Returns this report with other lists. The counts stay. */
+    public ElectionReport with(List<PathReport> listedPaths, List<LockReport> listedLocks) {
         return new ElectionReport(
                 socket,
                 coordinator,
@@ -80,6 +139,13 @@ public record ElectionReport(
                 elected,
                 deposed,
                 pathCount,
-                listed);
+                listedPaths,
+                unknownPermitsMs,
+                clusterLockCount,
+                listedLocks);
+    }
+
+    private int search(String path) {
+        return Collections.binarySearch(Lists.transform(clusterLocks, LockReport::path), path);
     }
 }

@@ -1,14 +1,19 @@
 package flip.agent.election;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.AtomicLongMap;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.ElectionReport.LeaderReport;
+import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.ElectionReport.PathReport;
 import flip.membership.protocol.ServerId;
+import flip.systems.election.Candidacy;
 import flip.systems.election.ElectionStatus;
 import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
+import flip.systems.election.LockRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,9 +32,16 @@ final class ElectionReporter {
         deposed.incrementAndGet(reason);
     }
 
-    ElectionReport report(String socket, ElectionStatus status) {
+    /**
+     * Makes a report. A lock is converted only when it is read, so a status does not pay for thousands.
+     *
+     * @param age of the status
+     */
+    ElectionReport report(String socket, ElectionStatus status, Duration age) {
         Map<String, Long> awaitedMs = new TreeMap<>();
-        status.awaited().forEach((server, time) -> awaitedMs.put(server.value(), time.toMillis()));
+        status.awaited()
+                .forEach((server, time) ->
+                        awaitedMs.put(server.value(), time.plus(age).toMillis()));
         // With the zeros: Prometheus sees no increase in a series that begins with 1.
         Map<String, Long> byReason = new TreeMap<>();
         for (EndReason reason : EndReason.values()) {
@@ -50,7 +62,29 @@ final class ElectionReporter {
                 elected.get(),
                 byReason,
                 paths.size(),
-                paths);
+                paths,
+                remainingMs(status.unknownPermitsFor(), age),
+                status.locks().size(),
+                Lists.transform(status.locks().entrySet().asList(), it -> lock(it.getKey(), it.getValue(), age)));
+    }
+
+    /** Leaves out the secret, with which any program could take the lock. */
+    private static LockReport lock(String path, LockRecord lock, Duration age) {
+        Candidacy leader = lock.candidacy();
+        return new LockReport(
+                path,
+                lock.server().value(),
+                leader.id(),
+                Long.toString(lock.token()),
+                leader.ttl().toMillis(),
+                leader.peer().user(),
+                leader.peer().pid(),
+                lock.held(),
+                lock.held() ? 0 : remainingMs(lock.reservedFor(), age));
+    }
+
+    private static long remainingMs(Duration time, Duration age) {
+        return Math.max(0, time.minus(age).toMillis());
     }
 
     private static PathReport path(ElectionStatus.PathStatus path) {

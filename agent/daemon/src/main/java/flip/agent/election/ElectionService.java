@@ -1,10 +1,7 @@
 package flip.agent.election;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
@@ -151,31 +148,16 @@ public final class ElectionService implements AutoCloseable {
         return problems;
     }
 
-    /** Returns {@link #status} for the API, with all paths. Does not block. */
+    /** Returns the latest status, with all paths and locks. It lags by about 50 ms. Does not block. */
     public ElectionReport report() {
-        return reporter.report(socket().map(Path::toString).orElse(""), status());
-    }
-
-    /** Returns the latest status, which lags by about 50 ms. Does not block. */
-    public ElectionStatus status() {
         Snapshot latest = snapshot;
         Duration age = ElectionLoop.now().since(latest.takenAt());
-        ElectionStatus status = latest.status();
-        return new ElectionStatus(
-                status.coordinator(),
-                ImmutableSortedMap.copyOfSorted(Maps.transformValues(status.awaited(), age::plus)),
-                status.waitReason(),
-                status.connections(),
-                status.maxRefs(),
-                Comparators.max(Duration.ZERO, status.unknownPermitsFor().minus(age)),
-                status.locks(),
-                status.paths());
+        return reporter.report(socket().map(Path::toString).orElse(""), latest.status(), age);
     }
 
     /** Closes all connections, and removes the socket. Its folder stays, because containers may have mounted it. */
     @Override
     public void close() {
-
         loop.close(() -> {
             server.disconnectAll("the agent stops");
             events.flush();

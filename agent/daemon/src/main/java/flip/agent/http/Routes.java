@@ -53,7 +53,7 @@ final class Routes {
                         READ,
                         request -> Response.json(200, service.status().toJson())),
                 get("/v1/events", READ, this::events, "after"),
-                get("/v1/elections", READ, request -> Response.ok(service.elections())),
+                get("/v1/elections", READ, this::elections, "after"),
                 get("/v1/failovers", READ, request -> Response.ok(service.failovers())),
                 get("/v1/plan", READ, this::plan, "down", "up"),
                 get("/v1/explain", READ, this::explain, "system", "datum"),
@@ -106,6 +106,10 @@ final class Routes {
     private static Response verdict(Request request, boolean isUp, Object summary, Object details) {
         boolean mayRead = request.client().permission().includes(READ);
         return Response.json(isUp ? 200 : 503, ApiJson.write(mayRead ? details : summary));
+    }
+
+    private Response elections(Request request) {
+        return Response.ok(service.elections().page(request.optional("after").orElse("")));
     }
 
     private Response metrics(Request request) {

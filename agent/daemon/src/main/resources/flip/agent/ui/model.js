@@ -36,7 +36,7 @@ export function clusterOf(status) {
     tints: new Map(servers.map(({ id }, index) => [id, `tint-${servers.length > TINTS ? 0 : index}`])),
     hasSystems,
     // A cluster without systems has no other use.
-    usesElections: status.elections.path_count > 0 || !hasSystems,
+    usesElections: status.elections.path_count > 0 || status.elections.cluster_lock_count > 0 || !hasSystems,
     isPaused: status.orders.some((order) => order.kind === "pause"),
     isStalled: status.problems.some((problem) => problem.code === "node_stalled"),
     now: Date.parse(status.time) + status.age_ms,

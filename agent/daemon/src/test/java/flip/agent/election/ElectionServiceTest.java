@@ -1,6 +1,6 @@
 package flip.agent.election;
 
-import flip.systems.election.Peer;
+import flip.agent.api.ElectionReport.LockReport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -91,12 +91,12 @@ class ElectionServiceTest {
 
     @Test
     void theLockOfAKilledLeaderIsFreeLongBeforeItsTtl() throws Exception {
+        String user = System.getProperty("user.name");
         Process leader = RemoteLeader.start(socket, EXCLUSIVE_JOIN);
         try {
-            await().atMost(TIMEOUT).until(() -> service.status().locks().containsKey("/1"));
-            assertThat(service.status().locks().values())
-                    .extracting(it -> it.candidacy().peer())
-                    .containsExactly(new Peer(System.getProperty("user.name"), leader.pid()));
+            await().atMost(TIMEOUT).until(() -> service.report().lock("/1").isPresent());
+            assertThat(service.report().clusterLocks())
+                    .containsExactly(new LockReport("/1", "a", "", "7000001", 120_000, user, leader.pid(), true, 0));
             LineClient successor = connect().send(join(1));
             successor.next("changed");
 
@@ -112,14 +112,14 @@ class ElectionServiceTest {
     void aClosedConnectionFreesItsLockOnlyWithTheExit() throws Exception {
         Process leader = RemoteLeader.start(socket, EXCLUSIVE_JOIN);
         try {
-            await().atMost(TIMEOUT).until(() -> service.status().connections() == 1);
+            await().atMost(TIMEOUT).until(() -> service.report().locks() == 1);
 
             leader.getOutputStream().close();
-            await().atMost(TIMEOUT).until(() -> service.status().connections() == 0);
+            await().atMost(TIMEOUT).until(() -> service.report().connections() == 0);
 
-            assertThat(service.status().locks()).containsKey("/1");
+            assertThat(service.report().lock("/1")).isPresent();
             leader.destroyForcibly();
-            await().atMost(TIMEOUT).until(() -> service.status().locks().isEmpty());
+            await().atMost(TIMEOUT).until(() -> service.report().clusterLocks().isEmpty());
         } finally {
             leader.destroyForcibly();
         }
@@ -316,14 +316,14 @@ class ElectionServiceTest {
         for (int i = 0; i < 20; i++) {
             connect().send("{}\n".repeat(10_000) + "{}").next();
         }
-        await().atMost(TIMEOUT).until(() -> service.status().connections() > 0);
+        await().atMost(TIMEOUT).until(() -> service.report().connections() > 0);
         assertThat(connect().ping()).isEqualTo(PERMIT);
 
         for (LineClient client : clients) {
             client.close();
         }
 
-        await().atMost(TIMEOUT).until(() -> service.status().connections() == 0);
+        await().atMost(TIMEOUT).until(() -> service.report().connections() == 0);
     }
 
     @Test
