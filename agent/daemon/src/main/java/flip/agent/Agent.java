@@ -126,6 +126,7 @@ final class Agent {
         adminService.setWrongTokenSource(
                 () -> http.map(HttpListener::wrongTokens).orElse(0L));
         adminService.setElectionSource(elections::report);
+        commandExecutor.setElectionSource(elections::report);
         adminService.addProblemSource(elections::problems);
         agentShutdown.orElse(EXIT_TIMEOUT, () -> {
             Events.of(EventCode.AGENT_FAILED)

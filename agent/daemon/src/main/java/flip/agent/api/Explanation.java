@@ -45,7 +45,8 @@ public record Explanation(
      *
      * @throws BadRequestException when there is no such system or datum
      */
-    public static Explanation of(ClusterSpec clusterSpec, View view, String system, String datum) {
+    public static Explanation of(
+            ClusterSpec clusterSpec, View view, ElectionReport elections, String system, String datum) {
         if (datum.isEmpty()) {
             throw BadRequestException.missing("datum");
         }
@@ -56,13 +57,43 @@ public record Explanation(
         String name = spec.groupOf(datum).isEmpty() && datum.startsWith(spec.name() + "/")
                 ? datum.substring(spec.name().length() + 1)
                 : datum;
-        return new Writer(clusterSpec, view, spec, group, Placement.candidates(spec, group), owners)
+        return new Writer(clusterSpec, view, elections, spec, group, Placement.candidates(spec, group), owners)
                 .explanation(name.equals(group.name()) ? selection.datum() : name);
+    }
+
+    /** Says why the path that a system follows can get no leader now; empty if it can, or has one. */
+    public static Optional<String> whyNoLeader(SystemSpec spec, View view, ElectionReport elections) {
+        return spec.supervision()
+                .follow()
+                .filter(path ->
+                        view.conditions().keySet().stream().allMatch(it -> Leadership.lacksLock(spec, view, it)))
+                .flatMap(path -> obstacle(path, elections).map(it -> "it follows " + path + ", " + it));
+    }
+
+    private static Optional<String> obstacle(String path, ElectionReport elections) {
+        return elections
+                .lock(path)
+                .map(lock -> lock.held()
+                        ? "whose lock is on %s, where no leader is confirmed".formatted(lock.server())
+                        : "whose lock is reserved for %d s for its leader on %s"
+                                .formatted(seconds(lock.reservedMs()), lock.server()))
+                .or(() -> Optional.of(unknownPermits(elections)).filter(it -> elections.unknownPermitsMs() > 0));
+    }
+
+    /** A clause for after a path, while the cluster waits for permits that it cannot know. */
+    public static String unknownPermits(ElectionReport elections) {
+        return "which gets no new leader for %d s, because earlier permits may still be valid"
+                .formatted(seconds(elections.unknownPermitsMs()));
+    }
+
+    private static long seconds(long millis) {
+        return (millis + 999) / 1000;
     }
 
     private record Writer(
             ClusterSpec clusterSpec,
             View view,
+            ElectionReport elections,
             SystemSpec spec,
             DataGroup group,
             List<ServerId> order,
@@ -126,7 +157,9 @@ public record Explanation(
                         : "it follows the primary, which passes the role check";
             }
             if (owners.isEmpty()) {
-                return Leadership.whyUnowned(spec, view, group).orElse("no server may have it now");
+                return whyNoLeader(spec, view, elections)
+                        .or(() -> Leadership.whyUnowned(spec, view, group))
+                        .orElse("no server may have it now");
             }
             if (spec.isFollower()) {
                 return "it follows the leader of " + spec.supervision().follow().orElseThrow();

@@ -143,7 +143,10 @@ public final class ElectionService implements AutoCloseable {
         List<Problem> problems = new ArrayList<>();
         socketFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it)));
         socket.flatMap(SocketMonitor::problem).ifPresent(problems::add);
-        saveFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTIONS_STALLED, it)));
+        saveFailure
+                .filter(it -> snapshot.status().paths().stream().anyMatch(path -> path.candidates() > 0))
+                .ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTIONS_STALLED, it)
+                        .withRemedy("Repair the disk of data_dir. The agent tries again every second.")));
         problems.addAll(quota.problems());
         return problems;
     }

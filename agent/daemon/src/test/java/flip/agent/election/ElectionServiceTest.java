@@ -1,12 +1,12 @@
 package flip.agent.election;
 
-import flip.agent.api.ElectionReport.LockReport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Problem;
 import flip.agent.config.ElectionSettings;
@@ -123,6 +123,25 @@ class ElectionServiceTest {
         } finally {
             leader.destroyForcibly();
         }
+    }
+
+    @Test
+    void aTtlThatCannotBeSavedIsAProblemWhileACandidateIsThere() throws IOException {
+        LineClient client = connect();
+        client.send("{'op':'join','ref':1,'path':'/1','ttl':59}").next("selected");
+        Path file = folder.resolve("elections");
+        Files.delete(file);
+        Files.createDirectory(file);
+
+        client.send(join(2));
+        await().atMost(TIMEOUT).until(() -> !service.problems().isEmpty());
+        assertThat(service.problems().get(0).message()).contains(file + " cannot be written");
+
+        client.send("{'op':'leave','ref':1}\n{'op':'leave','ref':2}");
+        await().atMost(TIMEOUT).until(() -> service.problems().isEmpty());
+
+        Files.delete(file);
+        assertThat(client.send(join(3)).next("selected")).contains("'ref':3");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package flip.agent.control.command;
 
+import java.util.function.Supplier;
+import flip.agent.api.ElectionReport;
 import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import flip.agent.api.AdminCommand;
@@ -74,6 +76,7 @@ public final class CommandExecutor {
     private final ConfigReloader configReloader;
     private final LocalConfigFile ownFile;
     private final HandoverMonitor monitor;
+    private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
 
     /**
      * Makes the executor.
@@ -95,6 +98,11 @@ public final class CommandExecutor {
         planner = new ConfigPlanner(host.self(), validator);
         configReconciler = new ConfigReconciler(file, host, planner, cluster, proposals, keys);
         configReloader = new ConfigReloader(ownFile, host, keys, cluster, configReconciler);
+    }
+
+    /** Sets the source of reports on elections, which must not block. */
+    public void setElectionSource(Supplier<ElectionReport> source) {
+        elections = source;
     }
 
     /** Reader of this server's file. */
@@ -129,7 +137,7 @@ public final class CommandExecutor {
 
     public Explanation explain(String system, String datum) {
         Agreed agreed = proposals.lastAgreed();
-        return Explanation.of(agreed.clusterSpec(), agreed.view(), system, datum);
+        return Explanation.of(agreed.clusterSpec(), agreed.view(), elections.get(), system, datum);
     }
 
     public CompletableFuture<KeyReport> keys() {

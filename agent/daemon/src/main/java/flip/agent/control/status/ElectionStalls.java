@@ -1,13 +1,16 @@
 package flip.agent.control.status;
 
 import flip.agent.api.ElectionReport;
+import flip.agent.api.Explanation;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Finds the servers for which elections wait too long. */
+/** Finds the servers for which elections wait too long, and the candidates that wait for unknown permits. */
 final class ElectionStalls {
     /** Time beyond that of a failover. Until its end, a wait for a crashed server is normal. */
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -19,10 +22,24 @@ final class ElectionStalls {
             return List.of(); // That is the cause, and a problem of its own.
         }
         long limitMs = timing.longestBinding().plus(GRACE).toMillis();
-        return elections.awaitedMs().entrySet().stream()
+        Stream<Problem> silent = elections.awaitedMs().entrySet().stream()
                 .filter(it -> it.getValue() > limitMs)
-                .map(it -> problem(it.getKey(), it.getValue()))
-                .toList();
+                .map(it -> problem(it.getKey(), it.getValue()));
+        return Stream.concat(silent, unknownPermits(elections).stream()).toList();
+    }
+
+    /** The cluster also waits where nobody uses elections. That is no problem. */
+    private static Optional<Problem> unknownPermits(ElectionReport elections) {
+        if (elections.unknownPermitsMs() == 0 || !elections.waitReason().isEmpty()) {
+            return Optional.empty();
+        }
+        return elections.paths().stream()
+                .filter(it -> it.candidates() > 0 && elections.lock(it.path()).isEmpty())
+                .findFirst()
+                .map(it -> Problem.of(
+                                ProblemCode.ELECTIONS_STALLED,
+                                "a candidate waits for " + it.path() + ", " + Explanation.unknownPermits(elections))
+                        .withRemedy("Wait. If a server is missing, its return may shorten the wait."));
     }
 
     private static Problem problem(String server, long waitedMs) {

@@ -3,6 +3,7 @@ package flip.agent.control.status;
 import com.google.common.base.Joiner;
 import com.google.common.collect.Streams;
 import flip.agent.api.ConfigReport;
+import flip.agent.api.Explanation;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.api.Resource;
@@ -358,7 +359,9 @@ final class ProblemFinder {
                     "Bring the primary back, or promote a standby. `flip why ADDRESS` has the result of each check."));
         }
         String remedy = "Run a candidate on a fit server of the system. Stop a leader on any other server.";
-        return Leadership.whyUnowned(spec, status.view(), group).map(why -> new Vacancy(why, remedy));
+        return Explanation.whyNoLeader(spec, status.view(), agent.elections())
+                .map(why -> new Vacancy(why, "Wait, with a candidate on a fit server. See `flip status --elections`."))
+                .or(() -> Leadership.whyUnowned(spec, status.view(), group).map(why -> new Vacancy(why, remedy)));
     }
 
     /** Returns whether a server says that it lacks data. Its silence is another problem. */

@@ -87,7 +87,7 @@ public final class StatusReader {
                         spec.configuration().file().version(),
                         spec.revision().constraints(),
                         spec.systems().values(),
-                        elections.abridged()));
+                        elections));
     }
 
     private static Map<String, Long> counts(RunningNode present) {

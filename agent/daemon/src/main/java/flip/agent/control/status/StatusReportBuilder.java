@@ -75,7 +75,7 @@ public final class StatusReportBuilder {
      * @param fileVersion {@code version} of the configuration in force
      * @param orders in force
      * @param systems in force
-     * @param elections as the status shows them
+     * @param elections with all paths and locks
      */
     public record AgentPart(
             StatusReport.AgentProcess agent,
@@ -137,7 +137,7 @@ public final class StatusReportBuilder {
                 Collections.unmodifiableMap(agentPart.layers()),
                 Collections.unmodifiableMap(counters),
                 new Disk(status.persistedBehind(), agentPart.diskTrouble().orElse("")),
-                agentPart.elections(),
+                agentPart.elections().abridged(),
                 WitnessReporter.of(status, agentPart.probes().generationAge())
                         .map(WitnessReporter::report)
                         .orElse(null));

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
+import flip.agent.api.ApiJson;
 import flip.agent.api.CommandResponse;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.Explanation;
 import flip.agent.api.PlanPreview;
 import flip.agent.config.AgreedSpecReader;
@@ -101,6 +104,22 @@ class FollowerCommandsTest {
                 .contains(
                         new Explanation.Candidate("b", "leader", ""),
                         new Explanation.Candidate("a", "standby", "not the leader of /db"));
+    }
+
+    @Test
+    void theExplanationSaysWhyNobodyCanLead() {
+        cluster.conditions = Maps.toMap(file.configuration().roster().ids(), it -> report(true));
+        assertThat(reason()).isEqualTo("it follows /db, which has no leader");
+
+        cluster.elections = ApiJson.read("{unknown_permits_ms: 99500}", ElectionReport.class);
+        assertThat(reason()).startsWith("it follows /db, which gets no new leader for 100 s");
+
+        cluster.setLocks(new LockReport("/db", "b", "", "7", 10_000, "", 0, false, 7200));
+        assertThat(reason()).isEqualTo("it follows /db, whose lock is reserved for 8 s for its leader on b");
+    }
+
+    private String reason() {
+        return cluster.commandExecutor.explain("db", "x").reason();
     }
 
     @Test

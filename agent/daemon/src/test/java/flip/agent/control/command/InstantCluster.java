@@ -2,9 +2,12 @@ package flip.agent.control.command;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.agent.api.ApiJson;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.PlanPreview;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
@@ -66,6 +69,7 @@ final class InstantCluster implements ClusterAccess {
     volatile List<NetworkPaths.LostPath> lostPaths = List.of();
 
     volatile boolean hasPrograms;
+    volatile ElectionReport elections = ApiJson.read("{coordinator: a, wait_reason: ''}", ElectionReport.class);
 
     /** Servers that do not answer the check of a configuration. */
     volatile Set<ServerId> silent = Set.of();
@@ -106,6 +110,12 @@ final class InstantCluster implements ClusterAccess {
                         ? new ScriptResolver.Found.Script(folder)
                         : new ScriptResolver.Found.Missing("none here"));
         commandExecutor = new CommandExecutor(file, host, this, keys, TIMEOUT);
+        commandExecutor.setElectionSource(() -> elections);
+    }
+
+    /** Sets the locks of the cluster, sorted by path. */
+    void setLocks(LockReport... locks) {
+        elections = elections.with(List.of(), List.of(locks));
     }
 
     /** Gives an order. Its fields have apostrophes for quotes. */

@@ -26,6 +26,22 @@ class ElectionStallsTest {
         assertThat(find("{wait_reason: no_quorum, awaited_ms: {b: 24000}}")).isEmpty();
     }
 
+    @Test
+    void unknownPermitsAreAProblemOnlyForACandidateThatWaitsForThem() {
+        String report = """
+                {wait_reason: '%s', awaited_ms: {}, unknown_permits_ms: 120000, cluster_locks: [{path: '/led'}],
+                 paths: [{path: '/led', candidates: 1}, {path: '/free', candidates: %d, watchers: 1}]}
+                """;
+
+        assertThat(find(report.formatted("", 0))).isEmpty();
+        assertThat(find(report.formatted("drained", 1))).isEmpty();
+        assertThat(find(report.formatted("", 1)))
+                .map(Problem::message)
+                .singleElement()
+                .asString()
+                .startsWith("a candidate waits for /free, which gets no new leader for 120 s");
+    }
+
     private static List<Problem> find(String report) {
         return ElectionStalls.find(ApiJson.read(report, ElectionReport.class), WAN);
     }
