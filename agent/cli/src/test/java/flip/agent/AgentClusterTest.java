@@ -10,6 +10,7 @@ import flip.agent.cli.Commands;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.control.file.StartSettings;
+import flip.agent.election.LineClient;
 import flip.agent.net.FreePort;
 import flip.agent.net.KeyRing;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three agents in this process, with real sockets and disks, and scripts that leave a mark. */
@@ -622,6 +624,32 @@ class AgentClusterTest {
         assertThat(order(2, "drain flip")).contains("flip1 has failed to acquire 192.168.0.2");
         awaitHeld("flip-192.168.0.2", "flip1-192.168.0.1");
         await().atMost(BOUND).until(() -> report("flip2").orders().isEmpty());
+    }
+
+    @Test
+    @Timeout(120)
+    void aDrainFromAnotherServerWaitsOnlyForTheLeader() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        String join = "{'op':'join','ref':1,'path':'/db','id':'%s','ttl':120,'grace':600}";
+        try (LineClient leader = new LineClient(folder.resolve("flip1/flip1.elect"));
+                LineClient successor = new LineClient(folder.resolve("flip/flip.elect"))) {
+            leader.send(join.formatted("old")).next("selected");
+            successor.send(join.formatted("new")).next("changed");
+            await().atMost(BOUND)
+                    .untilAsserted(() -> assertThat(order(0, "drain flip1 --dry-run"))
+                            .contains("the leader of /db on flip1 must resign"));
+
+            StringWriter output = new StringWriter();
+            CompletableFuture<String> drain =
+                    CompletableFuture.supplyAsync(() -> order(0, "drain flip1", output), thread("drain"));
+            leader.next("resign");
+            await().atMost(BOUND).until(() -> output.toString().contains("waiting for the leader of /db"));
+            awaitHeld("flip-192.168.0.1", "flip-192.168.0.2");
+            leader.send("{'op':'leave','ref':1}");
+
+            assertThat(drain.join()).containsIgnoringWhitespaces("/db is now led by new on flip");
+        }
     }
 
     private String order(int exitCode, String line) {

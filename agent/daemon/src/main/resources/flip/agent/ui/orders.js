@@ -1,7 +1,6 @@
 // The orders in force, and the dialog that gives one after a preview.
 
 import { html, useState } from "./lib.js";
-import { LeaderLoss } from "./elections.js";
 import { byName, capitalize, clock, names } from "./format.js";
 import { TokenForm } from "./session.js";
 import { Action, Dialog, Icon, Note, Pending, Section, Table, usePage, usePaging, useRequest } from "./widgets.js";
@@ -125,7 +124,6 @@ function OrderForm({ command, children }) {
       ${children}
       ${command.command === "pause" && html`<${Note} tone="warn" text=${PAUSE_WARNING} />`}
       ${preview.answer ? html`<${Preview} ...${preview.answer} />` : html`<${Pending} error=${preview.error} />`}
-      ${command.command === "drain" && html`<${LeaderLoss} server=${command.server} />`}
       ${["drain", "move", "pause"].includes(command.command) && html`<${Terms} />`}
       ${error && html`<${Note} tone="bad" text=${error.status ? error.message : doubt} />`}
       <button class="primary" disabled=${!isLive || preview.answer?.outcome !== "preview"}>
@@ -149,7 +147,7 @@ function Preview({ outcome, message, moves, warnings }) {
   if (outcome === "unchanged") return html`<${Note} tone="info" text=${message} />`;
   return html`
     ${warnings.map((text) => html`<${Note} tone="warn" text=${text} />`)}
-    <${Moves} moves=${moves} />
+    ${moves.length === 0 && warnings.length > 0 ? html`<p>No move is known in advance.</p>` : html`<${Moves} moves=${moves} />`}
   `;
 }
 

@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Empties a server for maintenance. It still votes.",
             "Its addresses move one after the other, and only to servers that are ready. It stays empty after a restart, and even when no other server is left.",
+            "Its leaders are asked to resign. The command waits until they have stopped, and says who leads now.",
             "With a system or an address, only that is kept away from the server.",
             "The agent goes on after Ctrl-C. `flip undrain` stops it."
         },

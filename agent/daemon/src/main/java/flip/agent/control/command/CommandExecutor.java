@@ -1,7 +1,5 @@
 package flip.agent.control.command;
 
-import java.util.function.Supplier;
-import flip.agent.api.ElectionReport;
 import com.google.common.base.Ascii;
 import com.google.common.base.Joiner;
 import flip.agent.api.AdminCommand;
@@ -20,6 +18,7 @@ import flip.agent.api.CommandException;
 import flip.agent.api.CommandRequest;
 import flip.agent.api.CommandResponse;
 import flip.agent.api.ConfigReport;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.Explanation;
 import flip.agent.api.KeyReport;
 import flip.agent.config.ConfigDifferences;
@@ -52,6 +51,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Carries out the commands of operators, each on a thread of its own. Thread-safe. */
@@ -211,6 +211,9 @@ public final class CommandExecutor {
         private final String author;
         private final Consumer<CommandResponse> progress;
 
+        /** Read first, because a leader may leave before the answer is made. */
+        private final ElectionReport electionsBefore = elections.get();
+
         Execution(CommandRequest request, String author, Consumer<CommandResponse> progress) {
             this.request = request;
             this.command = request.command();
@@ -350,6 +353,8 @@ public final class CommandExecutor {
             warnings.addAll(Redundancy.losses(agreed.clusterSpec(), next));
             warnings.addAll(MoveText.restartWarnings(moves, agreed.clusterSpec(), next));
             warnings.addAll(MoveText.followerWarnings(moves, agreed.clusterSpec(), next));
+            warnings.addAll(LeaderText.configWarnings(agreed.clusterSpec(), next, electionsBefore));
+            drainedServer().ifPresent(it -> warnings.addAll(LeaderText.drainWarnings(it, electionsBefore)));
             CommandResponse answer = new CommandResponse(
                     change.isEmpty()
                             ? CommandResponse.UNCHANGED
@@ -378,7 +383,18 @@ public final class CommandExecutor {
                         silent.get() + missing.map(it -> ", and " + it).orElse(": see `flip status`"));
             }
             return missing.map(it -> answer.incomplete(summary + ", but " + it + advice))
-                    .orElse(answer);
+                    .orElseGet(() -> answer.with(answer.outcome(), answer.message() + successors()));
+        }
+
+        /** The server that the command drains as a whole. Other drains end no leader. */
+        private Optional<String> drainedServer() {
+            return command instanceof Drain drain && drain.isWhole() ? Optional.of(drain.server()) : Optional.empty();
+        }
+
+        private String successors() {
+            return drainedServer()
+                    .map(it -> LeaderText.successors(LeaderText.locksOn(it, electionsBefore), elections.get()))
+                    .orElse("");
         }
 
         private String message(String summary, List<Move> moves, ClusterSpec next) {
@@ -433,24 +449,31 @@ public final class CommandExecutor {
             }
             boolean isPaused = next.revision().isPaused();
             if (isPaused && before.clusterSpec().revision().isPaused()) {
-                return Optional.empty(); // Servers keep data that the plan gives to others, so they do not
-                // settle.
+                // Servers keep data that the plan gives to others, so they do not settle. Leaders still resign.
+                return awaitResignations(waits).map(it -> it + ": see `flip status`");
             }
             // An earlier change may have begun the moves that these two commands promise.
-            boolean promisesAll = (command instanceof Drain drain && drain.isWhole()) || command instanceof Resume;
+            boolean promisesAll = drainedServer().isPresent() || command instanceof Resume;
             Duration extra = promisesAll ? Handover.longestRun(next) : Duration.ZERO;
             Optional<String> missing =
                     isPaused ? Optional.empty() : monitor.awaitData(handover, !(command instanceof Failback), waits);
             if (missing.isEmpty()) {
                 missing = monitor.awaitServers(proposals.awaitAgreed().view().epoch(), extra, waits);
             }
+            if (missing.isEmpty()) {
+                missing = awaitResignations(waits);
+            }
             if (missing.isEmpty() && !isPaused) {
-                missing = monitor.awaitLeaders(handover, waits);
+                missing = monitor.awaitLeaders(handover, electionsBefore, waits);
             }
             if (missing.isEmpty() && promisesAll) {
                 missing = monitor.awaitAll(extra, waits);
             }
             return missing.map(it -> it + ": see `flip status`");
+        }
+
+        private Optional<String> awaitResignations(Consumer<String> waits) {
+            return drainedServer().flatMap(it -> monitor.awaitResignations(it, elections, waits));
         }
     }
 }

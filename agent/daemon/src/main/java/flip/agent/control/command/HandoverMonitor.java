@@ -1,14 +1,19 @@
 package flip.agent.control.command;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import flip.agent.api.CommandException;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.command.Handover;
+import flip.systems.command.RollingDrain;
+import flip.systems.election.ElectionLimits;
 import flip.systems.placement.Move;
 import flip.systems.placement.Placement;
 import java.time.Duration;
@@ -76,7 +81,7 @@ final class HandoverMonitor {
                 .failure();
     }
 
-    /** End of a wait for data. The failure is empty if they have arrived. */
+    /** End of a wait. The failure is empty after a success. */
     private record End(Optional<String> failure) {}
 
     /** Tells whether the data have arrived, or never will. */
@@ -160,15 +165,60 @@ final class HandoverMonitor {
                 : Optional.of("not everything has arrived yet");
     }
 
-    /** Waits until the data that have lost their leader belong to the next one. Returns those that do not. */
-    Optional<String> awaitLeaders(Handover handover, Consumer<String> progress) {
+    /**
+     * Waits until a drained server has no lock. Only that server knows the grace of a leader, so the longest counts.
+     *
+     * @return why a lock may still be there; empty if none is
+     */
+    Optional<String> awaitResignations(String server, Supplier<ElectionReport> elections, Consumer<String> progress) {
+        List<LockReport> locks = LeaderText.locksOn(server, elections.get());
+        if (locks.isEmpty()) {
+            return Optional.empty();
+        }
+        Duration lastPermit = locks.stream().map(HandoverMonitor::lockDelay).reduce(Duration.ZERO, Comparators::max);
+        Duration timeout = baseTimeout.plus(ElectionLimits.MAX_GRACE).plus(lastPermit);
+        progress.accept("waiting for %s to stop: at most the grace, and then %d s"
+                .formatted(LeaderText.leaders(locks), lastPermit.toSeconds() + 1));
+        return cluster.await(() -> endOfResignations(server, elections.get()), timeout)
+                .orElseGet(() -> new End(Optional.of("it still has a lock after %d s".formatted(timeout.toSeconds()))))
+                .failure();
+    }
+
+    private Optional<End> endOfResignations(String server, ElectionReport elections) {
+        // A server that is not up has an empty table, which proves nothing.
+        if (elections.coordinator().isEmpty() || elections.waitReason().equals("no_quorum")) {
+            return Optional.of(new End(Optional.of("its leaders may still work: this server has lost its quorum")));
+        }
+        if (LeaderText.locksOn(server, elections).isEmpty()) {
+            return Optional.of(new End(Optional.empty()));
+        }
+        return cluster.lastAgreed()
+                .filter(it -> RollingDrain.isCancelled(it.clusterSpec(), server))
+                .map(it -> new End(Optional.of("the drain has ended before its leaders have")));
+    }
+
+    private static Duration lockDelay(LockReport lock) {
+        return ElectionLimits.lockDelay(Duration.ofMillis(lock.ttlMs()));
+    }
+
+    /**
+     * Waits until the data that have lost their leader belong to the next one. Returns those that do not. The lock of a
+     * removed server is free only after its ttl.
+     */
+    Optional<String> awaitLeaders(Handover handover, ElectionReport elections, Consumer<String> progress) {
+        Set<ServerId> servers = handover.document().configuration().roster().ids();
         Stopwatch watch = Stopwatch.createStarted();
         for (SystemSpec spec : handover.leaderless()) {
             String path = spec.supervision().follow().orElseThrow();
-            progress.accept("waiting up to %d s for the next leader of %s".formatted(baseTimeout.toSeconds(), path));
+            Duration timeout = baseTimeout.plus(elections
+                    .lock(path)
+                    .filter(it -> !servers.contains(new ServerId(it.server())))
+                    .map(HandoverMonitor::lockDelay)
+                    .orElse(Duration.ZERO));
+            progress.accept("waiting up to %d s for the next leader of %s".formatted(timeout.toSeconds(), path));
             Predicate<Agreed> isPlaced =
                     it -> Placement.of(spec, it.view()).values().stream().noneMatch(List::isEmpty);
-            if (!awaitAgreed(isPlaced, baseTimeout.minus(watch.elapsed()))) {
+            if (!awaitAgreed(isPlaced, timeout.minus(watch.elapsed()))) {
                 return Optional.of("system %s is on no server, because %s has no leader on a fit one"
                         .formatted(spec.name(), path));
             }

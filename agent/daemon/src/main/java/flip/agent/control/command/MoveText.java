@@ -100,10 +100,10 @@ final class MoveText {
         }
         List<String> warnings = new ArrayList<>();
         if (!reacquired.isEmpty()) {
-            warnings.add("all steps of " + firstOf(reacquired) + " are released and acquired again");
+            warnings.add("all steps of " + firstOf(reacquired, MAX_NAMED) + " are released and acquired again");
         }
         if (!restarted.isEmpty()) {
-            warnings.add("the job of " + firstOf(restarted) + " restarts");
+            warnings.add("the job of " + firstOf(restarted, MAX_NAMED) + " restarts");
         }
         return warnings;
     }
@@ -119,10 +119,11 @@ final class MoveText {
         return data;
     }
 
-    private static String firstOf(List<String> names) {
-        int omitted = names.size() - MAX_NAMED;
+    /** Lists so many names, and counts the others. */
+    static String firstOf(List<String> names, int max) {
+        int omitted = names.size() - max;
         return omitted > 0
-                ? String.join(", ", names.subList(0, MAX_NAMED)) + " and " + omitted + " more"
+                ? String.join(", ", names.subList(0, max)) + " and " + omitted + " more"
                 : String.join(", ", names);
     }
 

@@ -1,0 +1,73 @@
+package flip.agent.control.command;
+
+import com.google.common.collect.Lists;
+import flip.agent.api.ElectionReport;
+import flip.agent.api.ElectionReport.LockReport;
+import flip.agent.os.TextSanitizer;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
+import flip.systems.catalog.ClusterSpec;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Describes the leaders that a command ends, for its answer. */
+final class LeaderText {
+    /** Most paths that are named. More are counted. */
+    private static final int MAX_NAMED = 5;
+
+    private LeaderText() {}
+
+    /** Returns the locks that one server holds, or that are reserved for a leader there. */
+    static List<LockReport> locksOn(String server, ElectionReport elections) {
+        return elections.clusterLocks().stream()
+                .filter(it -> it.server().equals(server))
+                .toList();
+    }
+
+    /** A subject such as "the leaders of /a, /b". There must be a lock. */
+    static String leaders(List<LockReport> locks) {
+        return (locks.size() == 1 ? "the leader of " : "the leaders of ")
+                + MoveText.firstOf(Lists.transform(locks, LockReport::path), MAX_NAMED);
+    }
+
+    /** Warns of the leaders on a server that is drained. */
+    static List<String> drainWarnings(String server, ElectionReport elections) {
+        return warning(locksOn(server, elections), "on " + server + " must resign");
+    }
+
+    /** Warns of the leaders that another configuration ends. */
+    static List<String> configWarnings(ClusterSpec before, ClusterSpec next, ElectionReport elections) {
+        if (next.configuration().witness() instanceof Witness.Gateway) {
+            return warning(elections.clusterLocks(), "must stop, because a gateway as witness allows no candidates");
+        }
+        List<String> warnings = new ArrayList<>();
+        for (ServerId server : before.configuration().roster().ids()) {
+            if (!next.configuration().roster().ids().contains(server)) {
+                warnings.addAll(warning(
+                        locksOn(server.value(), elections),
+                        "on " + server + " must stop without a grace, and a successor waits for the ttl"));
+            }
+        }
+        return warnings;
+    }
+
+    /** Says who has these locks now, in sentences that each begin with a full stop. */
+    static String successors(List<LockReport> former, ElectionReport now) {
+        StringBuilder text = new StringBuilder();
+        for (LockReport lock : former.subList(0, Math.min(MAX_NAMED, former.size()))) {
+            String state = now.lock(lock.path()).map(LeaderText::ledBy).orElse("has no leader now");
+            text.append(". ").append(lock.path()).append(' ').append(state);
+        }
+        int omitted = former.size() - MAX_NAMED;
+        return text + (omitted > 0 ? ". For " + omitted + " more, see `flip status --elections`" : "");
+    }
+
+    private static String ledBy(LockReport lock) {
+        String id = lock.id().isEmpty() ? "a program" : TextSanitizer.printable(lock.id());
+        return "is now led by " + id + " on " + lock.server();
+    }
+
+    private static List<String> warning(List<LockReport> locks, String predicate) {
+        return locks.isEmpty() ? List.of() : List.of(leaders(locks) + " " + predicate);
+    }
+}
