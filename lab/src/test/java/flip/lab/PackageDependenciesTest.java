@@ -64,7 +64,7 @@ class PackageDependenciesTest {
             hooks       -> script plugins config api telemetry
             health      -> hooks driver script process helper.https
             telemetry   -> api config
-            election    -> api config telemetry
+            election    -> api config disk telemetry
             runtime     -> election helper.jobs
             runtime     -> host api config disk driver dump health hooks net plugins script telemetry
             metrics     -> api net

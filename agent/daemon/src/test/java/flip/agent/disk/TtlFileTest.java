@@ -25,7 +25,7 @@ class TtlFileTest {
     void onlyAServerThatNeverWroteHasNoFile() throws IOException {
         assertThat(file.read()).isEmpty();
 
-        file.write(new SavedTtl(1, Duration.ofSeconds(120)));
+        file.write(new SavedTtl(1, Duration.ofMinutes(2)));
         file.write(SAVED);
 
         assertThat(file.read()).contains(SAVED);
