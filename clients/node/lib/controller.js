@@ -13,7 +13,7 @@ function createController(address, runtime) {
   function controller(options, fn) {
     checkCallback('fn', fn);
     const fields = parseCandidate(options, runtime.warn);
-    const request = { op: 'join', ...fields, secret: randomUUID(), exclusive: true };
+    const request = { op: 'join', ...fields, secret: randomUUID(), exclusive: runtime.identity() };
     const candidate = new Candidate(request, connection, runtime);
     return fn ? candidate.once('select', fn) : candidate;
   }

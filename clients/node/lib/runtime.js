@@ -1,5 +1,6 @@
 'use strict';
 
+const fs = require('node:fs');
 const net = require('node:net');
 
 /** EX_TEMPFAIL, as for `flip elect`. */
@@ -11,6 +12,16 @@ module.exports = {
   now: () => ({ monotonic: performance.now(), wall: Date.now() }),
   connect: (path) => net.connect({ path }).setEncoding('utf8'),
   warn: (message) => console.error(`flip: ${message}`),
+
+  /** Returns the pid and start time of this process. The agent tells it from a proxy by those. */
+  identity() {
+    try {
+      const stat = fs.readFileSync('/proc/self/stat', 'latin1');
+      return `${process.pid}:${stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]}`;
+    } catch {
+      return ''; // Without /proc, the lock of a killed leader is free after its ttl.
+    }
+  },
 
   /** Ends the process, because its work would go on without the lock. */
   fatal(message) {

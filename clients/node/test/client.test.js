@@ -116,7 +116,7 @@ test('numbers become strings, and generated ids and secrets differ', () => {
     value: '80',
     ttl: 10,
     grace: 10,
-    exclusive: true,
+    exclusive: '4711:123456',
   });
   assert.notEqual(secret, socket.sent('join')[0].secret);
   assert.equal(candidate.localdata(), '0:::80');
@@ -750,4 +750,11 @@ test('a socket that speaks another protocol is named', () => {
 
     assert.match(runtime.warnings[0], /is not the election socket/);
   }
+});
+
+test('the identity of the process is its pid and start time', () => {
+  const stat = `/proc/${process.pid}/stat`;
+  const start = require('node:child_process').execFileSync('cut', ['-d', ' ', '-f', '22', stat]);
+
+  assert.equal(require('../lib/runtime').identity(), `${process.pid}:${String(start).trim()}`);
 });

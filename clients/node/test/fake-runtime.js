@@ -61,6 +61,7 @@ class ScriptedSocket extends EventEmitter {
 /** Stands in for lib/runtime.js. Time passes only when the test says so. */
 class FakeRuntime {
   env = {};
+  identity = () => '4711:123456';
   clocks = { monotonic: 0, wall: 0 };
   timers = new Set();
   warnings = [];

@@ -7,13 +7,15 @@ import java.time.Duration;
 
 /** Times and bounds of elections (docs/reference/elections.md). */
 public final class ElectionLimits {
-    // A permit is valid for the ttl, from the moment at which the client sent its ping.
+    /** A permit is valid for the ttl, from the moment at which the client sent its ping. */
     public static final Duration MIN_TTL = Duration.ofSeconds(2);
+
     public static final Duration MAX_TTL = Duration.ofSeconds(120);
     public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
-    // A leader that is asked to resign gets permits for its grace.
+    /** A leader that is asked to resign gets permits for its grace. */
     public static final Duration MAX_GRACE = Duration.ofMinutes(10);
+
     public static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
     public static final int MAX_PATH_LENGTH = 128;

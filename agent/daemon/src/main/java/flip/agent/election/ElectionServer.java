@@ -269,7 +269,7 @@ final class ElectionServer {
             try {
                 Optional<byte[]> line = reader.read();
                 if (line.isPresent()) {
-                    submit(RequestParser.parse(line.get()));
+                    submit(RequestParser.parse(line.get(), process -> peers.claim(id, process)));
                 }
             } catch (InvalidRequestException e) {
                 writer.add(EventEncoder.invalid(e));

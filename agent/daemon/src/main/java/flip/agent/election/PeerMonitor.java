@@ -3,6 +3,7 @@ package flip.agent.election;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import flip.agent.os.PeerProcesses;
+import flip.agent.os.ProcFs;
 import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;
 import flip.systems.election.Peer;
@@ -40,6 +41,12 @@ final class PeerMonitor {
 
     /** The pid of each open connection, if it is known. */
     private final Map<Long, Integer> pids = new HashMap<>();
+
+    /** The process that the candidates of each open connection have named; empty if they differ. */
+    private final Map<Long, Optional<String>> claims = new HashMap<>();
+
+    /** The {@link ProcFs#identity} of each such connection's peer. */
+    private final Map<Long, CompletableFuture<Optional<String>>> identities = new HashMap<>();
 
     private final Map<Long, Watch> watches = new HashMap<>();
     private boolean hasWarned;
@@ -81,10 +88,28 @@ final class PeerMonitor {
         }
     }
 
+    /** Takes a candidate's word that only that process acts on its permits. */
+    void claim(long connection, String process) {
+        Integer pid = pids.get(connection);
+        if (pid != null) {
+            claims.merge(connection, Optional.of(process), (former, next) -> former.filter(process::equals));
+            identities.computeIfAbsent(connection, it -> Threads.supplyAsync(() -> ProcFs.identity(pid)));
+        }
+    }
+
+    /** Returns whether the peer is known to be the process that was named, and so is no proxy. */
+    private boolean isClaimed(long connection) {
+        CompletableFuture<Optional<String>> identity = identities.get(connection);
+        return identity != null
+                && !identity.isCompletedExceptionally()
+                && identity.getNow(Optional.empty()).isPresent()
+                && identity.join().equals(claims.get(connection));
+    }
+
     /** Watches the process of a connection for so long. An unknown process never counts as exited (E1). */
     void awaitExit(long connection, Duration timeout) {
         Integer pid = pids.get(connection);
-        if (pid != null) {
+        if (pid != null && isClaimed(connection)) {
             watches.computeIfAbsent(connection, it -> new Watch(connection, pid))
                     .extend(timeout);
         }
@@ -93,6 +118,8 @@ final class PeerMonitor {
     /** Forgets a closed connection. Its watch goes on. */
     void forget(long connection) {
         pids.remove(connection);
+        claims.remove(connection);
+        identities.remove(connection);
     }
 
     private CompletableFuture<Optional<PeerProcesses>> load() {

@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Reads one line of a program. Checks the types of its fields; the elector checks most bounds. */
 final class RequestParser {
@@ -31,25 +33,30 @@ final class RequestParser {
     private static final long MAX_NUMBER = (1L << 53) - 1;
 
     private static final int MAX_QUOTED_LENGTH = 32;
+    private static final Pattern PROCESS = Pattern.compile("\\d{1,10}:\\d{1,20}");
 
     private final ListMultimap<String, JsonElement> fields;
+    private final Consumer<String> exclusiveProcess;
     private final Set<String> known = new LinkedHashSet<>();
 
-    private RequestParser(ListMultimap<String, JsonElement> fields) {
+    private RequestParser(ListMultimap<String, JsonElement> fields, Consumer<String> exclusiveProcess) {
         this.fields = fields;
+        this.exclusiveProcess = exclusiveProcess;
     }
 
     /**
      * Parses a line without its line feed.
      *
+     * @param exclusiveProcess gets the process that a join names as exclusive
      * @throws ProtocolException if the line is no JSON object
      */
-    static ClientRequest parse(byte[] line) throws ProtocolException, InvalidRequestException {
+    static ClientRequest parse(byte[] line, Consumer<String> exclusiveProcess)
+            throws ProtocolException, InvalidRequestException {
         if (!Utf8.isWellFormed(line)) {
             throw new ProtocolException("a line must be in UTF-8");
         }
         try {
-            return new RequestParser(readObject(new String(line, UTF_8))).request();
+            return new RequestParser(readObject(new String(line, UTF_8)), exclusiveProcess).request();
         } catch (IOException | JsonParseException e) {
             throw new ProtocolException("a line must be one JSON object, such as {\"op\":\"ping\",\"n\":1}");
         }
@@ -101,7 +108,7 @@ final class RequestParser {
                 seconds("grace", ElectionLimits.DEFAULT_GRACE, EventEncoder.GRACE_BOUNDS),
                 secret(),
                 token(),
-                flag("exclusive"));
+                exclusive());
     }
 
     /** Returns the digest of the secret; 0 without one. */
@@ -120,11 +127,16 @@ final class RequestParser {
                 .orElseThrow(() -> invalid("token must be the string that came with selected"));
     }
 
-    private boolean flag(String name) throws InvalidRequestException {
-        if (field(name).orElse(new JsonPrimitive(false)) instanceof JsonPrimitive value && value.isBoolean()) {
-            return value.getAsBoolean();
+    private boolean exclusive() throws InvalidRequestException {
+        String process = string("exclusive");
+        if (process.isEmpty()) {
+            return false;
         }
-        throw invalid(name + " must be true or false");
+        if (!PROCESS.matcher(process).matches()) {
+            throw invalid("exclusive must be your pid and start time, such as \"4711:123456\"");
+        }
+        exclusiveProcess.accept(process);
+        return true;
     }
 
     /** Returns a string, which is empty if the field is missing. */

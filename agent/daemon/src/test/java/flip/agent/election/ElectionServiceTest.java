@@ -11,6 +11,7 @@ import flip.agent.api.EventRecord;
 import flip.agent.api.Problem;
 import flip.agent.config.ElectionSettings;
 import flip.agent.os.FileAccess;
+import flip.agent.os.ProcFs;
 import flip.agent.telemetry.EventJournal;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Witness;
@@ -49,7 +50,7 @@ class ElectionServiceTest {
     private static final String PING = "{'op':'ping','n':1}";
 
     /** The ttl outlasts any test. */
-    private static final String EXCLUSIVE_JOIN = "{'op':'join','ref':1,'path':'/1','ttl':120,'exclusive':true}";
+    private static final String EXCLUSIVE_JOIN = "{'op':'join','ref':1,'path':'/1','ttl':120,'exclusive':'SELF'}";
 
     private final BlockingQueue<Throwable> broken = new LinkedBlockingQueue<>();
     private volatile Function<SocketChannel, String> users = ElectionSocket::peerUser;
@@ -122,6 +123,29 @@ class ElectionServiceTest {
             await().atMost(TIMEOUT).until(() -> service.report().clusterLocks().isEmpty());
         } finally {
             leader.destroyForcibly();
+        }
+    }
+
+    @Test
+    void theExitOfAProxyFreesNothing() throws Exception {
+        String client = ProcFs.identity(ProcessHandle.current().pid()).orElseThrow();
+        Process proxy = RemoteLeader.start(socket, EXCLUSIVE_JOIN.replace("SELF", client));
+        Process direct = RemoteLeader.start(socket, EXCLUSIVE_JOIN.replace("/1", "/2"));
+        try {
+            assertThat(List.of(
+                            proxy.getInputStream().read(),
+                            direct.getInputStream().read()))
+                    .containsOnly((int) '\n');
+
+            proxy.destroyForcibly().waitFor();
+            await().atMost(TIMEOUT).until(() -> service.report().connections() == 1);
+            direct.destroyForcibly();
+            await().atMost(TIMEOUT).until(() -> service.report().lock("/2").isEmpty());
+
+            assertThat(service.report().lock("/1")).isPresent();
+        } finally {
+            proxy.destroyForcibly();
+            direct.destroyForcibly();
         }
     }
 
@@ -216,7 +240,8 @@ class ElectionServiceTest {
 
     @Test
     void aLineMustBeInUtf8() {
-        assertThatThrownBy(() -> RequestParser.parse("{\"op\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1)))
+        assertThatThrownBy(() ->
+                        RequestParser.parse("{\"op\":\"é\"}".getBytes(StandardCharsets.ISO_8859_1), process -> {}))
                 .hasMessageContaining("UTF-8");
     }
 

@@ -26,7 +26,7 @@ public final class LinesFuzz {
             try {
                 Optional<byte[]> line = reader.read();
                 if (line.isPresent()) {
-                    elector.step(new ElectionEvent.Requested(1, RequestParser.parse(line.get())));
+                    elector.step(new ElectionEvent.Requested(1, RequestParser.parse(line.get(), process -> {})));
                 }
             } catch (InvalidRequestException e) {
                 FuzzElector.checkLine(EventEncoder.invalid(e));

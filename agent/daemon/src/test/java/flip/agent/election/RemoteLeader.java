@@ -1,5 +1,6 @@
 package flip.agent.election;
 
+import flip.agent.os.ProcFs;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -21,8 +22,10 @@ final class RemoteLeader {
 
     public static void main(String[] arguments) throws IOException {
         try (LineClient client = new LineClient(Path.of(arguments[0]))) {
-            client.send(arguments[1]).next("selected");
+            String self = ProcFs.identity(ProcessHandle.current().pid()).orElseThrow();
+            client.send(arguments[1].replace("SELF", self)).next("selected");
             client.ping();
+            System.out.println(); // It has a permit.
             System.in.readAllBytes();
         }
         ProcessHandle.current().parent().orElseThrow().onExit().join();

@@ -58,7 +58,8 @@ class SocketCompatibilityTest {
     @Test
     void eachRequestHasItsMeaning() throws Exception {
         for (Release.Sample<ClientRequest> sample : Release.samples("election-requests.txt", REQUESTS)) {
-            assertThat(RequestParser.parse(sample.text().getBytes(UTF_8))).isEqualTo(sample.meaning());
+            assertThat(RequestParser.parse(sample.text().getBytes(UTF_8), process -> {}))
+                    .isEqualTo(sample.meaning());
         }
 
         assertThat(REQUESTS.values())

@@ -78,6 +78,20 @@ public final class ProcFs {
                 .orElse("");
     }
 
+    /**
+     * Returns {@code PID:START} as a process knows them: its pid in its own namespace, and its start in clock ticks
+     * (proc_pid_stat(5), field 22). Empty if it cannot be seen. The user of that process can make this hang.
+     */
+    public static Optional<String> identity(long pid) {
+        Path process = ALL.resolve(Long.toString(pid));
+        List<String> fields = stat(process);
+        return text(process.resolve("status"))
+                .lines()
+                .filter(line -> line.startsWith("NSpid:\t") && fields.size() > 19)
+                .map(line -> line.substring(line.lastIndexOf('\t') + 1) + ":" + fields.get(19))
+                .findFirst();
+    }
+
     private static List<String> stat(Path process) {
         String stat = text(process.resolve("stat"));
         return List.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1));
