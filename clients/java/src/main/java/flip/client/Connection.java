@@ -6,10 +6,9 @@ import java.net.BindException;
 import java.net.ProtocolException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +26,24 @@ import org.jspecify.annotations.Nullable;
  * <p>Elections share a connection if they have the same socket and ttl. Other ttls get their own, because the agent
  * applies the smallest one to the whole connection.
  *
+ * <p>A permit outlasts the socket. A leader keeps its lock while it is pending, and resumes it with its next join.
+ *
  * <p>This object's monitor guards its state and that of its elections. Nothing blocks or calls a listener under it.
  */
 final class Connection {
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(250);
     private static final Duration REJOIN_DELAY = Duration.ofSeconds(1);
+
+    /** Time between a leader's tries to connect, or to get a permit that was refused. Its last permit runs out. */
+    private static final Duration LEADER_RETRY_DELAY = Duration.ofMillis(50);
+
+    /** Age up to which a permit shows that the agent knows the present leaders. It is four pings. */
+    private static final Duration MAX_CONTACT_AGE = Duration.ofSeconds(1);
+
+    /** Ends a socket on purpose. After one leader's grace, the agent refuses permits to all elections of its socket. */
+    private static final class OverdueLeaderException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
 
     private record Key(Path socket, Duration ttl, Supplier<Timestamp> clock) {}
 
@@ -45,8 +58,8 @@ final class Connection {
     /** The elections that the agent has, by ref. */
     private final Map<Long, Election> joined = new LinkedHashMap<>();
 
-    /** The refs whose {@code leave} is still to be sent. */
-    private final Deque<Long> leaves = new ArrayDeque<>();
+    /** The joined refs whose {@code leave} was sent. */
+    private final Set<Long> leaving = new HashSet<>();
 
     private long lastRef;
     private Permit permit = new Permit();
@@ -64,7 +77,7 @@ final class Connection {
             ElectionOptions options, Supplier<Timestamp> clock, String request, ElectionListener listener) {
         synchronized (OPEN) {
             return OPEN.computeIfAbsent(new Key(options.socket, options.ttl, clock), Connection::start)
-                    .add(request, listener);
+                    .add(options, request, listener);
         }
     }
 
@@ -76,8 +89,8 @@ final class Connection {
         return connection;
     }
 
-    private synchronized Election add(String request, ElectionListener listener) {
-        Election election = new Election(this, request, listener);
+    private synchronized Election add(ElectionOptions options, String request, ElectionListener listener) {
+        Election election = new Election(this, options, request, listener);
         pending.add(election);
         if (waitReason != null) {
             election.onWait(waitReason);
@@ -86,16 +99,11 @@ final class Connection {
         return election;
     }
 
-    /** Takes an election from the agent. It joins again unless it is closed. */
-    synchronized void leave(Election election) {
-        if (pending.remove(election)) {
+    /** Ends an election whose listener is done. One that the agent has, or that has a lock, must still leave. */
+    synchronized void remove(Election election) {
+        if (!election.hasLock() && pending.remove(election)) {
             election.onLeft();
         }
-        joined.forEach((ref, each) -> {
-            if (each == election && !leaves.contains(ref)) {
-                leaves.add(ref);
-            }
-        });
         wakeUp();
     }
 
@@ -103,17 +111,14 @@ final class Connection {
         return key.clock.get();
     }
 
-    synchronized Duration remainingPermit() {
-        return permit.remaining(now());
+    /** Returns whether a permit has just come, and nothing has gone wrong since. */
+    synchronized boolean isInContact() {
+        Timestamp grantedAt = permit.grantedAt();
+        return waitReason == null && grantedAt != null && !grantedAt.hasElapsed(MAX_CONTACT_AGE, now());
     }
 
-    /** Returns whether there is a permit, and nothing has gone wrong since it came. */
-    synchronized boolean isPermitted() {
-        return waitReason == null && !remainingPermit().isZero();
-    }
-
-    synchronized String describeWait() {
-        return waitReason == null ? "the agent has not said who leads" : waitReason.message();
+    synchronized @Nullable WaitReason waitReason() {
+        return waitReason;
     }
 
     synchronized void wakeUp() {
@@ -131,8 +136,14 @@ final class Connection {
             } catch (IOException | RuntimeException e) {
                 onFailure(e);
             }
-            LockSupport.parkNanos(RECONNECT_DELAY.toNanos());
+            LockSupport.parkNanos(untilReconnect().toNanos());
         }
+    }
+
+    private synchronized Duration untilReconnect() {
+        Timestamp now = now();
+        checkPermits(now);
+        return untilFirstStop(pending.stream().anyMatch(Election::hasLock) ? LEADER_RETRY_DELAY : RECONNECT_DELAY, now);
     }
 
     private void serve(LineChannel opened) throws IOException {
@@ -157,8 +168,11 @@ final class Connection {
     /** Does all that is due, and returns the time until the next step. */
     private synchronized Duration step(LineChannel opened) throws IOException {
         channel = opened;
-        Timestamp now = key.clock.get();
-        for (String line : opened.read()) {
+        List<String> lines = opened.read();
+        // E1: the clock is read after the lines. So no line can save a permit that ended before it came.
+        Timestamp now = now();
+        checkPermits(now);
+        for (String line : lines) {
             onEvent(JsonObject.parse(line), now);
         }
         sendRequests(opened, now);
@@ -168,19 +182,42 @@ final class Connection {
         if (permit.isAgentSilent()) {
             report(Code.NO_AGENT, "the agent at " + key.socket + " does not answer");
         }
-        if (joined.values().stream().noneMatch(Election::hasLed)) {
-            return permit.untilNextPing(now);
+        return untilFirstStop(permit.untilNextPing(now), now);
+    }
+
+    private void checkPermits(Timestamp now) {
+        joined.values().forEach(election -> election.checkPermit(now));
+        for (Election election : List.copyOf(pending)) {
+            election.checkPermit(now);
+            settle(election);
         }
-        if (permit.untilLoss(now).isZero()) {
-            throw new IOException("the permit ran out");
+    }
+
+    /** Gives up the lock of a pending election that cannot resume it. A closed election is over then. */
+    private void settle(Election election) {
+        if (election.hasLock() && !election.hasPermit()) {
+            election.dropLock();
         }
-        return Collections.min(List.of(permit.untilNextPing(now), permit.untilLoss(now)));
+        if (election.isListenerDone() && !election.hasLock()) {
+            pending.remove(election);
+            election.onLeft();
+        }
+    }
+
+    /** Returns the time until a leader must be told to stop, or the limit if that is shorter. */
+    private Duration untilFirstStop(Duration limit, Timestamp now) {
+        return Stream.concat(pending.stream(), joined.values().stream())
+                .filter(Election::mayWork)
+                .map(election -> election.untilStop(now))
+                .reduce(limit, (first, second) -> Collections.min(List.of(first, second)));
     }
 
     private void sendRequests(LineChannel opened, Timestamp now) throws IOException {
-        while (!leaves.isEmpty() && permit.hasRoomForRequest()) {
-            opened.write("{\"op\":\"leave\",\"ref\":" + leaves.remove() + "}");
-            permit.requestSent();
+        for (Map.Entry<Long, Election> entry : joined.entrySet()) {
+            if (entry.getValue().mustLeave() && permit.hasRoomForRequest() && leaving.add(entry.getKey())) {
+                opened.write("{\"op\":\"leave\",\"ref\":" + entry.getKey() + "}");
+                permit.requestSent();
+            }
         }
         if (refusedAt != null && !refusedAt.hasElapsed(REJOIN_DELAY, now)) {
             return;
@@ -189,7 +226,7 @@ final class Connection {
             if (election.mayJoin(now) && permit.hasRoomForRequest()) {
                 pending.remove(election);
                 joined.put(++lastRef, election);
-                opened.write("{\"ref\":" + lastRef + "," + election.request + "}");
+                opened.write("{\"ref\":" + lastRef + "," + election.request() + "}");
                 permit.requestSent();
             }
         }
@@ -200,15 +237,27 @@ final class Connection {
         if (event.has("ref")) {
             onElectionEvent(kind, event, now);
         } else if (kind.equals("permit")) {
-            permit.answered(event.number("n"), true, now);
+            permit.answered(event.number("n"), true);
             waitReason = null;
-            joined.values().forEach(Election::update);
+            joined.values().forEach(election -> election.onPermit(permit.grantedAt(), now));
         } else if (kind.equals("wait")) {
-            permit.answered(event.number("n"), false, now);
-            report(Code.parse(event.text("reason")), event.text("message"));
+            permit.answered(event.number("n"), false);
+            onWait(Code.parse(event.text("reason")), event.text("message"), now);
         } else if (kind.equals("error")) {
             throw new IOException(event.text("message"));
         }
+    }
+
+    private void onWait(Code code, String message, Timestamp now) throws OverdueLeaderException {
+        if (code == Code.RESIGNED
+                && joined.size() > 1
+                && joined.values().stream().anyMatch(election -> election.isOverdue(now))) {
+            throw new OverdueLeaderException();
+        }
+        if (joined.values().stream().anyMatch(Election::mayWork)) {
+            permit.pingAfter(LEADER_RETRY_DELAY);
+        }
+        report(code, message);
     }
 
     private void onElectionEvent(String kind, JsonObject event, Timestamp now) throws ProtocolException {
@@ -218,20 +267,42 @@ final class Connection {
             return;
         }
         switch (kind) {
-            case "selected" -> election.onLock(event.number("token"));
+            case "selected" -> onSelected(election, event.number("token"), now);
             case "changed" -> election.onLeader(event.has("leader") ? leader(event.object("leader")) : null);
-            case "left" -> detach(ref);
+            case "resign" -> election.onResign(event.text("message"), now);
+            case "left" -> {
+                election.dropLock();
+                detach(ref);
+            }
             case "error" -> {
-                Code code = Code.parse(event.text("code"));
-                if (refusal == null || refusal.code() != code) {
-                    refusal = new WaitReason(code, event.text("message"));
-                }
-                refusedAt = now;
-                election.onWait(refusal);
+                onError(election, event.text("code"), event.text("message"), now);
                 detach(ref);
             }
             default -> {} // A later agent may know more events.
         }
+    }
+
+    private void onSelected(Election election, long token, Timestamp now) {
+        if (election.hasLock()) {
+            election.onResumed(token);
+            permit.pingAfter(Duration.ZERO); // The earlier permits of this socket do not count.
+        } else {
+            election.onLock(token);
+            election.onPermit(permit.grantedAt(), now);
+        }
+    }
+
+    private void onError(Election election, String word, String message, Timestamp now) {
+        if (word.equals("lost")) {
+            election.onLost(message);
+            return;
+        }
+        Code code = Code.parse(word);
+        if (refusal == null || refusal.code() != code) {
+            refusal = new WaitReason(code, message);
+        }
+        refusedAt = now;
+        election.onWait(refusal);
     }
 
     private static Leader leader(JsonObject json) throws ProtocolException {
@@ -239,6 +310,16 @@ final class Connection {
     }
 
     private synchronized void onFailure(Exception failure) {
+        if (!(failure instanceof OverdueLeaderException)) {
+            reportFailure(failure);
+        }
+        // E1: the permits of one socket do not count for the locks of another.
+        channel = null;
+        permit = new Permit();
+        List.copyOf(joined.keySet()).forEach(this::detach);
+    }
+
+    private void reportFailure(Exception failure) {
         if (channel != null) {
             report(Code.DISCONNECTED, "the connection to %s has ended: %s".formatted(key.socket, failure.getMessage()));
         } else if (failure instanceof BindException) { // The JDK's name for EACCES.
@@ -251,22 +332,15 @@ final class Connection {
                     "no agent listens on %s (%s): start one, or set FLIP_ELECT_SOCKET"
                             .formatted(key.socket, failure.getMessage()));
         }
-        // E1: lock and permit must come from the same connection.
-        channel = null;
-        permit = new Permit();
-        List.copyOf(joined.keySet()).forEach(this::detach);
     }
 
     /** Records that the agent no longer has this ref. */
     private void detach(long ref) {
         Election election = Objects.requireNonNull(joined.remove(ref));
-        leaves.remove(ref);
-        if (election.isLeaving()) {
-            election.onLeft();
-        } else {
-            pending.add(election);
-            election.onLoss();
-        }
+        leaving.remove(ref);
+        pending.add(election);
+        election.onDetached();
+        settle(election);
     }
 
     private void report(Code code, String message) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An election lasts until it is closed. It waits for a missing agent, and joins again after a loss. All methods are
  * thread-safe. The client's threads do not keep the JVM alive.
+ *
+ * <p>A leader outlasts short trouble without a callback, even a restart of its agent. It is told to stop when it has
+ * got no permit for two thirds of its ttl, or when the agent asks it to resign. The lead is over from then on. The lock
+ * is freed when the listener has ended its work.
  *
  * <p>A process can be paused right after {@link #isSelected}, and then act after its successor. Only a resource that
  * refuses lower {@linkplain #token tokens} is safe from that.
@@ -44,19 +49,31 @@ public final class Election implements AutoCloseable {
     /** Its monitor guards all mutable fields. It holds the monitor when it calls this class. */
     final Connection connection;
 
-    /** The JSON fields of the request, without the ref. */
-    final String request;
+    private final ElectionOptions options;
+
+    /** The JSON fields of the request, without ref and token. */
+    private final String request;
 
     private final ElectionListener listener;
     private final CountDownLatch listenerDone = new CountDownLatch(1);
     private final CountDownLatch left = new CountDownLatch(1);
 
-    /** The token, while this candidate has the lock. */
+    /** The token, from the grant until the lock is known to be gone, or cannot be resumed. */
     private @Nullable Long lock;
 
-    /** Whether the present lock has ever had a permit. */
-    private boolean led;
+    /** Whether the agent has granted the lock on the present socket. Only then do its permits count. */
+    private boolean confirmed;
 
+    /** The start of the lock's last permit, until that ends. */
+    private @Nullable Timestamp permittedAt;
+
+    /** From the end of the lead until the lock is gone. */
+    private boolean stopping;
+
+    /** When the agent first asked for the present lock. */
+    private @Nullable Timestamp askedToResignAt;
+
+    private @Nullable StopReason stopReason;
     private @Nullable Leader leader;
     private boolean leaderKnown;
 
@@ -72,17 +89,18 @@ public final class Election implements AutoCloseable {
     /** The thread that is in {@code selected}, until it is interrupted. */
     private @Nullable Thread worker;
 
-    /** From a failure of {@code selected} until the lock is gone. */
-    private boolean resigning;
+    /** From a failure of {@code selected} until {@code deselected} has returned. */
+    private boolean failed;
 
-    private @Nullable Timestamp resignedAt;
+    private @Nullable Timestamp failedAt;
 
     private boolean leaderPending;
     private boolean waitPending;
     private boolean dispatching;
 
-    Election(Connection connection, String request, ElectionListener listener) {
+    Election(Connection connection, ElectionOptions options, String request, ElectionListener listener) {
         this.connection = connection;
+        this.options = options;
         this.request = request;
         this.listener = listener;
     }
@@ -97,12 +115,19 @@ public final class Election implements AutoCloseable {
     }
 
     static Election join(String path, ElectionOptions options, ElectionListener listener, Supplier<Timestamp> clock) {
-        String request = "\"op\":\"join\",\"path\":%s,\"id\":%s,\"value\":%s,\"ttl\":%s"
-                .formatted(
-                        quotePath(path),
-                        JsonObject.quote(options.id),
-                        JsonObject.quote(options.value),
-                        options.ttl.toMillis() / 1000.0);
+        String request =
+                "\"op\":\"join\",\"path\":%s,\"id\":%s,\"value\":%s,\"ttl\":%s,\"grace\":%s,\"secret\":%s,\"exclusive\":%s"
+                        .formatted(
+                                quotePath(path),
+                                JsonObject.quote(options.id),
+                                JsonObject.quote(options.value),
+                                options.ttl.toMillis() / 1000.0,
+                                options.grace.toMillis() / 1000.0,
+                                JsonObject.quote(
+                                        options.secret.isEmpty()
+                                                ? UUID.randomUUID().toString()
+                                                : options.secret),
+                                options.exclusive);
         return Connection.enter(options, clock, request, Objects.requireNonNull(listener, "listener"));
     }
 
@@ -116,9 +141,15 @@ public final class Election implements AutoCloseable {
         return Connection.enter(options, SYSTEM_CLOCK, request, Objects.requireNonNull(listener, "listener"));
     }
 
-    /** Returns whether this candidate leads. Reads the clocks, so it may know of a loss before the listener does. */
+    /**
+     * Returns whether this candidate leads, and has not been told to stop. Reads the clocks, so it may know of the end
+     * before the listener does.
+     */
     public boolean isSelected() {
-        return !remaining().isZero();
+        synchronized (connection) {
+            checkPermit(connection.now());
+            return mayWork();
+        }
     }
 
     /** Returns the fencing token while this candidate leads. Each later leader has a higher one. */
@@ -128,10 +159,28 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /** Returns how long this candidate leads without a further permit: at most 1 s, and zero unless it is selected. */
+    /**
+     * Returns the rest of the permit: the time by which the work must have ended, unless a further permit comes. It is
+     * at most the ttl, and zero after {@code deselected} has returned.
+     */
     public Duration remaining() {
         synchronized (connection) {
-            return mayWork() ? connection.remainingPermit() : Duration.ZERO;
+            Timestamp now = connection.now();
+            checkPermit(now);
+            return permittedAt != null && (mayWork() || working)
+                    ? permittedAt.remaining(options.ttl, now)
+                    : Duration.ZERO;
+        }
+    }
+
+    /**
+     * Returns why the last lead ended. It is empty while this candidate leads, and if the program itself ended the
+     * lead.
+     */
+    public Optional<StopReason> stopReason() {
+        synchronized (connection) {
+            checkPermit(connection.now());
+            return Optional.ofNullable(stopReason);
         }
     }
 
@@ -153,10 +202,11 @@ public final class Election implements AutoCloseable {
     public Optional<Leader> awaitLeader(Duration timeout) throws InterruptedException, TimeoutException {
         synchronized (connection) {
             // An agent that is cut off still names the last leader that it knew, but gives no permit.
-            if (awaitCondition(() -> leaderCurrent && connection.isPermitted(), timeout)) {
+            if (awaitCondition(() -> leaderCurrent && connection.isInContact(), timeout)) {
                 return Optional.ofNullable(leader);
             }
-            throw new TimeoutException(closed ? "the election is closed" : connection.describeWait());
+            throw new TimeoutException(
+                    closed ? "the election is closed" : describeWait("the agent has not said who leads"));
         }
     }
 
@@ -185,22 +235,104 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    /** A listener that is still stopping its work could not use a new lock. */
+    /** Returns the JSON fields of the next request, without the ref. */
+    String request() {
+        return lock == null ? request : request + ",\"token\":\"" + lock + "\"";
+    }
+
     boolean mayJoin(Timestamp now) {
-        return !working && !closed && (resignedAt == null || resignedAt.hasElapsed(RETRY_DELAY, now));
+        if (lock != null) {
+            return !isOverdue(now);
+        }
+        // A listener that is still stopping its work could not use a new lock.
+        return !working && !closed && (failedAt == null || failedAt.hasElapsed(RETRY_DELAY, now));
     }
 
-    boolean hasLed() {
-        return led;
+    boolean mustLeave() {
+        // E1: leaving frees the lock at once, so not before the work has ended.
+        boolean done = isListenerDone() || (stopping && !working);
+        // Leaving before the answer to a resume would free nothing.
+        return done && (confirmed || !hasPermit());
     }
 
-    boolean isLeaving() {
+    boolean mayWork() {
+        return hasPermit() && !stopping && !closed;
+    }
+
+    boolean hasLock() {
+        return lock != null;
+    }
+
+    boolean hasPermit() {
+        return permittedAt != null;
+    }
+
+    /** Returns whether the listener still works after its grace. */
+    boolean isOverdue(Timestamp now) {
+        return working && askedToResignAt != null && askedToResignAt.hasElapsed(options.grace, now);
+    }
+
+    boolean isListenerDone() {
         return listenerDone.getCount() == 0;
+    }
+
+    /** Returns the time until two thirds of the permit are over. */
+    Duration untilStop(Timestamp now) {
+        return permittedAt == null ? Duration.ZERO : permittedAt.remaining(stopAfter(), now);
+    }
+
+    /** Ends the lead, and later the permit, when their time has come. No later event takes that back. */
+    void checkPermit(Timestamp now) {
+        if (permittedAt == null || !untilStop(now).isZero()) {
+            return;
+        }
+        boolean expired = permittedAt.hasElapsed(options.ttl, now);
+        if (!stopping) {
+            String cause = describeWait("this process was paused, or the agent did not answer");
+            stop(new StopReason(StopReason.Code.NO_PERMIT, "no permit came for two thirds of the ttl: " + cause));
+        }
+        if (expired) {
+            permittedAt = null;
+        }
     }
 
     void onLock(long token) {
         lock = token;
+        confirmed = true;
+    }
+
+    /** E1: if the old permit is over by now, this lock is stopping, and gets no permit again. */
+    void onResumed(long token) {
+        if (!Objects.equals(lock, token)) {
+            stop(new StopReason(StopReason.Code.LOST, "the agent has resumed the lock with another token"));
+            permittedAt = null;
+        }
+        onLock(token);
+    }
+
+    /** Takes the last permit of the present socket, which began at that time. */
+    void onPermit(@Nullable Timestamp start, Timestamp now) {
+        if (confirmed && start != null) {
+            if (hasPermit()) {
+                permittedAt = start;
+            } else if (!stopping && !start.hasElapsed(stopAfter(), now)) {
+                permittedAt = start;
+                stopReason = null;
+            }
+        }
         update();
+    }
+
+    void onResign(String message, Timestamp now) {
+        if (lock != null && askedToResignAt == null) {
+            askedToResignAt = now;
+            stop(new StopReason(StopReason.Code.RESIGN, "the agent asked it to resign: " + message));
+        }
+    }
+
+    void onLost(String message) {
+        stop(new StopReason(StopReason.Code.LOST, message));
+        dropLock();
     }
 
     void onLeader(@Nullable Leader next) {
@@ -212,16 +344,25 @@ public final class Election implements AutoCloseable {
     }
 
     void onWait(WaitReason reason) {
-        waitPending |= reason != waitReason;
-        waitReason = reason;
-        update();
+        if (!mayWork()) {
+            waitPending |= reason != waitReason;
+            waitReason = reason;
+            update();
+        }
     }
 
-    void onLoss() {
-        lock = null;
-        led = false;
-        resigning = false;
+    /** Records that the agent no longer has this election. Its lock and permit stay. */
+    void onDetached() {
+        confirmed = false;
         leaderCurrent = false;
+    }
+
+    void dropLock() {
+        lock = null;
+        confirmed = false;
+        permittedAt = null;
+        stopping = false;
+        askedToResignAt = null;
         update();
     }
 
@@ -229,17 +370,36 @@ public final class Election implements AutoCloseable {
         left.countDown();
     }
 
-    /** Starts the callbacks that are due, and wakes the threads that wait. */
-    void update() {
-        if (lock != null && !led) {
-            led = !connection.remainingPermit().isZero();
+    private void stop(StopReason reason) {
+        if (mayWork()) {
+            stopReason = reason;
         }
+        stopping = true;
+        WaitReason withheld = connection.waitReason();
+        if (withheld != null) {
+            onWait(withheld);
+        }
+        update();
+        connection.wakeUp();
+    }
+
+    private Duration stopAfter() {
+        return Duration.ofNanos(options.ttl.toNanos() / 3 * 2);
+    }
+
+    private String describeWait(String fallback) {
+        WaitReason reason = connection.waitReason();
+        return reason == null ? fallback : reason.message();
+    }
+
+    /** Starts the callbacks that are due, and wakes the threads that wait. */
+    private void update() {
         connection.notifyAll();
         if (worker != null && !mayWork()) {
             worker.interrupt();
             worker = null;
         }
-        if (!dispatching && !isLeaving() && (closed || mayWork() != working || leaderPending || waitPending)) {
+        if (!dispatching && !isListenerDone() && (closed || mayWork() != working || leaderPending || waitPending)) {
             dispatching = true;
             CALLBACKS.execute(this::dispatch);
         }
@@ -260,10 +420,6 @@ public final class Election implements AutoCloseable {
         }
     }
 
-    private boolean mayWork() {
-        return led && !closed && !resigning;
-    }
-
     private void dispatch() {
         for (Runnable callback = nextCallback(); callback != null; callback = nextCallback()) {
             try {
@@ -276,12 +432,13 @@ public final class Election implements AutoCloseable {
 
     private @Nullable Runnable nextCallback() {
         synchronized (connection) {
+            checkPermit(connection.now());
             if (working && !mayWork()) {
                 return this::deselect;
             }
             if (closed) {
                 listenerDone.countDown();
-                connection.leave(this);
+                connection.remove(this);
             } else if (waitPending) {
                 waitPending = false;
                 WaitReason reason = Objects.requireNonNull(waitReason);
@@ -290,7 +447,7 @@ public final class Election implements AutoCloseable {
                 leaderPending = false;
                 Leader present = leader;
                 return present == null ? listener::vacant : () -> listener.changed(present);
-            } else if (!working && isSelected()) {
+            } else if (!working && mayWork()) {
                 working = true;
                 worker = Thread.currentThread();
                 long token = Objects.requireNonNull(lock);
@@ -315,7 +472,8 @@ public final class Election implements AutoCloseable {
             if (failure == null || stoppedAsAsked) {
                 return;
             }
-            resigning = lock != null;
+            failed = true;
+            stopping = lock != null;
         }
         logFailure(failure);
     }
@@ -326,10 +484,9 @@ public final class Election implements AutoCloseable {
         } finally {
             synchronized (connection) {
                 working = false;
-                // E1: leaving frees the lock at once, so not before the work has stopped.
-                if (resigning && !closed) {
-                    resignedAt = connection.now();
-                    connection.leave(this);
+                if (failed) {
+                    failed = false;
+                    failedAt = connection.now();
                 }
                 connection.wakeUp();
             }

@@ -10,7 +10,7 @@ public interface ElectionListener {
      * This candidate leads now. Pass the token to each resource that you write to.
      *
      * <p>This method may return at once, or work until its thread is interrupted. The client interrupts it when the
-     * lead is lost, or the election is closed.
+     * leader must stop, or the election is closed.
      *
      * <p>If this method throws, the candidate gets {@link #deselected}, and frees its lock. It joins again a second
      * later.
@@ -19,7 +19,10 @@ public interface ElectionListener {
      */
     default void selected(long token) throws InterruptedException {}
 
-    /** This candidate no longer leads. Stop the work before you return. Follows each {@link #selected}. */
+    /**
+     * This candidate no longer leads. Follows each {@link #selected}. End the work before you return, because the lock
+     * is freed then. {@link Election#remaining} tells how long the successor is sure to wait.
+     */
     default void deselected() {}
 
     /** The path has this leader, which may be this candidate. These calls may lag, and skip a leader. */
@@ -28,7 +31,10 @@ public interface ElectionListener {
     /** The path has no leader. */
     default void vacant() {}
 
-    /** The election cannot go on for now, and the client keeps trying. By default, logs a warning once. */
+    /**
+     * The election cannot go on for now, and the client keeps trying. A leader is not told while it leads. By default,
+     * logs a warning once.
+     */
     default void waiting(WaitReason reason) {
         reason.logOnce();
     }

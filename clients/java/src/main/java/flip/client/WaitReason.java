@@ -20,6 +20,8 @@ public final class WaitReason {
         NOT_UP,
         /** An operator has drained this server. */
         DRAINED,
+        /** A leader of this process was asked to resign, and still works after its grace. */
+        RESIGNED,
         /** The server has too many candidates and watchers. */
         LIMIT,
         /** The agent gave a reason that this client does not know. */

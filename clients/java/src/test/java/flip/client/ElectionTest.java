@@ -65,34 +65,54 @@ class ElectionTest {
         for (ScriptedAgent agent : agents) {
             agent.close();
         }
+        if (!elections.isEmpty()) {
+            advance(120_000, 120_000); // Or close would wait for an agent, to free the lock.
+        }
         elections.forEach(Election::close);
     }
 
     @Test
-    void aPauseOfHalfTheTtlKeepsTheToken() throws Exception {
+    void aPauseOfLessThanTwoThirdsOfTheTtlChangesNothing() throws Exception {
         Election election = join();
         ScriptedAgent agent = elect(7);
 
-        advance(5000, 5000);
-        assertThat(election.isSelected()).isFalse();
+        advance(6600, 6600);
+        assertThat(election.token()).hasValue(7);
         agent.permit(agent.expect("ping"));
         awaitRead(agent);
 
-        assertThat(election.token()).hasValue(7);
+        assertThat(election.remaining()).hasSeconds(10);
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, 0", "0, 1000", "1000, -3600000"})
-    void eitherClockEndsThePermit(long monotonic, long wall) throws Exception {
-        Election election = join();
-        ScriptedAgent agent = elect(7);
+    @CsvSource({"6700, 0", "0, 6700", "6700, -3600000"})
+    void eitherClockEndsTheLeadAfterTwoThirdsOfTheTtl(long monotonic, long wall) throws Exception {
+        Election election = join(this::blockInDeselected);
+        elect(7);
 
         advance(monotonic, wall);
-        assertThat(election.token()).isEmpty();
-        agent.expect("ping");
-        advance(250, 250);
 
-        expectCalls("deselected", "DISCONNECTED");
+        expectCalls("deselected");
+        assertThat(election.token()).isEmpty();
+        assertThat(election.remaining()).hasMillis(3300);
+        assertThat(election.stopReason()).map(StopReason::code).hasValue(StopReason.Code.NO_PERMIT);
+    }
+
+    @Test
+    void aLatePermitDoesNotBringTheLeadBack() throws Exception {
+        Election election = join(this::blockInDeselected);
+        ScriptedAgent agent = elect(7);
+
+        advance(6700, 6700);
+        agent.permit(agent.expect("ping"));
+        expectCalls("deselected");
+        expectOnlyPings(agent);
+        assertThat(election.isSelected()).isFalse();
+        unblock.complete(true);
+
+        agent.expect("leave");
+        agent.send("{'event':'left','ref':1}");
+        assertThat(agent.expect("join").has("token")).isFalse();
     }
 
     @Test
@@ -114,38 +134,101 @@ class ElectionTest {
     }
 
     @Test
-    void withoutAQuorumThePermitRunsOutAndTheReasonIsToldOnce() throws Exception {
+    void aRefusedLeaderAsksAgainSoonAndLearnsTheReasonOnlyAtItsEnd() throws Exception {
         Election election = join();
         ScriptedAgent agent = elect(7);
 
-        for (int i = 0; i < 3; i++) {
-            advance(250, 250);
-            agent.send("{'event':'wait','reason':'no_quorum','message':'m','n':"
-                    + agent.expect("ping").number("n")
-                    + "}");
-        }
-        expectCalls("NO_QUORUM");
-        awaitRead(agent);
-        assertThat(election.remaining()).hasMillis(250);
         advance(250, 250);
+        for (int i = 0; i < 3; i++) {
+            agent.refuse(agent.expect("ping"), "no_quorum");
+            advance(50, 50);
+        }
+        awaitRead(agent);
+        advance(6300, 6300);
 
-        expectCalls("deselected", "DISCONNECTED");
+        expectCalls("deselected", "NO_QUORUM");
+        assertThat(election.stopReason().orElseThrow().message()).endsWith("two thirds of the ttl: no_quorum");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"{'event':'error','code':'closed','message':'m'}", "HTTP/1.1 400", "{'event':'permit'}", "{'a':["
             })
-    void aNewConnectionNeedsItsOwnPermit(String lastLine) throws Exception {
+    void aLeaderResumesItsLockWithoutACallback(String lastLine) throws Exception {
         Election election = join();
-        elect(7).send(lastLine);
-        expectCalls("deselected", "DISCONNECTED");
+        ScriptedAgent first = accept();
+        JsonObject join = first.expect("join");
+        first.select(join, 7);
+        first.permit(first.expect("ping"));
+        expectCalls("selected 7");
+        advance(5000, 5000);
+        first.send(lastLine);
+
+        ScriptedAgent second = accept();
+        JsonObject resume = second.expect("join");
+        assertThat(resume.text("token")).isEqualTo("7");
+        assertThat(resume.text("secret")).isNotEmpty().isEqualTo(join.text("secret"));
+        second.permit(second.expect("ping"));
+        second.select(resume, 7);
+        JsonObject ping = second.expect("ping");
+        assertThat(election.remaining()).as("a permit from before selected").hasSeconds(5);
+        second.permit(ping);
+        awaitRead(second, 2);
+
+        assertThat(election.token()).hasValue(7);
+        assertThat(election.remaining()).hasSeconds(10);
+    }
+
+    @Test
+    void aResumeThatIsAnsweredAfterTheOldPermitGivesNoNewOne() throws Exception {
+        Election election = join(this::blockInDeselected);
+        elect(7).close();
+        ScriptedAgent agent = accept();
+        JsonObject resume = agent.expect("join");
+        agent.expect("ping");
+
+        advance(10_000, 10_000);
+        agent.expect("ping");
+        agent.select(resume, 7);
+        agent.permit(agent.expect("ping"));
+        expectOnlyPings(agent);
+
+        expectCalls("deselected");
+        assertThat(election.remaining()).isZero();
+        unblock.complete(true);
+        agent.expect("leave");
+    }
+
+    @Test
+    void aLostLockEndsTheLeadAndThePermitAtOnce() throws Exception {
+        Election election = join(this::blockInDeselected);
+        elect(7).close();
+        ScriptedAgent agent = accept();
+        firstRequests(agent);
+
+        agent.send("{'event':'error','ref':2,'code':'lost','message':'m'}");
+
+        expectCalls("deselected");
+        assertThat(election.remaining()).isZero();
+        assertThat(election.stopReason()).hasValue(new StopReason(StopReason.Code.LOST, "m"));
+        unblock.complete(true);
+        assertThat(agent.expect("join").has("token")).isFalse();
+    }
+
+    @Test
+    void aNewLockNeedsAPermitOfItsOwnConnection() throws Exception {
+        Election election = join();
+        ScriptedAgent first = accept();
+        first.permit(Objects.requireNonNull(firstRequests(first).get("ping")));
+        awaitRead(first);
+        first.close();
+        expectCalls("DISCONNECTED");
 
         ScriptedAgent agent = accept();
         Map<String, JsonObject> requests = firstRequests(agent);
         agent.select(Objects.requireNonNull(requests.get("join")), 8);
-        agent.send("{'event':'changed','ref':2,'leader':null}");
-        expectCalls("vacant");
+        agent.send("{'event':'changed','ref':2,'leader':{'id':'','value':'','server':'a','token':'8'}}");
+        expectCalls(new Leader("", "", "a", 8).toString());
         assertThat(election.isSelected()).isFalse();
         agent.permit(Objects.requireNonNull(requests.get("ping")));
 
@@ -153,12 +236,94 @@ class ElectionTest {
     }
 
     @Test
-    void closeLeavesAfterASlowDeselectedAndPingsMeanwhile() throws Exception {
-        Election election = join(call -> {
-            if (call.equals("deselected")) {
-                unblock.join();
+    void workThatEndsWithoutAConnectionFreesItsLockByAResume() throws Exception {
+        Election election = join();
+        ScriptedAgent first = elect(7);
+        Path hidden = Files.move(options.socket, folder.resolve("hidden"));
+        first.close();
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(election::close);
+        expectCalls("deselected");
+
+        Files.move(hidden, options.socket);
+        ScriptedAgent agent = accept();
+        JsonObject resume = agent.expect("join");
+        agent.expect("ping");
+        expectOnlyPings(agent);
+        agent.select(resume, 7);
+
+        agent.expect("leave");
+        agent.send("{'event':'left','ref':2}");
+        closing.get();
+    }
+
+    @Test
+    void aLeaderThatIsAskedToResignLeavesWhenItsWorkHasEnded() throws Exception {
+        Election election = join(this::workUntilInterrupted);
+        ScriptedAgent agent = elect(7);
+
+        agent.send("{'event':'resign','ref':1,'reason':'drained','message':'m'}");
+
+        expectCalls("interrupted");
+        assertThat(election.isSelected()).isFalse();
+        assertThat(election.stopReason()).map(StopReason::code).hasValue(StopReason.Code.RESIGN);
+        expectOnlyPings(agent);
+        await().until(() -> election.remaining().equals(Duration.ofSeconds(10)));
+        unblock.complete(true);
+        expectCalls("deselected");
+        agent.expect("leave");
+    }
+
+    @Test
+    void aLeaderThatOverrunsItsGraceCostsNoOtherElectionItsPermits() throws Exception {
+        options = options.withGrace(Duration.ZERO);
+        join(this::blockInDeselected);
+        ScriptedAgent first = elect(7);
+        Election innocent = join();
+        first.select(first.expect("join"), 8);
+        expectCalls("selected 8");
+
+        first.send("{'event':'resign','ref':1,'reason':'unfit','message':'m'}");
+        expectCalls("deselected");
+        advance(250, 250);
+        first.refuse(first.expect("ping"), "resigned");
+
+        ScriptedAgent second = accept();
+        JsonObject resume = second.expect("join");
+        assertThat(resume.text("token")).isEqualTo("8");
+        second.expect("ping");
+        second.select(resume, 8);
+        second.permit(second.expect("ping"));
+        awaitRead(second, 3);
+        assertThat(innocent.remaining()).hasSeconds(10);
+        unblock.complete(true);
+        assertThat(second.expect("join").text("token")).isEqualTo("7");
+    }
+
+    @Test
+    void eachCandidateIsExclusiveAndHasItsOwnSecretUnlessItsOptionsDiffer() throws Exception {
+        join();
+        join();
+        options = options.withExclusive(false).withSecret("s").withGrace(Duration.ofMillis(1500));
+        join();
+        ScriptedAgent agent = accept();
+
+        List<JsonObject> joins = new ArrayList<>();
+        while (joins.size() < 3) {
+            JsonObject request = agent.next();
+            if (request.has("path")) {
+                joins.add(request);
             }
-        });
+        }
+
+        assertThat(joins.get(0).text("secret")).isNotEqualTo(joins.get(1).text("secret"));
+        assertThat(joins).map(it -> it.text("exclusive")).containsExactly("true", "true", "false");
+        assertThat(joins).map(it -> it.text("grace")).containsExactly("10.0", "10.0", "1.5");
+        assertThat(joins.get(2).text("secret")).isEqualTo("s");
+    }
+
+    @Test
+    void closeLeavesAfterASlowDeselectedAndPingsMeanwhile() throws Exception {
+        Election election = join(this::blockInDeselected);
         ScriptedAgent agent = elect(7);
 
         CompletableFuture<Void> closing = CompletableFuture.runAsync(election::close);
@@ -216,9 +381,11 @@ class ElectionTest {
         join(this::workUntilInterrupted);
         unblock.complete(true);
 
-        elect(7).close();
+        elect(7);
 
-        expectCalls("interrupted", "deselected", "DISCONNECTED");
+        advance(6700, 6700);
+
+        expectCalls("interrupted", "deselected");
     }
 
     @Test
@@ -282,13 +449,25 @@ class ElectionTest {
         assertThat(election.awaitLeader(Duration.ZERO)).isEmpty();
 
         first.close();
-        expectCalls("deselected", "DISCONNECTED");
         ScriptedAgent second = accept();
-        Map<String, JsonObject> requests = firstRequests(second);
-        second.permit(Objects.requireNonNull(requests.get("ping")));
-        second.select(Objects.requireNonNull(requests.get("join")), 8);
-        expectCalls("selected 8");
+        second.select(second.expect("join"), 7);
+        second.expect("ping");
+        advance(250, 250);
+        second.permit(second.expect("ping"));
+        second.send("{'event':'resign','ref':2,'reason':'drained','message':'m'}");
+        expectCalls("deselected");
 
+        assertThatThrownBy(() -> election.awaitLeader(Duration.ZERO)).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void awaitLeaderDoesNotTrustAnOldPermitThatIsStillValid() throws Exception {
+        Election election = join();
+        awaitRead(elect(7));
+
+        advance(1000, 1000);
+
+        assertThat(election.isSelected()).isTrue();
         assertThatThrownBy(() -> election.awaitLeader(Duration.ZERO)).isInstanceOf(TimeoutException.class);
     }
 
@@ -385,8 +564,10 @@ class ElectionTest {
         assertThatThrownBy(() -> options.withId("é".repeat(33)))
                 .hasMessage("the id may have at most 64 bytes, but has 66");
         assertThatThrownBy(() -> options.withValue("x".repeat(513))).hasMessageContaining("512 bytes");
-        assertThatThrownBy(() -> options.withTtl(Duration.ofMillis(1999))).hasMessageContaining("2 to 3600 s");
-        assertThatThrownBy(() -> options.withTtl(Duration.ofSeconds(3601))).hasMessageContaining("2 to 3600 s");
+        assertThatThrownBy(() -> options.withTtl(Duration.ofMillis(1999))).hasMessageContaining("2 to 120 s");
+        assertThatThrownBy(() -> options.withTtl(Duration.ofSeconds(121))).hasMessageContaining("2 to 120 s");
+        assertThatThrownBy(() -> options.withGrace(Duration.ofMillis(-1))).hasMessageContaining("0 to 600 s");
+        assertThatThrownBy(() -> options.withGrace(Duration.ofSeconds(601))).hasMessageContaining("0 to 600 s");
         for (String path : List.of("", "a b", "é", "x".repeat(129))) {
             assertThatThrownBy(() -> Election.join(path, options, new ElectionListener() {}))
                     .hasMessageContaining("1 to 128");
@@ -432,6 +613,12 @@ class ElectionTest {
         Election election = Election.join("/" + elections.size(), options, listener, clock);
         elections.add(election);
         return election;
+    }
+
+    private void blockInDeselected(String call) {
+        if (call.equals("deselected")) {
+            unblock.join();
+        }
     }
 
     /** Leaves the interrupt set, as a well-behaved task does. Records each callback that sees it. */
@@ -484,7 +671,11 @@ class ElectionTest {
 
     /** Waits until the client has read all lines, and checks that they caused no callback. */
     private void awaitRead(ScriptedAgent agent) throws Exception {
-        agent.send("{'event':'changed','ref':1,'leader':null}");
+        awaitRead(agent, 1);
+    }
+
+    private void awaitRead(ScriptedAgent agent, long ref) throws Exception {
+        agent.send("{'event':'changed','ref':" + ref + ",'leader':null}");
         expectCalls("vacant");
     }
 

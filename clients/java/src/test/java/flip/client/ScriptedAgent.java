@@ -38,6 +38,11 @@ final class ScriptedAgent implements AutoCloseable {
         send("{'event':'permit','n':" + ping.number("n") + "}");
     }
 
+    /** Answers a ping with a wait, whose message is its reason. */
+    void refuse(JsonObject ping, String reason) throws IOException {
+        send("{'event':'wait','n':%s,'reason':'%s','message':'%2$s'}".formatted(ping.number("n"), reason));
+    }
+
     void select(JsonObject join, long token) throws IOException {
         send("{'event':'selected','ref':" + join.number("ref") + ",'token':'" + token + "'}");
     }

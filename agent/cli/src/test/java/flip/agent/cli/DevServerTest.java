@@ -44,8 +44,10 @@ class DevServerTest {
         Process first = start(socket);
         assertRefused(socket, "another `flip agent --dev` runs there");
 
-        try (Election election =
-                Election.join("/a", ElectionOptions.defaults().withSocket(socket), new ElectionListener() {})) {
+        try (Election election = Election.join(
+                "/a",
+                ElectionOptions.defaults().withSocket(socket).withTtl(Duration.ofSeconds(2)),
+                new ElectionListener() {})) {
             long token = await().atMost(TIMEOUT).until(() -> election.token().orElse(0), it -> it > 0);
             first.destroyForcibly().waitFor();
             await().atMost(TIMEOUT).until(() -> !election.isSelected());
