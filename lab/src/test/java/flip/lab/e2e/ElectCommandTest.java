@@ -21,7 +21,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,10 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code flip elect} and the Java client's example, with a real agent. */
+/** {@code flip elect} and the Java client's example, with real agents. */
 @Tag("e2e")
 @Timeout(120)
-@Isolated("A permit lasts one second, whatever the timings of the cluster.")
+@Isolated("A leader with a ttl of 2 s stops when it gets no permit for 1.3 s.")
 class ElectCommandTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -72,10 +74,11 @@ class ElectCommandTest {
         programs.pop().kill();
     }
 
+    /** A ttl of 120 s outlasts the test. So only the driver can have freed the lock of a killed leader. */
     @ParameterizedTest
-    @CsvSource({"KILL, '', 137", "KILL, -, 137", "STOP, '', 75", "STOP, -, 75"})
-    void grandchildrenDieBeforeTheSuccessorStarts(String signal, String group, int exitCode) throws Exception {
-        Program leader = elect("--ttl 2s -- " + STUBBORN);
+    @CsvSource({"KILL, '', 120, 137", "KILL, -, 120, 137", "STOP, '', 2, 75", "STOP, -, 2, 75"})
+    void grandchildrenDieBeforeTheSuccessorStarts(String signal, String group, int ttl, int exitCode) throws Exception {
+        Program leader = elect("--ttl " + ttl + " --grace 600 -- " + STUBBORN);
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
 
         leader.signal(signal, group);
@@ -89,7 +92,7 @@ class ElectCommandTest {
 
     @Test
     void aKilledDriverTakesTheCommandWithIt() throws Exception {
-        Program leader = elect("-- " + STUBBORN);
+        Program leader = elect("--ttl 2s -- " + STUBBORN);
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
 
         leader.process.children().forEach(ProcessHandle::destroyForcibly);
@@ -264,17 +267,63 @@ class ElectCommandTest {
     }
 
     @Test
-    void aMissingAgentIsAwaitedAndALostOneStopsTheCommand() throws Exception {
+    void aLeaderOutlastsARestartOfItsAgentUnlessItsTtlIsTooShort() throws Exception {
         String flip = "FLIP_ELECT_SOCKET=$PWD/other exec flip ";
-        Program leader = start(flip + "elect /a -- sh -c 'echo ready; sleep 600'");
-        leader.awaitLine("no agent listens on");
+        Program patient = start(flip + "elect /a --ttl 120 --wait 2m -- sh -c 'echo token $FLIP_TOKEN; exec cat'");
+        Program hasty = start(flip + "elect /b --ttl 2 -- sh -c 'echo ready; sleep 600'");
+        hasty.awaitLine("no agent listens on");
         Program agent = start(flip + "agent --dev");
-        leader.awaitLine("ready");
+        String token = patient.awaitLine("token ");
+        hasty.awaitLine("ready");
 
         agent.kill();
+        hasty.awaitLine("lost the lead of /b, and stopped the command: no permit came for two thirds of the ttl");
+        start(flip + "agent --dev");
 
-        leader.expectExit(75);
-        leader.awaitLine("lost the lead of /a");
+        hasty.expectExit(75);
+        assertThat(awaitLeader("/a", folder.resolve("other")).token()).hasToString(token);
+        patient.process.getOutputStream().close();
+        patient.expectExit(0);
+        assertThat(patient.log).hasContent("token " + token);
+    }
+
+    @Test
+    @NeedsNamespaces
+    void aLeaderOutlastsACutAndHasItsGraceInADrain() throws Exception {
+        try (ElectionCluster cluster = new ElectionCluster(3, Timings.TOLERANT)) {
+            List<Host> hosts = cluster.hosts().servers();
+            Host host = hosts.get(2);
+            Path stopped = cluster.agents().folder().resolve("stopped");
+            cluster.start(hosts);
+            Daemon slow = run(
+                    cluster,
+                    host,
+                    "elect /slow --ttl 120 --grace 120 -- sh -c 'trap \"sleep 1; : >%s; exit\" TERM; echo ready; sleep 600 & wait'"
+                            .formatted(stopped));
+            Daemon stubborn = run(cluster, host, "elect /stubborn --ttl 120 --grace 0.5 -- " + STUBBORN);
+            assertThat(slow.awaitLine(Pattern.compile("ready"), TIMEOUT)).isTrue();
+            assertThat(stubborn.awaitLine(Pattern.compile("pids"), TIMEOUT)).isTrue();
+            Daemon successor = run(cluster, hosts.get(0), "elect /slow -- test -e " + stopped);
+
+            // The cut lasts until the server is voted down, which takes about 2 s.
+            long cutAt = System.nanoTime();
+            cluster.hosts().segment().cut(List.of(host), hosts);
+            cluster.awaitFailover(host, cutAt);
+            cluster.hosts().segment().heal();
+            awaitLeader("/slow", cluster.agents().dataDir(host.name()).resolve("elect.sock"));
+            assertThat(List.of(slow, stubborn, successor)).allMatch(Daemon::isRunning);
+            run(
+                    cluster,
+                    host,
+                    "drain " + host.name() + " --socket " + cluster.agents().socket(host.name()));
+
+            assertThat(List.of(slow, stubborn, successor)).allMatch(program -> program.awaitEnd(TIMEOUT));
+            assertThat(List.of(slow, stubborn, successor)).map(Daemon::exitCode).containsExactly(75, 75, 0);
+            assertThat(slow.lines())
+                    .containsExactly(
+                            "ready",
+                            "flip: lost the lead of /slow, and stopped the command: the agent asked it to resign: this server is drained");
+        }
     }
 
     @Test
@@ -319,6 +368,24 @@ class ElectCommandTest {
         joined.await();
         assertThat(running.get()).isEqualTo(pids);
         return survivors;
+    }
+
+    /** Waits until the agent names a leader. After a restart, that needs the leader's resume. */
+    private static Leader awaitLeader(String path, Path socket) throws InterruptedException, TimeoutException {
+        try (Election watcher =
+                Election.watch(path, ElectionOptions.defaults().withSocket(socket), new ElectionListener() {})) {
+            return watcher.awaitLeader(TIMEOUT).orElseThrow();
+        }
+    }
+
+    private static Daemon run(ElectionCluster cluster, Host host, String arguments) {
+        return cluster.run(
+                host,
+                List.of(
+                        "sh",
+                        "-c",
+                        "exec \"$0\" " + arguments,
+                        Repository.launcher().toString()));
     }
 
     private static String nextPath() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** Marks tests that build hosts out of network namespaces; without the means they are skipped. */
 @Tag("e2e")
 @ExtendWith({NeedsNamespaces.Condition.class, ClassArchiveExtension.class})
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface NeedsNamespaces {
     /** Says why, in words that tell what to do. */

@@ -4,11 +4,11 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
 import flip.agent.os.Signals;
-import flip.agent.os.Threads;
 import flip.client.Election;
 import flip.client.ElectionListener;
 import flip.client.ElectionOptions;
 import flip.client.Leader;
+import flip.client.StopReason;
 import flip.client.WaitReason;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,7 +19,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Waits until it leads a path, and then runs one command under the permit. */
@@ -34,14 +33,15 @@ final class Candidate implements ElectionListener {
     /** A terminal sends these to the whole process group. */
     private static final Set<String> GROUP_SIGNALS = Set.of("INT", "WINCH");
 
-    /** Time from a loss by which the command has been killed, even on a busy host. */
+    /** Time from KILL by which the command is gone, even on a busy host. */
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
-    private final String path;
+    private final CandidateSettings settings;
     private final @Nullable WaitLimit waitLimit;
     private final Duration hold;
     private final PrintWriter err;
     private final CompletableFuture<Election> election = new CompletableFuture<>();
+    private final CompletableFuture<JobDriver> driver = new CompletableFuture<>();
 
     /** Empty if a signal came first. */
     private final CompletableFuture<OptionalLong> token = new CompletableFuture<>();
@@ -49,44 +49,47 @@ final class Candidate implements ElectionListener {
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
 
+    /** Completes when the command is gone, or will not be run. */
+    private final CompletableFuture<Boolean> commandEnded = new CompletableFuture<>();
+
     private volatile int stopCode;
-    private volatile boolean commandEnded;
 
     /** Without a limit, it waits for ever. */
-    Candidate(String path, @Nullable WaitLimit waitLimit, Duration hold, PrintWriter err) {
-        this.path = path;
+    Candidate(CandidateSettings settings, @Nullable WaitLimit waitLimit, Duration hold, PrintWriter err) {
+        this.settings = settings;
         this.waitLimit = waitLimit;
         this.hold = hold;
         this.err = err;
     }
 
     /** Returns the exit code of the command. */
-    int run(ElectionOptions options, List<String> command) throws CliException, InterruptedException {
+    int run(List<String> command) throws CliException, InterruptedException {
+        ElectionOptions options = settings.options();
         try {
-            JobDriver driver = JobDriver.start(line -> ElectCommand.report(err, line));
-            SIGNALS.forEach((name, number) -> Signals.on(name, () -> onSignal(name, number, driver)));
-            Election joined = Election.join(path, options, this);
+            JobDriver jobs = JobDriver.start(line -> ElectCommand.report(err, line), settings.ttl(), settings.grace());
+            driver.complete(jobs);
+            SIGNALS.forEach((name, number) -> Signals.on(name, () -> onSignal(name, number)));
+            Election joined = Election.join(settings.path(), options, this);
             election.complete(joined);
             if (givesUp(joined)) {
                 return ExitCode.OTHER_LEADER; // Without a message, which cron would mail.
             }
             OptionalLong won = token.join();
             long wonAtNanos = System.nanoTime();
-            OptionalInt exitCode = won.isEmpty()
-                    ? OptionalInt.of(stopCode)
-                    : driver.run(command, Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())), joined::remaining);
-            commandEnded = true;
+            OptionalInt exitCode = OptionalInt.of(stopCode);
+            if (won.isPresent()) {
+                jobs.setLock(settings.lock(won.getAsLong()));
+                exitCode = jobs.run(command, Map.of("FLIP_TOKEN", String.valueOf(won.getAsLong())), joined::remaining);
+            }
+            // E1: not after a failure. Leaving frees the lock at once, so the command must be gone.
+            commandEnded.complete(true);
             if (exitCode.isPresent()) {
                 keepLock(hold.minusNanos(System.nanoTime() - wonAtNanos));
             }
-            // E1: not after a failure. Leaving frees the lock at once, so the command must be gone.
             joined.close();
+            jobs.clearLock();
             return exitCode.orElseThrow(
-                    () -> new CliException(
-                            ExitCode.DESELECTED,
-                            "lost the lead of "
-                                    + path
-                                    + ", and stopped the command: the agent, its quorum or this process was away, or the server is drained"));
+                    () -> new CliException(ExitCode.DESELECTED, describeLoss(", and stopped the command")));
         } catch (IOException e) {
             throw new CliException(ExitCode.FAILED, String.valueOf(e.getMessage()));
         }
@@ -97,32 +100,40 @@ final class Candidate implements ElectionListener {
         token.complete(OptionalLong.of(won));
     }
 
+    /** E1: returns only when the command is gone, because the client then frees the lock. */
     @Override
     public void deselected() {
-        election.join().close(); // Or the client would join again.
+        Election joined = election.join();
+        joined.close(); // Or the client would join again.
         lost.complete(true);
-        Future<?> unused = Threads.schedule(KILL_TIMEOUT, () -> {
-            if (!commandEnded) {
-                ElectCommand.report(
-                        err,
-                        "lost the lead of "
-                                + path
-                                + ", but THE COMMAND STILL RUNS: kill it. It may have changed its user");
-            }
-        });
+        boolean resigns = joined.stopReason()
+                .filter(reason -> reason.code() == StopReason.Code.RESIGN)
+                .isPresent();
+        Duration stopTime = resigns ? settings.grace() : joined.remaining();
+        driver.join().stop(stopTime);
+        if (!WaitLimit.completesWithin(commandEnded, stopTime.plus(KILL_TIMEOUT))) {
+            ElectCommand.report(
+                    err,
+                    "lost the lead of " + settings.path()
+                            + ", but THE COMMAND STILL RUNS: kill it. It may have changed its user");
+            commandEnded.join();
+        }
     }
 
     @Override
     public void changed(Leader leader) {
         // Only for a person: cron would mail this line.
         if (!token.isDone() && TextColors.isTerminal(2)) {
-            ElectCommand.report(err, Watcher.describe(path, leader));
+            ElectCommand.report(err, Watcher.describe(settings.path(), leader));
         }
     }
 
     @Override
     public void waiting(WaitReason reason) {
-        ElectCommand.report(err, "waiting: " + reason);
+        // With a limit, cron would mail this line. If the wait fails, its message names the reason.
+        if (!token.isDone() && (waitLimit == null || TextColors.isTerminal(2))) {
+            ElectCommand.report(err, "waiting: " + reason);
+        }
     }
 
     /** Applies the limit of the wait. Leaves the election unless this candidate goes on. */
@@ -133,7 +144,7 @@ final class Candidate implements ElectionListener {
             return givesUp;
         } finally {
             if (givesUp) {
-                commandEnded = true;
+                commandEnded.complete(true);
                 joined.close();
             }
         }
@@ -143,18 +154,25 @@ final class Candidate implements ElectionListener {
         if (!time.isNegative()
                 && WaitLimit.completesWithin(CompletableFuture.anyOf(stopped, lost), time)
                 && lost.isDone()) {
-            ElectCommand.report(err, "lost the lead of " + path + " before the end of --hold; the command had ended");
+            ElectCommand.report(err, describeLoss(" after the command, but before the end of --hold"));
         }
     }
 
-    private void onSignal(String name, int number, JobDriver driver) {
+    /** Without a reason, the driver was first: it has not heard of the last permit in time. */
+    private String describeLoss(String detail) {
+        String reason =
+                election.join().stopReason().map(StopReason::message).orElse("the permit was not renewed in time");
+        return "lost the lead of " + settings.path() + detail + ": " + reason;
+    }
+
+    private void onSignal(String name, int number) {
         if (STOP_SIGNALS.contains(name)) {
             stopCode = 128 + number;
             token.complete(OptionalLong.empty());
             stopped.complete(true);
         }
         if (token.getNow(OptionalLong.empty()).isPresent()) {
-            driver.signal(number, GROUP_SIGNALS.contains(name));
+            driver.join().signal(number, GROUP_SIGNALS.contains(name));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,13 +26,15 @@ import picocli.CommandLine.Spec;
         name = "elect",
         customSynopsis = {
             "flip elect PATH [--id=ID] [--value=VALUE] [--ttl=TIME]",
-            "                       [--wait=TIME] [--hold=TIME] -- COMMAND...",
+            "                       [--grace=TIME] [--wait=TIME] [--hold=TIME]",
+            "                       -- COMMAND...",
             "       flip elect PATH --leader [--json]",
             "       flip elect PATH --watch [--json]"
         },
         description = {
             "Runs a command on one server at a time.",
-            "It waits until it leads PATH, and runs COMMAND with the fencing token in FLIP_TOKEN. If it loses the lead, COMMAND and all its descendants get TERM, and KILL 0.1 s later. That also happens if flip elect is killed or paused. Stopping processes of another user needs root, or a delegated cgroup.",
+            "It waits until it leads PATH, and runs COMMAND with the fencing token in FLIP_TOKEN. It keeps the lead through short trouble, such as a restart of the agent.",
+            "If the lead ends, COMMAND and all its descendants get TERM, and later KILL. In a drain, they have the grace. If the agent gives no permit, or flip elect is paused, TERM comes after two thirds of the ttl, and KILL before its end. If flip elect is killed, they have 0.1 s. Stopping processes of another user needs root, or a delegated cgroup.",
             "COMMAND gets your environment, open files and terminal. HUP, INT, TERM, USR1, USR2 and WINCH are passed on. Processes that it leaves behind get TERM, and KILL 5 s later. Then the next candidate leads.",
             "You must be in the group flip-elect. FLIP_ELECT_SOCKET names another socket than /run/flip-elect/socket."
         },
@@ -80,8 +83,16 @@ public final class ElectCommand implements Callable<Integer> {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "How long the others wait if flip elect is paused: 2s to 1h. Default: 10s.")
+            description =
+                    "How long the others wait for a leader that has vanished: 2s to 120s. The leader outlasts shorter trouble. Default: 10s.")
     private String ttl = "10s";
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            description =
+                    "Time from TERM to KILL if the leader is asked to resign, as in a drain: 0 to 600s. Default: 10s.")
+    private String grace = "10s";
 
     @Option(
             names = "--wait",
@@ -110,14 +121,20 @@ public final class ElectCommand implements Callable<Integer> {
         checkUsage();
         PrintWriter err = spec.commandLine().getErr();
         try {
-            ElectionOptions options =
-                    ElectionOptions.defaults().withId(id).withValue(value).withTtl(parseTtl());
             if (leader || watch) {
+                ElectionOptions options = ElectionOptions.defaults();
                 Watcher watcher = new Watcher(path, json, spec.commandLine().getOut(), err);
                 return leader ? watcher.printOnce(options, ANSWER_TIMEOUT) : watcher.run(options);
             }
             WaitLimit limit = wait == null ? null : new WaitLimit(parseBounded("--wait", wait), ANSWER_TIMEOUT);
-            return new Candidate(path, limit, parseBounded("--hold", hold), err).run(options, command);
+            CandidateSettings settings = new CandidateSettings(
+                    path,
+                    id,
+                    value,
+                    parse("--ttl", ttl, "2s to 120s"),
+                    parse("--grace", grace, "0 to 600s"),
+                    UUID.randomUUID().toString());
+            return new Candidate(settings, limit, parseBounded("--hold", hold), err).run(command);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
@@ -135,9 +152,10 @@ public final class ElectCommand implements Callable<Integer> {
             throw usage("write either --leader or --watch");
         } else if (leader || watch) {
             if (!command.isEmpty()
-                    || Stream.of("--id", "--value", "--ttl", "--wait", "--hold").anyMatch(parsed::hasMatchedOption)) {
+                    || Stream.of("--id", "--value", "--ttl", "--grace", "--wait", "--hold")
+                            .anyMatch(parsed::hasMatchedOption)) {
                 throw usage((leader ? "--leader" : "--watch")
-                        + " takes no command, --id, --value, --ttl, --wait or --hold");
+                        + " takes no command, --id, --value, --ttl, --grace, --wait or --hold");
             }
         } else if (json) {
             throw usage("--json needs --leader or --watch");
@@ -156,8 +174,10 @@ public final class ElectCommand implements Callable<Integer> {
         return user.equals("root") || !CHANGES_USER.matcher(program).matches();
     }
 
-    private Duration parseTtl() throws CliException {
-        return parseTime(ttl).orElseThrow(() -> usage("--ttl must be a time from 2s to 1h, but is \"" + ttl + "\""));
+    /** The client checks these bounds. */
+    private static Duration parse(String option, String text, String bounds) throws CliException {
+        return parseTime(text)
+                .orElseThrow(() -> usage(option + " must be a time from " + bounds + ", but is \"" + text + "\""));
     }
 
     private static Duration parseBounded(String option, String text) throws CliException {

@@ -1,5 +1,6 @@
 package flip.agent.cli.elect;
 
+import com.google.gson.JsonObject;
 import flip.agent.driver.DriverMessage;
 import flip.agent.helper.io.LineChannel;
 import flip.agent.helper.io.Log;
@@ -14,6 +15,7 @@ import flip.membership.protocol.Moment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +28,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A driver of jobs (docs/reference/driver.md) that runs one command for the caller of this process. The driver kills
- * the command when its lease ends, or this process does. It has its own process group, so Ctrl-Z does not stop it.
+ * A driver of jobs (docs/reference/driver.md) that runs one command for the caller of this process. It has its own
+ * process group, so Ctrl-Z does not stop it.
+ *
+ * <p>The driver needs no help to end the command. It sends TERM when a third of the ttl is left of the permit, and KILL
+ * just before the permit ends. If this process is killed, the driver ends the command, and then frees the lock.
  */
 final class JobDriver {
     private static final Pattern ENDED = Pattern.compile("the job ended (by signal|with exit code) (\\d+)");
 
-    /** Without a lease, the driver sends KILL a quarter of this after TERM. */
-    private static final Duration GUARD = Duration.ofMillis(400);
+    /** Time from KILL to the end of the permit. The driver may be late, and a large process dies slowly. */
+    private static final Duration KILL_MARGIN = Duration.ofMillis(150);
 
     /** Time from TERM to KILL for the processes that a command leaves behind. */
-    private static final Duration GRACE = Duration.ofSeconds(5);
+    private static final Duration CLEANUP_GRACE = Duration.ofSeconds(5);
 
     private static final Duration RENEW_PERIOD = Duration.ofMillis(100);
 
@@ -48,16 +53,29 @@ final class JobDriver {
     private final String owner = "elect-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
     private final Log log;
     private final LineChannel channel;
+    private final Duration ttl;
+
+    /** Gets a byte from {@link #stop}. */
+    private final Kernel.Pipe wakeUp;
+
     private final CompletableFuture<Integer> pid = new CompletableFuture<>();
     private volatile OptionalInt exitCode = OptionalInt.empty();
+
+    /** Time from TERM to KILL, unless the permit ends sooner. */
+    private volatile Duration stopTime;
+
+    private volatile boolean stopping;
 
     /** Only while the first process of the command runs. */
     private @Nullable Foreground foreground;
 
     private boolean gone;
 
-    private JobDriver(Log log) throws IOException {
+    private JobDriver(Log log, Duration ttl, Duration grace) throws IOException {
         this.log = log;
+        this.ttl = ttl;
+        stopTime = Collections.max(List.of(grace, ttl.dividedBy(3))); // The driver lets it only shrink.
+        wakeUp = kernel.pipe();
         Kernel.Pipe requests = kernel.pipe();
         Kernel.Pipe replies = kernel.pipe();
         List<Integer> descriptors =
@@ -72,8 +90,8 @@ final class JobDriver {
     }
 
     /** Starts a driver, and waits until it is ready. It ends with this process. */
-    static JobDriver start(Log log) throws IOException {
-        JobDriver driver = new JobDriver(log);
+    static JobDriver start(Log log, Duration ttl, Duration grace) throws IOException {
+        JobDriver driver = new JobDriver(log, ttl, grace);
         boolean ready = false;
         while (!ready) {
             ready = driver.receive(Moment.FOREVER).stream().anyMatch(DriverMessage.Hello.class::isInstance);
@@ -81,18 +99,27 @@ final class JobDriver {
         return driver;
     }
 
+    /** Tells the driver which lock to free if this process is killed. The secret goes only through the pipe. */
+    void setLock(JsonObject lock) {
+        channel.send("lock", lock.toString().replace("\177", "\\u007f")); // The channel would replace DEL.
+        channel.flush();
+    }
+
+    void clearLock() {
+        setLock(new JsonObject());
+    }
+
     /**
      * Runs a command, and returns when it and all its descendants have ended.
      *
-     * @param lease tells for how much longer the command may run
-     * @return the exit code as a shell has it, or nothing if the lease ended first
+     * @param permit tells the rest of the permit
+     * @return the exit code as a shell has it, or nothing if the command was stopped
      * @throws IOException if the driver has failed; then the command may still be dying
      */
-    OptionalInt run(List<String> command, Map<String, String> environment, Supplier<Duration> lease)
+    OptionalInt run(List<String> command, Map<String, String> environment, Supplier<Duration> permit)
             throws IOException {
-        String job = new JobSpec(command, environment, "never", GRACE).toJson();
-        channel.send("guard " + GUARD.toMillis());
-        renew(lease);
+        String job = new JobSpec(command, environment, "never", CLEANUP_GRACE).toJson();
+        renew(permit);
         channel.send(ALIVE + " alive elect command", job);
         try {
             while (!gone) {
@@ -102,14 +129,25 @@ final class JobDriver {
                 if (foreground != null && !gone) {
                     foreground.update();
                 }
-                renew(lease);
+                renew(permit);
             }
             return exitCode;
         } catch (IOException e) {
-            JobSweeper.of(owner).sweep(kernel, kernel.now().plus(GRACE));
+            JobSweeper.of(owner).sweep(kernel, kernel.now().plus(CLEANUP_GRACE));
             throw e;
         } finally {
             takeTerminalBack();
+        }
+    }
+
+    /** Has the command get TERM now, and KILL after this time or with its permit. Any thread may call this. */
+    void stop(Duration time) {
+        stopTime = time;
+        stopping = true;
+        try {
+            kernel.write(wakeUp.writeEnd(), new byte[1]);
+        } catch (ErrnoException e) {
+            throw new AssertionError("this process holds both ends of the pipe", e);
         }
     }
 
@@ -125,10 +163,17 @@ final class JobDriver {
         }
     }
 
-    private void renew(Supplier<Duration> lease) {
-        // E1: the clock is read before the lease, so a delay only shortens it.
-        Moment end = kernel.now().plus(lease.get());
-        channel.send("renew elect " + TimeUnit.NANOSECONDS.toMillis(end.nanos()));
+    private void renew(Supplier<Duration> permit) {
+        // E1: the clock is read before the permit, so a delay only shortens it.
+        Moment end = kernel.now().plus(permit.get());
+        long termAtMillis = stopping ? 0 : toMillis(end.minus(ttl.dividedBy(3)));
+        channel.send("guard " + stopTime.multipliedBy(4).toMillis()); // KILL follows TERM by a quarter of the guard.
+        channel.send("deadline " + toMillis(end.minus(KILL_MARGIN)));
+        channel.send("renew elect " + termAtMillis);
+    }
+
+    private static long toMillis(Moment moment) {
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(moment.nanos()));
     }
 
     private void handle(DriverMessage message) throws IOException {
@@ -159,7 +204,9 @@ final class JobDriver {
         if (channel.isClosed()) {
             throw new IOException("the driver of jobs, which guards the command, has ended");
         }
-        channel.await(deadline, List.of());
+        if (!channel.await(deadline, List.of(wakeUp.readEnd())).isEmpty()) {
+            kernel.read(wakeUp.readEnd());
+        }
         List<DriverMessage> messages = new ArrayList<>();
         for (String line : channel.receive()) {
             DriverMessage message = DriverMessage.of(line);

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The main loop of the driver of jobs. A job ends with its lease, and with the agent. The agent decides on restarts.
@@ -35,6 +36,9 @@ import java.util.regex.Pattern;
  * <p>The protocol is that of docs/reference/driver.md, with three differences. The line {@code guard MILLISECONDS}
  * comes at the start, and with each configuration. Answers may overtake each other. The {@code ok} for an {@code alive}
  * has the process id.
+ *
+ * <p>{@code flip elect} has two more lines. {@code deadline MILLISECONDS} names the moment of KILL at the latest, on
+ * the clock of {@code renew}. {@code lock JSON} is for the {@link LockReleaser}.
  *
  * <p>A second thread launches the jobs, so a slow start delays no end.
  */
@@ -51,14 +55,22 @@ public final class JobSupervisor {
      */
     private static final Duration OUTPUT_SLICE = Duration.ofMillis(1);
 
+    /** Time from TERM to KILL after {@code flip elect} was killed. A successor waits for the end. */
+    private static final Duration ABANDONED_GRACE = Duration.ofMillis(100);
+
     private static final int MAX_ECHO_LENGTH = 80;
     private static final Pattern REQUEST = Pattern.compile(
             "(?s)renew \\S+ \\d{1,12}(\\.\\d+)?|guard \\d{1,12}|\\d+ (clock|(alive|down) \\S+ \\S+ .+)");
+    private static final Pattern CANDIDATE_REQUEST = Pattern.compile("(?s)deadline \\d{1,12}|lock \\{.*");
 
     private final Kernel kernel;
     private final LineChannel agent;
     private final JobSweeper sweeper;
     private final JobLauncher launcher;
+
+    /** Only for {@code flip elect}. */
+    private final @Nullable LockReleaser releaser;
+
     private final ScheduledThreadPoolExecutor launches = Threads.scheduler("flip-launcher");
 
     /** Gets a byte when a launch or a child has ended. */
@@ -74,15 +86,23 @@ public final class JobSupervisor {
     private final Queue<Job> readable = new ArrayDeque<>();
 
     private Duration urgentGrace = Duration.ZERO;
+    private Moment killDeadline = Moment.FOREVER;
     private Moment nextOutput = Moment.NEVER;
     private boolean scanDue;
     private long launched;
 
-    private JobSupervisor(Kernel kernel, Log log, LineChannel agent, JobSweeper sweeper, Optional<Caller> caller)
+    private JobSupervisor(
+            Kernel kernel,
+            Log log,
+            LineChannel agent,
+            JobSweeper sweeper,
+            Optional<Caller> caller,
+            @Nullable LockReleaser releaser)
             throws IOException {
         this.kernel = kernel;
         this.agent = agent;
         this.sweeper = sweeper;
+        this.releaser = releaser;
         launcher = new JobLauncher(kernel, log, sweeper.claimParent(log), caller);
         wakeUp = kernel.pipe();
         kernel.setNonBlocking(wakeUp.writeEnd());
@@ -98,20 +118,27 @@ public final class JobSupervisor {
         }
         JobSweeper sweeper = JobSweeper.of(lock);
         sweeper.sweep(kernel, Moment.FOREVER);
-        new JobSupervisor(kernel, log, agent, sweeper, Optional.empty()).run();
+        new JobSupervisor(kernel, log, agent, sweeper, Optional.empty(), null).run();
         return 0;
     }
 
     /** Serves {@code flip elect} in the same way. Its job inherits from the {@link Caller}. */
     public static int serveCandidate(Kernel kernel, String owner) throws IOException {
         Log log = Log.toStandardError(kernel, "jobs");
+        LockReleaser releaser = new LockReleaser(kernel);
         new JobSupervisor(
                         kernel,
                         log,
                         new LineChannel(kernel, log, 0, 1),
                         JobSweeper.of(owner),
-                        Optional.of(Caller.of(System.getenv())))
+                        Optional.of(Caller.of(System.getenv())),
+                        releaser)
                 .run();
+        try {
+            releaser.release();
+        } catch (IOException e) {
+            log.warn("cannot free the lock, so the successor waits for the ttl: " + e.getMessage());
+        }
         return 0;
     }
 
@@ -124,6 +151,9 @@ public final class JobSupervisor {
             awaitWork();
             advanceJobs(); // First: after a pause of this host, a lease may be over.
             agent.receive().forEach(this::handle);
+            if (releaser != null && agent.isClosed()) {
+                killDeadline = Moment.earlier(killDeadline, kernel.now().plus(ABANDONED_GRACE));
+            }
             advanceJobs();
             signalEndingJobs();
             releaseJobs();
@@ -174,12 +204,19 @@ public final class JobSupervisor {
         if (job.phase() == Job.Phase.ENDING) {
             next = Moment.earlier(next, now.plus(SCAN_PERIOD));
         }
-        return job.killAt().isAfter(now) ? Moment.earlier(next, job.killAt()) : next;
+        Moment killAt = job.hasProcesses() ? Moment.earlier(job.killAt(), killDeadline) : job.killAt();
+        return job.killAt().isAfter(now) ? Moment.earlier(next, killAt) : next;
     }
 
     private void handle(String line) {
         String[] words = line.split(" ", 5);
-        if (!REQUEST.matcher(line).matches()) {
+        if (releaser != null && CANDIDATE_REQUEST.matcher(line).matches()) {
+            if (words[0].equals("lock")) {
+                releaser.setLock(line.substring("lock ".length()));
+            } else {
+                killDeadline = new Moment(TimeUnit.MILLISECONDS.toNanos(Long.parseLong(words[1])));
+            }
+        } else if (!REQUEST.matcher(line).matches()) {
             agent.send("refused", line.substring(0, Math.min(line.length(), MAX_ECHO_LENGTH)));
         } else if (words[0].equals("renew")) {
             leaseEnds.put(words[1], new Moment((long) (Double.parseDouble(words[2]) * 1e6)));
@@ -250,6 +287,9 @@ public final class JobSupervisor {
     private void advanceJobs() throws ErrnoException {
         for (Job job : jobs.values()) {
             Moment now = kernel.now();
+            if (!killDeadline.isAfter(now)) {
+                job.limitUrgentGrace(Duration.ZERO);
+            }
             job.advance(now, leaseEnd(job.system()).isAfter(now));
         }
     }
@@ -300,7 +340,9 @@ public final class JobSupervisor {
     }
 
     private Moment leaseEnd(String system) {
-        return agent.isClosed() ? Moment.NEVER : leaseEnds.getOrDefault(system, Moment.NEVER);
+        return agent.isClosed()
+                ? Moment.NEVER
+                : Moment.earlier(killDeadline, leaseEnds.getOrDefault(system, Moment.NEVER));
     }
 
     /** Ends the wait of the main loop, from any thread. */
