@@ -23,6 +23,8 @@ jobs:
       - name: Install the tools
         run: sudo apt-get update && sudo apt-get install -y --no-install-recommends binutils rpm
       - name: Make the packages
+        env:
+          FLIP_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
         run: bin/package
       - name: Check that the tag names this version
         run: ls "target/dist/flip-${GITHUB_REF_NAME#v}.cdx.json"

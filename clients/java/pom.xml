@@ -11,6 +11,7 @@
   <artifactId>flip-client</artifactId>
   <name>flip client</name>
   <description>Leader election for Java programs. Needs only the JDK.</description>
+  <!-- bin/package adds url and scm from FLIP_REPOSITORY_URL, which the release workflow sets. -->
   <developers>
     <developer>
       <name>The flip maintainers</name>
