@@ -1,6 +1,10 @@
 package flip.client;
 
+import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -127,8 +131,19 @@ public final class Election implements AutoCloseable {
                                         options.secret.isEmpty()
                                                 ? UUID.randomUUID().toString()
                                                 : options.secret),
-                                options.exclusive);
+                                JsonObject.quote(options.exclusive ? processIdentity() : ""));
         return Connection.enter(options, clock, request, Objects.requireNonNull(listener, "listener"));
+    }
+
+    /** Returns the pid and start time of this process, by which the agent tells it from a proxy. */
+    private static String processIdentity() {
+        try {
+            String stat = Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+            return ProcessHandle.current().pid() + ":" + fields[19]; // Field 22 in proc_pid_stat(5).
+        } catch (IOException e) {
+            return ""; // Without /proc, the lock of a killed leader is free after its ttl.
+        }
     }
 
     /**

@@ -79,7 +79,7 @@ public final class ElectionOptions {
 
     /**
      * Returns a copy that says whether only this process does the leader's work. If so, its exit frees the lock at
-     * once. Pass false if a child process does the work, or if the socket is a proxy's.
+     * once. Pass false if a child process does the work.
      */
     public ElectionOptions withExclusive(boolean exclusive) {
         return new ElectionOptions(id, value, ttl, grace, exclusive, secret, socket);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -316,7 +317,10 @@ class ElectionTest {
         }
 
         assertThat(joins.get(0).text("secret")).isNotEqualTo(joins.get(1).text("secret"));
-        assertThat(joins).map(it -> it.text("exclusive")).containsExactly("true", "true", "false");
+        long pid = ProcessHandle.current().pid();
+        Process cut = new ProcessBuilder("cut", "-d", " ", "-f", "22", "/proc/" + pid + "/stat").start();
+        String self = pid + ":" + new String(cut.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(joins).map(it -> it.text("exclusive")).containsExactly(self, self, "");
         assertThat(joins).map(it -> it.text("grace")).containsExactly("10.0", "10.0", "1.5");
         assertThat(joins.get(2).text("secret")).isEqualTo("s");
     }
