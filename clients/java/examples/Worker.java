@@ -7,12 +7,17 @@ import flip.client.Leader;
 public class Worker implements ElectionListener {
     public static void main(String[] args) throws InterruptedException {
         var options = ElectionOptions.defaults().withId("pid " + ProcessHandle.current().pid());
-        Election election = Election.join("/worker", options, new Worker());
+        var worker = new Worker();
+        Election election = Election.join("/worker", options, worker);
         Runtime.getRuntime().addShutdownHook(new Thread(election::close));
         while (true) {
-            election.token().ifPresent(token -> System.out.println("working with token " + token));
+            worker.work(election);
             Thread.sleep(1000);
         }
+    }
+
+    synchronized void work(Election election) {
+        election.token().ifPresent(token -> System.out.println("working with token " + token));
     }
 
     @Override
@@ -20,8 +25,9 @@ public class Worker implements ElectionListener {
         System.out.println("the leader is " + leader.id());
     }
 
+    /** Waits for the present piece of work, because the lock is free when this returns. */
     @Override
-    public void deselected() {
+    public synchronized void deselected() {
         System.out.println("no longer leading");
     }
 }

@@ -176,7 +176,7 @@ public final class Election implements AutoCloseable {
 
     /**
      * Returns the rest of the permit: the time by which the work must have ended, unless a further permit comes. It is
-     * at most the ttl, and zero after {@code deselected} has returned.
+     * at most the ttl, and zero after {@code deselected} has returned. That return frees the lock, whatever was left.
      */
     public Duration remaining() {
         synchronized (connection) {
@@ -200,7 +200,8 @@ public final class Election implements AutoCloseable {
     }
 
     /**
-     * Waits until this candidate leads. It stays a candidate after the timeout.
+     * Waits until this candidate leads. It stays a candidate after the timeout. The listener must wait for the caller's
+     * work in {@code deselected}, because the lock is then freed.
      *
      * @return whether it leads; false at the timeout, or if this election is closed
      */

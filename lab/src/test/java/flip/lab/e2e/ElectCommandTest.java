@@ -277,7 +277,7 @@ class ElectCommandTest {
         hasty.awaitLine("ready");
 
         agent.kill();
-        hasty.awaitLine("lost the lead of /b, and stopped the command: no permit came for two thirds of the ttl");
+        hasty.awaitLine("lost the lead of /b, and stopped the command");
         start(flip + "agent --dev");
 
         hasty.expectExit(75);
@@ -298,7 +298,7 @@ class ElectCommandTest {
             Daemon slow = run(
                     cluster,
                     host,
-                    "elect /slow --ttl 120 --grace 120 -- sh -c 'trap \"sleep 1; : >%s; exit\" TERM; echo ready; sleep 600 & wait'"
+                    "elect /slow --wait 2m --ttl 120 --grace 120 -- sh -c 'trap \"sleep 1; : >%s; exit\" TERM; echo ready; sleep 600 & wait'"
                             .formatted(stopped));
             Daemon stubborn = run(cluster, host, "elect /stubborn --ttl 120 --grace 0.5 -- " + STUBBORN);
             assertThat(slow.awaitLine(Pattern.compile("ready"), TIMEOUT)).isTrue();

@@ -162,6 +162,10 @@ class ElectionChaosTest {
             }
             inject(round.get(i % round.size()));
         }
+        for (int tries = 0; resumes == 0 && tries < PROGRAMS; tries++) {
+            inject(Fault.RESTART_AGENT);
+        }
+        assertThat(resumes).as("leaders that have resumed").isPositive();
     }
 
     private void inject(Fault fault) throws IOException {

@@ -192,6 +192,7 @@ final class Coordinator {
         boolean isHolder = claimant == lock.holder;
         if (claim.token() != Leader.VACANT && !(isHolder && claim.token() == lock.token)) {
             assign(claim.path(), lock, claimant, claim.token());
+            lock.startEndsAt = now.plus(START_TIME); // It may have won just before this term.
         } else if (claim.token() == Leader.VACANT && isHolder && claimant.ticket != claim.ticket()) {
             assign(claim.path(), lock, null, Leader.VACANT);
         }
@@ -317,7 +318,7 @@ final class Coordinator {
         }
         for (Claimant claimant : lock.waiting().toList()) {
             if (claimant.formerToken != Leader.VACANT) {
-                resume(path, lock, claimant);
+                resume(now, path, lock, claimant);
             }
         }
         grant(now, path, lock);
@@ -334,13 +335,14 @@ final class Coordinator {
      * Without a record, the candidate's word counts. It takes the answer only while its former permit is valid, and
      * until then nobody else can have got the lock (E1).
      */
-    private void resume(String path, Lock lock, Claimant claimant) {
+    private void resume(Moment now, String path, Lock lock, Claimant claimant) {
         boolean isOwn = lock.reservation
                 .map(Reservation::lock)
                 .map(it -> it.token() == claimant.formerToken && it.candidacy().isResumedBy(claimant.candidacy))
                 .orElse(awaitsUnknownPermits);
         if (isOwn && lock.holder == null) {
             lock.assign(claimant, claimant.formerToken);
+            lock.startEndsAt = now.plus(START_TIME); // Its agent has no results of checks yet.
             replicating.add(path);
         } else {
             channels.apply(claimant.server).put(path, new Update.Deny(claimant.ticket));

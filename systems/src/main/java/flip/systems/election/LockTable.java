@@ -13,8 +13,9 @@ import java.util.TreeMap;
  * This server's copy of all locks of the cluster.
  *
  * <p>A coordinator grants a lock only after all <em>replicas</em> of its term have the record. So the table of a
- * replica stays <em>complete</em> while it is a replica in one incarnation. One complete table tells a later
- * coordinator which locks the lost servers had. The tables of other servers are only shown to operators.
+ * replica stays <em>complete</em> while it is a replica in one incarnation. It cannot skip a term with grants, because
+ * those also wait for its report. One complete table tells a later coordinator which locks the lost servers had. The
+ * tables of other servers are only shown to operators.
  */
 final class LockTable {
     private record Entry(LockRecord lock, Moment reservedUntil, long term) {}

@@ -284,6 +284,24 @@ class TtlTest {
         assertThat(leader.eventsOf(ClientEvent.Resign.class)).hasSize(1);
     }
 
+    @Test
+    void neitherANewTermNorAResumeCutsTheTimeToStartShort() {
+        Client next = c.candidate("next");
+        cannotServe(b);
+
+        cluster.restart(a);
+        keepAlive(1000, leader, next);
+        assertThat(leader.eventsOf(ClientEvent.Resign.class)).isEmpty();
+
+        cluster.restart(b);
+        Client again = b.connect().resume(token, SECRET);
+        keepAlive(15_000, again, next);
+        assertThat(again.tokens()).containsExactly(token);
+        assertThat(again.eventsOf(ClientEvent.Resign.class)).isEmpty();
+        keepAlive(1000, again, next);
+        assertThat(again.eventsOf(ClientEvent.Resign.class)).hasSize(1);
+    }
+
     private static void cannotServe(Host host) {
         host.unservedPaths = ImmutableSet.of("/db");
         host.nodeChanged();

@@ -100,6 +100,7 @@ class ElectionServiceTest {
                     .containsExactly(new LockReport("/1", "a", "", "7000001", 120_000, user, leader.pid(), true, 0));
             LineClient successor = connect().send(join(1));
             successor.next("changed");
+            assertThat(leader.getInputStream().read()).as("it has a permit").isEqualTo('\n');
 
             leader.destroyForcibly();
 
