@@ -2,6 +2,8 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -177,8 +179,27 @@ class SystemdTest {
         assertThat(host.run("cat /run/flip.log")).contains("full").doesNotContain("read-only");
     }
 
+    /** The second start would have to wait for two minutes if the lock stayed. */
+    private void assertThatTheGuidesUnitFreesTheLockOfAKilledLeader() throws IOException {
+        String guide = Files.readString(Repository.root().resolve("docs/guides/elections.md"));
+        String unit = guide.substring(guide.indexOf("[Unit]"), guide.indexOf("[Install]"))
+                .replace("After=flip.service", "DefaultDependencies=no")
+                .replace("User=mailer", "User=nobody\nEnvironmentFile=/etc/default/flip")
+                .replace("-- /usr/local/bin/mailer", "--ttl 120 -- sleep 603");
+        host.write("/etc/systemd/system/mailer.service", unit);
+        host.run("systemctl daemon-reload; systemctl start mailer");
+        host.awaitSuccess("pgrep -fx 'sleep 603'");
+        String first = host.run("pgrep -fx 'sleep 603'");
+
+        host.run("systemctl kill --kill-whom=main -s KILL mailer");
+
+        host.awaitSuccess("pgrep -fx 'sleep 603' | grep -vx " + first);
+        host.run("systemctl stop mailer; ! pgrep -fx 'sleep 603'");
+        assertThat(host.run("systemctl show --value -p Result mailer")).isEqualTo("success");
+    }
+
     @Test
-    void aMemberOfTheGroupIsElectedButCannotDrain() {
+    void aMemberOfTheGroupIsElectedButCannotDrain() throws IOException {
         String elect = "flip elect /db -- printenv FLIP_TOKEN";
         String stranger = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
         String member = "setpriv --reuid=65534 --regid=65534 --groups=flip-elect ";
@@ -192,6 +213,7 @@ class SystemdTest {
         assertThat(host.run("! " + member + "flip drain web1")).contains("user nobody may not use it");
         assertThat(host.run("! " + member + "rm /run/flip-elect/socket")).contains("Permission denied");
         assertThatACgroupStopsACommandThatBecameRoot(member);
+        assertThatTheGuidesUnitFreesTheLockOfAKilledLeader();
         host.run("! " + stranger + "test -w /run/flip-elect/socket");
 
         host.run("systemctl stop flip");
