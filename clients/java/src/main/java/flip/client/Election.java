@@ -47,6 +47,10 @@ public final class Election implements AutoCloseable {
     /** Keeps a listener that always fails from taking the lock in a tight loop. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /** An agent that gives permits is silent about a path only while it cannot know whether somebody leads. */
+    private static final String UNKNOWN_LEADER =
+            "an earlier leader may still have a permit, as after a lost server or a restart of all agents: see `flip status --elections`";
+
     private static final Supplier<Timestamp> SYSTEM_CLOCK = Timestamp::now;
     private static final Executor CALLBACKS = Executors.newCachedThreadPool(CallbackThread::new);
 
@@ -222,7 +226,10 @@ public final class Election implements AutoCloseable {
                 return Optional.ofNullable(leader);
             }
             throw new TimeoutException(
-                    closed ? "the election is closed" : describeWait("the agent has not said who leads"));
+                    closed
+                            ? "the election is closed"
+                            : describeWait(
+                                    connection.isInContact() ? UNKNOWN_LEADER : "the agent has not said who leads"));
         }
     }
 

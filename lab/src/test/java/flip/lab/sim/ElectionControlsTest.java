@@ -90,7 +90,7 @@ class ElectionControlsTest {
                         "E1"),
                 new Control(
                         "rule 7: a close that frees the lock at once",
-                        core("LocalLocks", "reason == EndReason.LEFT", "true"),
+                        core("LocalLocks", "Moment freeAt = leaves", "Moment freeAt = true"),
                         it -> it.aClosedConnectionIsNoExit(),
                         "E1"),
                 new Control(

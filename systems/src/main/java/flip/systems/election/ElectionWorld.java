@@ -45,7 +45,7 @@ public interface ElectionWorld {
     /** Reports that a candidate of this server has got a lock. */
     void elected(String path, Leader leader);
 
-    /** Reports that a leader has its lock again, on a new connection. */
+    /** Reports that a leader has kept its lock from an earlier incarnation of this server. */
     void resumed(String path, Leader leader);
 
     /** Reports that a leader of this server has left, or that its last permit is over. */

@@ -139,8 +139,9 @@ final class LocalLocks {
      * Removes a participant. If it has the lock and does not leave, the lock stays until its permits are over.
      *
      * @param permittedAt when its connection got the last permit
+     * @param leaves whether the program has said that its work has ended
      */
-    void remove(Moment now, Participant participant, Moment permittedAt, EndReason reason) {
+    void remove(Moment now, Participant participant, Moment permittedAt, boolean leaves, EndReason reason) {
         PathState path = Objects.requireNonNull(paths.get(participant.path));
         path.participants.remove(participant);
         resuming.remove(participant);
@@ -148,20 +149,25 @@ final class LocalLocks {
         refs--;
         if (participant == path.entered && path.lock.isPresent()) {
             leaders.remove(participant.connection, path);
-            orphan(now, path, participant, permittedAt, reason);
+            orphan(now, path, participant, permittedAt, leaves, reason);
         } else {
             participant.join.ifPresent(join -> ttls.remove(join.ttl()));
             update(now, path);
         }
     }
 
-    private void orphan(Moment now, PathState path, Participant owner, Moment permittedAt, EndReason reason) {
+    private void orphan(
+            Moment now, PathState path, Participant owner, Moment permittedAt, boolean leaves, EndReason reason) {
         // E1: the program may not know of the end yet, and lead until its permit is over.
-        Moment freeAt = reason == EndReason.LEFT
+        Moment freeAt = leaves
                 ? now
                 : Moment.later(permittedAt, owner.resumedAt)
                         .plus(ElectionLimits.lockDelay(owner.candidacy().ttl()));
-        EndReason cause = path.resignation.map(it -> it.reason().endReason()).orElse(reason);
+        // A resume may only have served to free the lock. Then the earlier connection's end is the cause.
+        EndReason cause = path.resignation
+                .map(it -> it.reason().endReason())
+                .or(() -> owner.formerEnd.filter(it -> permittedAt.isBefore(owner.resumedAt)))
+                .orElse(reason);
         orphans.add(new Orphan(freeAt, path, owner, path.lock.orElseThrow(), cause));
         // A program that joins now must not take its own predecessor for the leader.
         path.leader = Optional.empty();
@@ -298,9 +304,15 @@ final class LocalLocks {
         world.reply(winner.connection, new ClientEvent.Selected(winner.ref, token));
         if (resuming.remove(winner)) {
             winner.resumedAt = now;
-            takeOrphans(it -> it.path().name.equals(path.name) && it.leader().token() == token)
-                    .forEach(it -> ttls.remove(it.owner().candidacy().ttl()));
-            world.resumed(path.name, leader);
+            List<Orphan> former = takeOrphans(
+                    it -> it.path().name.equals(path.name) && it.leader().token() == token);
+            for (Orphan orphan : former) {
+                ttls.remove(orphan.owner().candidacy().ttl());
+                winner.formerEnd = Optional.of(orphan.reason());
+            }
+            if (former.stream().noneMatch(it -> isPresent(it.path()))) {
+                world.resumed(path.name, leader);
+            }
         } else {
             world.elected(path.name, leader);
         }

@@ -21,6 +21,9 @@ final class Participant {
     /** When it got its former lock back. A permit of the earlier connection may be as new as that. */
     Moment resumedAt = Moment.NEVER;
 
+    /** Why its earlier connection ended, if this process knows that. */
+    Optional<EndReason> formerEnd = Optional.empty();
+
     boolean askedToResign;
 
     /** Token of the leader of which the program was told last. */

@@ -174,7 +174,7 @@ final class Sessions {
         session.participants.remove(participant.ref);
         participant.join.ifPresent(join -> session.ttls.remove(join.ttl()));
         session.updateExpiry();
-        locks.remove(now, participant, session.permittedAt, EndReason.LEFT);
+        locks.remove(now, participant, session.permittedAt, true, reasonOr(now, session, EndReason.LEFT));
         world.reply(session.connection, lastEvent);
     }
 
@@ -253,11 +253,17 @@ final class Sessions {
         world.close(connection, reason);
     }
 
-    /** Forgets a connection that has ended. A leader that was refused permits ends its connection for that reason. */
+    /** Forgets a connection that has ended. */
     void disconnected(Moment now, long connection) {
         Session session = sessions.get(connection);
-        boolean wasRefused = session != null && !session.refusedSince.isAfter(now);
-        remove(now, connection, wasRefused ? EndReason.NO_LEASE : EndReason.DISCONNECTED);
+        if (session != null) {
+            remove(now, connection, reasonOr(now, session, EndReason.DISCONNECTED));
+        }
+    }
+
+    /** A leader that is refused permits leaves, or ends its connection, for that reason. */
+    private static EndReason reasonOr(Moment now, Session session, EndReason usual) {
+        return session.refusedSince.isAfter(now) ? usual : EndReason.NO_LEASE;
     }
 
     private void remove(Moment now, long connection, EndReason reason) {
@@ -266,7 +272,10 @@ final class Sessions {
             return;
         }
         newPings.remove(connection);
-        session.participants.descendingMap().values().forEach(it -> locks.remove(now, it, session.permittedAt, reason));
+        session.participants
+                .descendingMap()
+                .values()
+                .forEach(it -> locks.remove(now, it, session.permittedAt, false, reason));
     }
 
     Optional<Duration> ttl(long connection) {

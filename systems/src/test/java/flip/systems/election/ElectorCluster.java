@@ -119,6 +119,7 @@ final class ElectorCluster {
         boolean stopping;
         ImmutableSet<String> unservedPaths = ImmutableSet.of();
         int earlyStarts;
+        int resumes;
         final List<Packet> sent = new ArrayList<>();
         final List<EndReason> endReasons = new ArrayList<>();
         final Set<ServerId> unreachable = new TreeSet<>();
@@ -231,7 +232,9 @@ final class ElectorCluster {
         }
 
         @Override
-        public void resumed(String path, Leader leader) {}
+        public void resumed(String path, Leader leader) {
+            resumes++;
+        }
 
         @Override
         public void requestView() {

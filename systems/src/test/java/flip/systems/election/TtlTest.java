@@ -70,6 +70,7 @@ class TtlTest {
         cluster.advance(TERM_MILLIS);
         assertThat(again.tokens()).containsExactly(token);
         assertThat(next.leaders()).containsExactly("leader");
+        assertThat(b.resumes).isOne();
 
         again.leave(1);
         cluster.advance(10);
@@ -112,6 +113,26 @@ class TtlTest {
         assertThat(leader.closed).isPresent();
         assertThat(again.tokens()).containsExactly(token);
         assertWinsAfter(next, LOCK_DELAY_MILLIS);
+    }
+
+    @Test
+    void aResumeThatOnlyFreesTheLockIsReportedAsTheEndOfTheEarlierConnection() {
+        leader.disconnect();
+
+        b.connect().resume(token, SECRET).leave(1);
+
+        assertThat(b.resumes).isZero();
+        assertThat(b.endReasons).containsExactly(EndReason.DISCONNECTED);
+    }
+
+    @Test
+    void aLeaderThatLeavesWithoutPermitsHasLostItsLease() {
+        b.leased = false;
+
+        leader.ping();
+        leader.leave(1);
+
+        assertThat(b.endReasons).containsExactly(EndReason.NO_LEASE);
     }
 
     @Test

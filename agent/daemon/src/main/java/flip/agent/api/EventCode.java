@@ -127,7 +127,8 @@ public enum EventCode {
             "path candidate token reason"),
     LEADERS_CHANGED(
             Topic.ELECTIONS, Severity.INFO, "Counts the changes that got no event of their own.", "elected deposed"),
-    ELECTION_SOCKET_FAILED(Topic.ELECTIONS, Severity.WARNING, "The election socket cannot be opened or restored.", ""),
+    ELECTION_SOCKET_FAILED(
+            Topic.ELECTIONS, Severity.WARNING, "The election socket was deleted, or cannot be opened.", ""),
 
     SCRIPT_RAN(
             Topic.PROGRAMS,

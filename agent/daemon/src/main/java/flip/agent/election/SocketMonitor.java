@@ -17,13 +17,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Owns the election socket, and makes a new one when its file is deleted. Thread-safe. */
 final class SocketMonitor implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
-    private static final Logger log = LoggerFactory.getLogger(SocketMonitor.class);
 
     private final Path path;
     private final Path dataDir;
@@ -104,7 +101,7 @@ final class SocketMonitor implements AutoCloseable {
         }
         socket = ElectionSocket.open(path, dataDir, group);
         listener.accept(socket.channel());
-        log.warn("the election socket {} was deleted, and is back", path);
+        Events.of(EventCode.ELECTION_SOCKET_FAILED).publish("the election socket {} was deleted, and is back", path);
     }
 
     /** The shipped unit lets the agent give no file away. So a socket in a new folder admits only root. */

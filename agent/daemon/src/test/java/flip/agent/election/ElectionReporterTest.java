@@ -63,7 +63,7 @@ class ElectionReporterTest {
                 Optional.empty(),
                 0,
                 1000,
-                Duration.ofSeconds(120),
+                Duration.ofMinutes(2),
                 locks.buildOrThrow(),
                 ImmutableList.of());
         return new ElectionReporter().report("", status, age);

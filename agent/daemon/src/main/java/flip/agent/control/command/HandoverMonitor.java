@@ -187,7 +187,8 @@ final class HandoverMonitor {
     private Optional<End> endOfResignations(String server, ElectionReport elections) {
         // A server that is not up has an empty table, which proves nothing.
         if (elections.coordinator().isEmpty() || elections.waitReason().equals("no_quorum")) {
-            return Optional.of(new End(Optional.of("its leaders may still work: this server has lost its quorum")));
+            return Optional.of(new End(
+                    Optional.of("its leaders may still work: this server has lost its quorum, or its agent stops")));
         }
         if (LeaderText.locksOn(server, elections).isEmpty()) {
             return Optional.of(new End(Optional.empty()));
