@@ -52,12 +52,13 @@ public final class Elections {
     private static final String ABOUT_PATHS = """
             A program on each of five servers joins the same 1,000 paths. The coordinator's host leads them all, and crashes.
             The longest fields are a path of 128 bytes, an id of 64, and a value of 512.
-            Memory is the most that any agent has before or after the crash, without its driver.""";
+            Memory is the most that any agent has before or after the crash, without its driver.
+            So many grants at once miss the bound for one lock: each record goes to each voter, and a server sends at most 1,000 packets a second.""";
 
     private static final String USAGE = """
             bin/bench elections [RUNS]
               measures six faults of a leader beside etcd, a flood of the election socket, and 1,000 paths
-              makes 3 runs in 12 minutes (at most 2 with 1,000 paths), and writes them to docs/internals/benchmarks.md
+              makes 3 runs in 14 minutes (at most 2 with 1,000 paths), and writes them to docs/internals/benchmarks.md
               needs root, and Debian's etcd-server, etcd-client and nodejs
             exit codes: 0 all measured, 1 something failed, 2 wrong usage or no means to measure
             """;
