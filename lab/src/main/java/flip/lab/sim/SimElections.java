@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
 import flip.membership.protocol.ServerId;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
  * Elections of one cluster: an elector beside each node, their packets, and the programs. They have their own random
@@ -314,7 +314,7 @@ final class SimElections implements SimHost.Listener {
                 .flatMap(it -> it.entries().stream())
                 .filter(it -> it.isSelected() && !it.isAskedToResign() && !it.isResuming())
                 .map(SimProgram.Entry::token)
-                .collect(Collectors.toSet());
+                .collect(ImmutableSet.toImmutableSet());
         return connected.stream()
                 .flatMap(it -> elector(cluster.host(it)).stream())
                 .map(SimElector::status)
