@@ -93,7 +93,12 @@ final class PeerMonitor {
         Integer pid = pids.get(connection);
         if (pid != null) {
             claims.merge(connection, Optional.of(process), (former, next) -> former.filter(process::equals));
-            identities.computeIfAbsent(connection, it -> Threads.supplyAsync(() -> ProcFs.identity(pid)));
+            identities.computeIfAbsent(
+                    connection,
+                    it -> Threads.supplyAsync(() -> ProcFs.identity(pid)).exceptionally(failure -> {
+                        loop.execute(() -> warnOnce(failure));
+                        return Optional.empty();
+                    }));
         }
     }
 
@@ -101,7 +106,6 @@ final class PeerMonitor {
     private boolean isClaimed(long connection) {
         CompletableFuture<Optional<String>> identity = identities.get(connection);
         return identity != null
-                && !identity.isCompletedExceptionally()
                 && identity.getNow(Optional.empty()).isPresent()
                 && identity.join().equals(claims.get(connection));
     }
