@@ -73,7 +73,7 @@ final class Coordinator {
 
         Optional<Reservation> reservation = Optional.empty();
 
-        /** What the members were sent last, without the time of a reservation. */
+        /** Record that the members were sent last, without the time of a reservation. */
         Optional<LockRecord> published = Optional.empty();
 
         /** The holder is not asked to resign before this moment. */
@@ -118,7 +118,7 @@ final class Coordinator {
     /** Paths whose leader is to be asked to resign, each with the earliest moment. */
     private final Map<String, Moment> resignations = new TreeMap<>();
 
-    /** When the leader of each followed path was asked last. It outlasts the term. */
+    /** Moment at which the leader of each followed path was asked last. It outlasts the term. */
     private final Map<String, Moment> askedAt;
 
     /** Earliest end of unknown permits that a complete table vouches for. */

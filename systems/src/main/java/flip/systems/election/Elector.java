@@ -40,7 +40,7 @@ public final class Elector {
     private final LockTable table;
     private final TtlTracker ttls;
 
-    /** When a coordinator on this server last asked the leader of a path to resign. */
+    /** Moment at which a coordinator on this server last asked the leader of a path to resign. */
     private final Map<String, Moment> askedToResignAt = new TreeMap<>();
 
     private NodeState node = NodeState.NONE;

@@ -18,10 +18,10 @@ final class Participant {
     /** Whether it is passed over until its connection gets a permit. */
     boolean suspended;
 
-    /** When it got its former lock back. A permit of the earlier connection may be as new as that. */
+    /** Moment at which it got its former lock back. A permit of the earlier connection may be as new as that. */
     Moment resumedAt = Moment.NEVER;
 
-    /** Why its earlier connection ended, if this process knows that. */
+    /** Reason why its earlier connection ended, if this process knows that. */
     Optional<EndReason> formerEnd = Optional.empty();
 
     boolean askedToResign;

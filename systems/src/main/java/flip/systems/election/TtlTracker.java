@@ -9,8 +9,8 @@ import java.util.Optional;
  * Keeps the longest ttl of this server on its disk, and bounds the permits that were given before this process began.
  * The coordinator needs that bound when nobody has a complete {@link LockTable}, as after a restart of all agents.
  *
- * <p>Some permits have no server that could speak for them: those of a lost disk, of a removed server, or of a cluster
- * that a recovery has replaced. Each of these changes the {@link SavedTtl#basis}. Then the longest possible ttl counts.
+ * <p>No server knows the permits of a lost disk, a removed server or a replaced cluster. Each of these changes the
+ * {@link SavedTtl#basis}. Then the longest possible ttl counts.
  */
 final class TtlTracker {
     /** Pause before a shorter ttl is saved, or a failed write is repeated. So candidates cannot wear the disk out. */
@@ -19,7 +19,7 @@ final class TtlTracker {
     private final ElectionWorld world;
     private final Moment startedAt;
 
-    /** What the disk has; empty if there was never a file. */
+    /** Content of the file; empty if there was never a file. */
     private Optional<SavedTtl> saved;
 
     private Optional<SavedTtl> saving = Optional.empty();

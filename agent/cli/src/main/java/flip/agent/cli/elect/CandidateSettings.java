@@ -4,7 +4,7 @@ import com.google.gson.JsonObject;
 import flip.client.ElectionOptions;
 import java.time.Duration;
 
-/** What {@code flip elect} says when it joins. Its driver says the same to free the lock after a kill. */
+/** The fields with which {@code flip elect} joins. Its driver says the same to free the lock after a kill. */
 record CandidateSettings(String path, String id, String value, Duration ttl, Duration grace, String secret) {
     /**
      * Returns the options of the client.
