@@ -46,6 +46,9 @@ sealed interface Action {
     /** Announce to the network that this server holds the datum. */
     record Defend(DatumName name) implements Action {}
 
+    /** Run the hook {@code notify}. */
+    record Notify(StateChange change) implements Action {}
+
     /** Report a notice. */
     record Publish(Notice notice) implements Action {}
 }

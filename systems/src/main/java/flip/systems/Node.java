@@ -314,7 +314,7 @@ public final class Node {
     private void end(NodeExit how, String warning, World world) {
         if (nodeExit.isEmpty()) {
             nodeExit = Optional.of(how);
-            reconciler.releaseAll(membership.incarnation().number());
+            reconciler.end(membership.incarnation().number());
             if (!warning.isEmpty()) {
                 world.publish(new Notice.Told(Notice.Code.CLUSTER_LEFT, "this server " + warning));
             }
@@ -349,6 +349,8 @@ public final class Node {
                 effects.addAll(membership.awaits(now, await.servers()));
             } else if (action instanceof Action.Defend defend) {
                 world.defend(defend.name().system(), defend.name().datum());
+            } else if (action instanceof Action.Notify notify) {
+                world.stateChanged(notify.change());
             } else if (action instanceof Action.Publish tell) {
                 world.publish(tell.notice());
             }

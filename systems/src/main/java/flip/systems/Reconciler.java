@@ -50,6 +50,7 @@ final class Reconciler {
     private final Fences fences;
     private final Links links = new Links();
     private final WantedExclusions wantedExclusions;
+    private final StateTracker states;
     private final List<Action> actions = new ArrayList<>();
 
     /** Tools of everything that is held, or planned for this server, at the last reconciliation. */
@@ -58,6 +59,7 @@ final class Reconciler {
     private boolean swept;
     private boolean releasingAll;
     private boolean leaving;
+    private boolean ending;
     private long reconciliations;
 
     /** Incarnation that was released last. Nothing is acquired in it any more. */
@@ -86,6 +88,7 @@ final class Reconciler {
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         fences = new Fences(self, actions);
+        states = new StateTracker(desiredState, holdings, pendingGroups, wantedExclusions, actions);
         acquirer = new Acquirer(
                 self,
                 desiredState,
@@ -104,6 +107,7 @@ final class Reconciler {
                 new RunResults(desiredState, holdings, rollbacks, pendingGroups, acquirer, releaser, trigger, actions);
         holdings.sweep(leftBehind, foreign);
         wantedExclusions.configureChecks(true);
+        states.planned();
     }
 
     // Events.
@@ -143,6 +147,7 @@ final class Reconciler {
         holdings.planned(plan);
         rollbacks.planned(before, plan);
         releaser.planned(before, plan);
+        states.planned();
         tellFormerOwners();
         trigger.change();
     }
@@ -165,6 +170,12 @@ final class Reconciler {
         releaser.endSuspensions();
         endedIncarnation = Math.max(endedIncarnation, incarnation);
         trigger.change();
+    }
+
+    /** Releases everything, because the node ends. */
+    void end(long incarnation) {
+        ending = true;
+        releaseAll(incarnation);
     }
 
     /** Takes the outcome of a run. */
@@ -289,6 +300,8 @@ final class Reconciler {
                         released < 0 ? actions.size() : released,
                         new Action.Exclude(wantedExclusions.latest(), wantedExclusions.conditions()));
             }
+            wakeAt = Moment.earlier(
+                    wakeAt, states.update(now, up && snapshot.isLeased(now), swept, leaving || ending));
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));

@@ -37,6 +37,9 @@ public interface World {
     /** Announces to the network that this server holds the datum. */
     void defend(String system, String datum);
 
+    /** Runs the hook {@code notify}. No event follows, so a world without programs may do nothing. */
+    default void stateChanged(StateChange change) {}
+
     /** Hands a last will to a driver, in place of the one before. No event follows. */
     void handOver(LastWillMessages lastWill);
 

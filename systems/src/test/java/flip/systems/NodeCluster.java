@@ -52,6 +52,7 @@ final class NodeCluster {
         final List<Notice> notices = new ArrayList<>();
         final List<Run> runs = new ArrayList<>();
         final List<String> defended = new ArrayList<>();
+        final List<String> states = new ArrayList<>();
         final List<NodeExit> nodeExits = new ArrayList<>();
         final List<LastWillMessages> lastWills = new ArrayList<>();
         final List<String> takenBack = new ArrayList<>();
@@ -181,6 +182,11 @@ final class NodeCluster {
         @Override
         public void defend(String system, String datum) {
             defended.add(datum);
+        }
+
+        @Override
+        public void stateChanged(StateChange change) {
+            states.add(change.toString());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package flip.agent;
 
+import flip.agent.hooks.NotifyHooks;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.Tokens;
@@ -89,6 +90,7 @@ final class Agent {
     private final ProgramAllowlist programs;
     private final AgentShutdown agentShutdown;
     private final ProgramRunner hooks;
+    private final NotifyHooks notifyHooks;
     private final ClusterKeys keys;
     private final CommandExecutor commandExecutor;
     private final ConfigReloader configReloader;
@@ -109,6 +111,7 @@ final class Agent {
         this.programs =
                 ProgramAllowlist.of(settings.scriptsDirs(), settings.specOfFile(), settings.dataDir(), clusterSpecs);
         this.hooks = new ProgramRunner(programs.folders(), settings, config);
+        this.notifyHooks = new NotifyHooks(settings.self(), hooks);
         NodeGateway link = new NodeGateway();
         this.keys = new ClusterKeys(settings, link);
         this.commandExecutor =
@@ -183,6 +186,7 @@ final class Agent {
                     drivers,
                     watch,
                     hooks,
+                    notifyHooks,
                     plugins,
                     keys,
                     commandExecutor.validator()::received,
@@ -280,6 +284,9 @@ final class Agent {
                 if (nodeExit.isEmpty()) {
                     return LEFT_AT_ONCE;
                 }
+                if (!(nodeExit.get() instanceof NodeExit.StartAnew)) {
+                    awaitNotifyHooks();
+                }
                 if (nodeExit.get() instanceof NodeExit.Left) {
                     Events.of(EventCode.AGENT_STOPPED).publish("left: flip holds nothing here any more");
                     return LEFT;
@@ -300,6 +307,14 @@ final class Agent {
             }
             // The node has left its cluster, so its state is of no use in the next one.
             file.setAside(ANOTHER_CLUSTER, begun.map(Wire::encodeState));
+        }
+    }
+
+    /** The end of the agent would kill the run that tells of it. */
+    private void awaitNotifyHooks() throws InterruptedException {
+        Duration timeout = agentShutdown.notifyTimeout();
+        if (!notifyHooks.awaitIdle(timeout)) {
+            log.warn("\"notify\" has not ended within {} s: it is killed, and may not hear of the stop", timeout.toSeconds());
         }
     }
 

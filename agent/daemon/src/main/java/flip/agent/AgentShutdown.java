@@ -1,5 +1,6 @@
 package flip.agent;
 
+import com.google.common.collect.Comparators;
 import flip.agent.api.EventCode;
 import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
@@ -42,11 +43,13 @@ final class AgentShutdown {
 
     private Consumer<Event> node = event -> {};
     private Duration limit;
+    private Duration notifyTimeout = Duration.ZERO;
     private boolean asked;
     private long askedAt;
 
     AgentShutdown(ServerId self, ClusterSpec file) {
         this(self, longestStop(self, file), System::nanoTime);
+        notifyTimeout = longestNotify(self, file);
     }
 
     AgentShutdown(ServerId self, Duration limit, LongSupplier nanoTime) {
@@ -65,6 +68,12 @@ final class AgentShutdown {
         if (!asked && needed.compareTo(limit) > 0) {
             limit = needed;
         }
+        notifyTimeout = Comparators.max(notifyTimeout, longestNotify(self, clusterSpec));
+    }
+
+    /** Longest wait for {@code notify}, after all is released. */
+    synchronized Duration notifyTimeout() {
+        return notifyTimeout;
     }
 
     synchronized Duration limit() {
@@ -164,6 +173,16 @@ final class AgentShutdown {
 
     /** A server that stops may first wait L for its successors. */
     private static Duration longestStop(ServerId self, ClusterSpec clusterSpec) {
-        return SLACK.plus(clusterSpec.configuration().timing().pingTimeout()).plus(longestRelease(self, clusterSpec));
+        return SLACK.plus(clusterSpec.configuration().timing().pingTimeout())
+                .plus(longestRelease(self, clusterSpec))
+                .plus(longestNotify(self, clusterSpec));
+    }
+
+    /** Time for one run that has begun, and for the one that tells of the stop. */
+    private static Duration longestNotify(ServerId self, ClusterSpec clusterSpec) {
+        return clusterSpec.systems().values().stream()
+                .filter(it -> it.servers().contains(self) && it.supervision().notifyHook().isPresent())
+                .map(it -> it.timeout().multipliedBy(2))
+                .reduce(Duration.ZERO, Comparators::max);
     }
 }

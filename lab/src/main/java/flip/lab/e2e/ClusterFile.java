@@ -209,7 +209,7 @@ public final class ClusterFile {
     private JsonArray programs() {
         JsonArray paths = new JsonArray();
         for (String name : systems().keySet()) {
-            Stream.of("alive", "down", "driver", "run", "check", "change", "fence")
+            Stream.of("alive", "down", "driver", "run", "check", "change", "notify", "fence")
                     .map(system(name)::get)
                     .filter(tool -> tool != null
                             && tool.isJsonPrimitive()

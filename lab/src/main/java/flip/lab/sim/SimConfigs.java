@@ -162,6 +162,7 @@ final class SimConfigs {
                 it.run(),
                 it.restart(),
                 it.change(),
+                it.notifyHook(),
                 new Program(ImmutableList.of("reset")),
                 timeout,
                 it.follow(),

@@ -34,7 +34,7 @@ class ImportTest {
         return runImport(program, file, out, "--arbiter", "arbiter=10.90.0.3");
     }
 
-    private static String runImport(String program, Path file, Path out, String option, String thirdVote) {
+    static String runImport(String program, Path file, Path out, String option, String thirdVote) {
         Command.Result result = Command.attempt(
                 "",
                 ClusterExtension.TIMEOUT,
@@ -50,11 +50,6 @@ class ImportTest {
                 out.toString());
         assertThat(out).as(result.output()).exists();
         return result.output();
-    }
-
-    /** Starts an agent whose notify script keeps its state in this folder: all tests share /run. */
-    static Daemon start(ClusterExtension fixture, String host, Path folder) {
-        return fixture.agents().startAfter(host, "export RUNTIME_DIRECTORY='" + folder + "'");
     }
 
     private ClusterFile imported(String program, Path file, List<String> addresses) throws IOException {
@@ -149,6 +144,8 @@ class ImportTest {
         vrrp_sync_group both {
             group { four six }
             notify_master "sh -c 'echo master >>%1$s/$FLIP_SERVER.log; exit 1'"
+            notify_backup "sh -c 'echo backup >>%1$s/$FLIP_SERVER.log'"
+            notify_stop "sh -c 'echo stop >>%1$s/$FLIP_SERVER.log'"
             notify_fault "sh -c 'echo fault >>%1$s/$FLIP_SERVER.log'"
         }
         vrrp_instance four {
@@ -165,7 +162,7 @@ class ImportTest {
         """.formatted(folder));
         imported("keepalived", file, List.of(ClusterExtension.FIRST)).json().addProperty("mature", 0);
         fixture.segment().secondNetwork(fixture.lab().hosts().servers());
-        HOSTS.forEach(it -> start(fixture, it, folder));
+        fixture.agents().startAll();
         awaitBothOn("node1");
 
         Path ill = Files.createFile(folder.resolve("node1"));
@@ -176,9 +173,12 @@ class ImportTest {
         awaitBothOn("node2");
 
         assertThat(fixture.ask("node2", "events", "--details")).contains("interface eth1: it has no carrier");
-        await().atMost(ClusterExtension.TIMEOUT)
-                .untilAsserted(() -> assertThat(Files.readAllLines(folder.resolve("node1.log")))
-                        .containsSubsequence("master", "fault", "master", "fault"));
+        Daemon agent = fixture.agents().agent("node1");
+        agent.signal(Daemon.TERM);
+        assertThat(agent.awaitEnd(ClusterExtension.TIMEOUT)).isTrue();
+        assertThat(Files.readAllLines(folder.resolve("node1.log")))
+                .containsSubsequence("backup", "master", "fault", "backup", "master", "fault")
+                .endsWith("stop");
     }
 
     private void awaitBothOn(String host) {

@@ -1,5 +1,6 @@
 package flip.lab.e2e;
 
+import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,16 +34,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class KeepalivedComparisonTest {
     private static final List<String> ROUTERS = List.of("node1", "node2");
-    private static final String STANDBY_NOTE = "a standby runs none when it fails, recovers, stops or restarts";
+    private static final String GATEWAY = Hosts.NET + 200;
+    private static final Set<String> WITH_STANDBY_FAULTS = Set.of("notify", "nopreempt", "sync-group");
     private static final String PRIORITY_NOTE = "without weights";
     private static final String WEIGHT_NOTE = "flip chooses node2, unlike keepalived";
 
     /** Longer than one check and one takeover by keepalived. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(4);
 
-    /** Each fault hits the owner. */
+    /** Each fault hits the owner, unless its name says otherwise. */
     private enum Event {
         START,
+        FAILED_CHECK_ON_STANDBY,
+        PASSED_CHECK_ON_STANDBY,
+        PULLED_CABLE_ON_STANDBY,
+        PLUGGED_CABLE_ON_STANDBY,
+        STOP_OF_STANDBY,
+        START_OF_STANDBY,
         FAILED_CHECK,
         PASSED_CHECK,
         PULLED_CABLE,
@@ -79,10 +87,24 @@ class KeepalivedComparisonTest {
                 "vmac"
             })
     void flipDoesWhatKeepalivedDoes(String name) throws IOException {
-        Path file = prepare(name + ".conf");
+        Set<Event> events = EnumSet.allOf(Event.class);
+        if (!WITH_STANDBY_FAULTS.contains(name)) {
+            events.removeAll(EnumSet.range(Event.FAILED_CHECK_ON_STANDBY, Event.START_OF_STANDBY));
+        }
+        compare(name, events, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"notify", "nopreempt"})
+    void soDoesAPairWithItsGatewayAsWitness(String name) throws IOException {
+        compare(name, EnumSet.allOf(Event.class), true);
+    }
+
+    private void compare(String name, Set<Event> events, boolean isPair) throws IOException {
+        Path file = prepare(name + ".conf", isPair);
 
         Map<Event, Outcome> expected = new EnumMap<>(Event.class);
-        for (Event event : Event.values()) {
+        for (Event event : events) {
             cause(event, host -> startKeepalived(host, file));
             expected.put(event, awaitSettled());
         }
@@ -95,20 +117,22 @@ class KeepalivedComparisonTest {
             assertThat(expected.put(Event.FAILED_CHECK, moved)).isNotEqualTo(moved);
         }
 
-        fixture.agents().start("arbiter");
+        if (!isPair) {
+            fixture.agents().start("arbiter");
+        }
         for (Map.Entry<Event, Outcome> step : expected.entrySet()) {
-            cause(step.getKey(), host -> ImportTest.start(fixture, host, folder));
+            cause(step.getKey(), host -> fixture.agents().start(host));
             await(name + " after " + step.getKey())
                     .atMost(ClusterExtension.TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))
                     .during(SETTLE_TIME)
-                    .untilAsserted(() -> assertThat(comparable(observe(), step.getKey()))
-                            .isEqualTo(comparable(step.getValue(), step.getKey())));
+                    .untilAsserted(() -> assertThat(comparable(observe()))
+                            .isEqualTo(comparable(step.getValue())));
         }
         assertThat(Files.exists(folder.resolve("finished"))).isEqualTo(slowScriptEnded);
     }
 
-    private Path prepare(String name) throws IOException {
+    private Path prepare(String name, boolean isPair) throws IOException {
         Path resources = Repository.root().resolve("lab/src/test/resources/keepalived");
         for (String each : List.of(name, "common.inc", "probe")) {
             Files.copy(resources.resolve(each), folder.resolve(each), StandardCopyOption.COPY_ATTRIBUTES);
@@ -117,11 +141,17 @@ class KeepalivedComparisonTest {
         Files.setPosixFilePermissions(
                 Files.createFile(folder.resolve("log")), PosixFilePermissions.fromString("rw-rw-rw-"));
         Path target = folder.resolve("flip.json");
-        notes = ImportTest.runImport("keepalived", folder.resolve(name), target);
+        notes = isPair
+                ? ImportTest.runImport("keepalived", folder.resolve(name), target, "--witness", "gateway=" + GATEWAY)
+                : ImportTest.runImport("keepalived", folder.resolve(name), target);
         ClusterFile imported = ClusterFile.of(Files.readString(target)).withScripts(folder.resolve("scripts"));
         imported.json().addProperty("mature", 0);
         imported.json().addProperty("ping_timeout", "4 s"); // The machine may be loaded.
-        fixture.cluster(List.of("node1", "node2", "arbiter"), List.of(ClusterExtension.FIRST), hosts -> imported);
+        List<String> servers = isPair ? ROUTERS : List.of("node1", "node2", "arbiter");
+        fixture.cluster(servers, List.of(ClusterExtension.FIRST), hosts -> imported);
+        if (isPair) {
+            fixture.lab().hosts().visitor("gateway", 200);
+        }
         fixture.segment().secondNetwork(fixture.lab().hosts().servers());
         return folder.resolve(name);
     }
@@ -149,22 +179,25 @@ class KeepalivedComparisonTest {
         formerOwners = observe().owners();
         Files.writeString(folder.resolve("log"), "");
         switch (event) {
-            case START -> {
-                subject = "node1";
-                ROUTERS.forEach(it -> daemons.put(it, start.apply(it)));
-            }
-            case FAILED_CHECK -> {
-                subject = formerOwners.get(0);
+            case START -> ROUTERS.forEach(it -> daemons.put(it, start.apply(it)));
+            case FAILED_CHECK, FAILED_CHECK_ON_STANDBY -> {
+                subject = event == Event.FAILED_CHECK ? formerOwners.get(0) : standby();
                 Files.createFile(folder.resolve(subject + ".broken"));
             }
-            case PASSED_CHECK -> Files.delete(folder.resolve(subject + ".broken"));
-            case PULLED_CABLE -> {
-                subject = formerOwners.get(0);
+            case PASSED_CHECK, PASSED_CHECK_ON_STANDBY -> Files.delete(folder.resolve(subject + ".broken"));
+            case PULLED_CABLE, PULLED_CABLE_ON_STANDBY -> {
+                subject = event == Event.PULLED_CABLE ? formerOwners.get(0) : standby();
                 fixture.segment().pullCable(fixture.host(subject));
             }
-            case PLUGGED_CABLE -> fixture.segment().plugCable(fixture.host(subject));
+            case PLUGGED_CABLE, PLUGGED_CABLE_ON_STANDBY -> fixture.segment().plugCable(fixture.host(subject));
+            case STOP_OF_STANDBY -> stop(standby());
+            case START_OF_STANDBY -> daemons.put(standby(), start.apply(standby()));
             case STOP -> stop(formerOwners.get(0));
         }
+    }
+
+    private String standby() {
+        return ROUTERS.get(1 - ROUTERS.indexOf(formerOwners.get(0)));
     }
 
     private void stop(String host) {
@@ -202,14 +235,11 @@ class KeepalivedComparisonTest {
                 Files.readAllLines(folder.resolve("log")).stream().sorted().toList());
     }
 
-    /** Leaves out what the notes name: the BACKUP of a server that starts or recovers, and the priority. */
-    private Outcome comparable(Outcome outcome, Event event) {
-        boolean excused = notes.contains(STANDBY_NOTE)
-                && Set.of(Event.START, Event.PASSED_CHECK, Event.PLUGGED_CABLE).contains(event);
+    /** Leaves out what the notes name: the priority. */
+    private Outcome comparable(Outcome outcome) {
         return new Outcome(
                 outcome.owners(),
                 outcome.scripts().stream()
-                        .filter(it -> !(excused && it.startsWith(subject) && it.contains("[BACKUP]")))
                         .map(it -> notes.contains(PRIORITY_NOTE) ? it.replaceFirst("\\[\\d+]$", "") : it)
                         .toList());
     }

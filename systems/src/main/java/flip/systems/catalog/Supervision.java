@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param run job that runs for each held datum
  * @param restart when a job that ended is started again: always, on-failure or never
  * @param change runs on each server after a datum got another owner
+ * @param notifyHook runs on a server when its own state for a group has changed
  * @param fence makes sure that a server which was voted down is off
  * @param fenceTimeout longest wait for that
  * @param follow path of the election whose leader gets all data
@@ -31,6 +32,7 @@ public record Supervision(
         Program run,
         String restart,
         Program change,
+        Program notifyHook,
         Program fence,
         Duration fenceTimeout,
         Optional<String> follow,
@@ -55,6 +57,7 @@ public record Supervision(
                 Program.NONE,
                 "always",
                 Program.NONE,
+                Program.NONE,
                 fence,
                 Duration.ofSeconds(60),
                 Optional.empty(),
@@ -74,6 +77,7 @@ public record Supervision(
                 run,
                 restart,
                 change,
+                notifyHook,
                 fence,
                 fenceTimeout,
                 Optional.of(path),
@@ -93,6 +97,7 @@ public record Supervision(
                 run,
                 restart,
                 change,
+                notifyHook,
                 fence,
                 fenceTimeout,
                 follow,
@@ -106,7 +111,7 @@ public record Supervision(
         Stream<Program> checks = health.stream()
                 .filter(it -> it.kind() == HealthCheck.Kind.COMMAND)
                 .map(it -> new Program(it.words()));
-        return Stream.concat(checks, Stream.of(check, run, change, fence))
+        return Stream.concat(checks, Stream.of(check, run, change, notifyHook, fence))
                 .filter(Program::isPresent)
                 .toList();
     }

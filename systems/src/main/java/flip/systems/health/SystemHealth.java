@@ -217,6 +217,11 @@ public final class SystemHealth {
         return Stream.concat(findings(), Stream.of(pause)).filter(it -> it.fitness() != Fitness.FIT);
     }
 
+    /** Fitness by this server's own findings, whatever the others are doing. */
+    public Fitness fitness() {
+        return worst().fitness();
+    }
+
     HealthCondition worst() {
         HealthCondition found =
                 sum(findings().filter(it -> it.fitness() != Fitness.FIT).toList());

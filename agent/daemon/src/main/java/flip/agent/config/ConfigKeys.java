@@ -84,6 +84,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "restart",
             "user",
             "change",
+            "notify",
             "fence",
             "fence_timeout");
 

@@ -54,6 +54,7 @@ final class SupervisionReader {
                                 ImmutableMap.of("always", "always", "on-failure", "on-failure", "never", "never"))
                         .orElse(usual.restart()),
                 program(fields, "change"),
+                program(fields, "notify"),
                 fence(),
                 fields.duration("fence_timeout", MIN_DURATION).orElse(usual.fenceTimeout()),
                 Optional.empty(),
@@ -321,7 +322,7 @@ final class SupervisionReader {
     /** The values of a system that name programs. */
     static List<Json> programs(Json.ObjectNode system) {
         List<Json> values = checks(system, Kind.COMMAND);
-        for (String key : List.of("check", "run", "change", "fence")) {
+        for (String key : List.of("check", "run", "change", "notify", "fence")) {
             system.find(key).ifPresent(values::add);
         }
         return values;

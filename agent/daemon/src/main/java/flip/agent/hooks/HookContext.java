@@ -82,7 +82,7 @@ public record HookContext(
         return run;
     }
 
-    private static void log(String event, String system, Datum datum, RunOutcome outcome) {
+    static void log(String event, String system, Datum datum, RunOutcome outcome) {
         Latency.HOOK.record(outcome.took());
         boolean failed = !outcome.reason().isEmpty();
         Events.scriptRan(new Notice.ScriptRan(system, datum.id(), event, outcome.took(), failed, outcome.reason(), ""));

@@ -1,4 +1,4 @@
-/** Runs the user's programs that follow the plan: {@code change}, {@code fence} and {@code check}. */
+/** Runs the user's programs that follow the plan: {@code change}, {@code notify}, {@code fence} and {@code check}. */
 @NullMarked
 package flip.agent.hooks;
 

@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.systems.StateChange;
 import flip.agent.config.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
@@ -514,6 +515,11 @@ public final class NodeLoop {
         @Override
         public void defend(String system, String datum) {
             services.watch().defend(system, datum);
+        }
+
+        @Override
+        public void stateChanged(StateChange change) {
+            services.notifyHooks().submit(change);
         }
 
         @Override

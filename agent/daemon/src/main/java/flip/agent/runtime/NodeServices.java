@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.hooks.NotifyHooks;
 import flip.agent.config.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
  * @param drivers for runs by drivers
  * @param watch on the addresses that are held
  * @param programs for checks, hooks and jobs
+ * @param notifyHooks takes the changes of this server's state
  * @param plugins of this host
  * @param keys of this server
  * @param validator takes the messages about validation; must not block
@@ -40,6 +42,7 @@ public record NodeServices(
         DriverRegistry drivers,
         AddressWatch watch,
         ProgramRunner programs,
+        NotifyHooks notifyHooks,
         Plugins plugins,
         KeyService keys,
         BiConsumer<ServerId, Message.Body> validator,

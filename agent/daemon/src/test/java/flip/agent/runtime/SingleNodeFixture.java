@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.hooks.NotifyHooks;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.ElectionSettings;
@@ -126,12 +127,14 @@ public final class SingleNodeFixture {
                 AddressWatch watch = new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
             elections.restore(folder.resolve("data"));
             Plugins plugins = Plugins.load(settings.pluginsDir());
+            ProgramRunner programs = new ProgramRunner(scripts, settings, file());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs(settings),
                     new ScriptAdapter(runner, folder),
                     drivers,
                     watch,
-                    new ProgramRunner(scripts, settings, file()),
+                    programs,
+                    new NotifyHooks(settings.self(), programs),
                     plugins,
                     new ClusterKeys(settings, link),
                     (from, body) -> {},

@@ -14,13 +14,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Builds the script that calls keepalived's notify scripts from {@code alive} and {@code down}.
+ * Builds the script that calls keepalived's notify scripts from the hook {@code notify}.
  *
  * <p>The commands are in this script, and not in a config. Otherwise whoever has the key could run any program.
  */
 final class NotifyScript {
-    private static final String MASTER = "MASTER";
-    private static final ImmutableList<String> STATES = ImmutableList.of(MASTER, "BACKUP", "FAULT", "STOP");
+    private static final ImmutableList<String> STATES = ImmutableList.of("MASTER", "BACKUP", "FAULT", "STOP");
 
     /**
      * One command for one state.
@@ -48,17 +47,6 @@ final class NotifyScript {
                                 : List.of("GROUP", block.value(), state, "0"));
                 calls.add(new Call(state, words, isInstance));
             }
-        }
-        if (calls.stream().anyMatch(it -> !it.state().equals(MASTER))) {
-            to.note(
-                    Rank.CHANGED,
-                    "notify scripts",
-                    "a standby runs none when it fails, recovers, stops or restarts, and MASTER may come without BACKUP before it. If BACKUP must follow FAULT, call both for FAULT in "
-                            + to.scriptFile());
-            to.note(
-                    Rank.REVIEW,
-                    "notify scripts",
-                    "a move waits up to 0.3 s for them, and the start or stop of an agent up to 5 s; then they go on in the background");
         }
         return calls;
     }

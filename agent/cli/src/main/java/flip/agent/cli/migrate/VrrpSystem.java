@@ -42,12 +42,14 @@ final class VrrpSystem {
         Map<String, Object> system = to.system(name);
         if (data.isEmpty()) {
             system.keySet().removeAll(Set.of("driver", "kernel_lease"));
+            // A system needs a step. As a step, the script does nothing.
+            system.put("alive", to.scriptName());
+            system.put("down", to.scriptName());
             data.put(name, new LinkedHashMap<>());
         }
         Map<String, Object> group = new LinkedHashMap<>();
         if (notifies) {
-            system.put("alive", to.scriptName());
-            system.put("down", to.scriptName());
+            system.put("notify", to.scriptName());
             // Not in the system's config: an address outside of the group may be on the standby.
             group.put("config", Map.of("notify", name));
             to.notifyScript().add(name, routers);

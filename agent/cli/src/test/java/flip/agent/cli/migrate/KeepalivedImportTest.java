@@ -83,40 +83,22 @@ class KeepalivedImportTest {
         return new Result(exitCode, output.toString(), json.replace("\"", ""));
     }
 
-    /** Runs the written script as the agent would, for two data. */
-    private List<String> notify(String server, String event, String reason) throws IOException, InterruptedException {
-        return notify(server, event, reason, List.of("a/24", "b/24"));
+    /** Runs the written script as the agent would, for the imported group. */
+    private List<String> notify(String server, String state) throws IOException, InterruptedException {
+        return notify(Map.of("FLIP_SERVER", server, "FLIP_STATE", state, "FLIP_CONFIG_notify", "web"));
     }
 
-    /** Runs it for these data side by side, and returns the states whose commands it started. */
-    private List<String> notify(String server, String event, String reason, List<String> data)
-            throws IOException, InterruptedException {
-        List<Process> runs = new ArrayList<>();
-        for (String datum : data) {
-            ProcessBuilder script =
-                    new ProcessBuilder(folder.resolve("scripts/flip_notify.sh").toString());
-            script.environment()
-                    .putAll(Map.of(
-                            "FLIP_SERVER",
-                            server,
-                            "FLIP_EVENT",
-                            event,
-                            "FLIP_REASON",
-                            reason,
-                            "FLIP_DATUM",
-                            datum,
-                            "FLIP_CONFIG_notify",
-                            "web",
-                            "RUNTIME_DIRECTORY",
-                            folder.toString()));
-            runs.add(script.start());
-        }
-        List<String> states = new ArrayList<>();
-        for (Process run : runs) {
-            assertThat(run.waitFor()).isZero();
-            run.errorReader().lines().forEach(it -> states.add(it.replaceFirst(": starting.*", "")));
-        }
-        return states;
+    /** Runs the written script, and returns the states whose commands it started. */
+    private List<String> notify(Map<String, String> variables) throws IOException, InterruptedException {
+        ProcessBuilder script =
+                new ProcessBuilder(folder.resolve("scripts/flip_notify.sh").toString());
+        script.environment().putAll(variables);
+        Process run = script.start();
+        assertThat(run.waitFor()).isZero();
+        return run.errorReader()
+                .lines()
+                .map(it -> it.replaceFirst(": starting.*", ""))
+                .toList();
     }
 
     /** Returns a command that runs some code, logs its arguments, and fails. */
@@ -328,7 +310,7 @@ class KeepalivedImportTest {
         Result result = run(base("notify_master /opt/promote").replaceFirst("virtual_ipaddress.*", ""));
 
         assertThat(result.json())
-                .contains("no_quorum_policy:stop,alive:flip_notify,down:flip_notify")
+                .contains("no_quorum_policy:stop,alive:flip_notify,down:flip_notify,notify:flip_notify")
                 .doesNotContain("driver", "/opt/promote");
     }
 
@@ -343,15 +325,8 @@ class KeepalivedImportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "alive, '', master",
-        "down, moved, backup",
-        "down, unfit, fault",
-        "down, cut_off, fault",
-        "down, stopped, stop"
-    })
-    void notifyScriptsRunOnceAndMayFail(String event, String reason, String state)
-            throws IOException, InterruptedException {
+    @CsvSource({"owner, master", "standby, backup", "unfit, fault", "stopped, stop"})
+    void eachStateRunsItsNotifyScriptsWhichMayFail(String own, String state) throws IOException, InterruptedException {
         String logger = logger("");
         Result result = run(
                 base(
@@ -360,41 +335,29 @@ class KeepalivedImportTest {
                         "notify '" + logger + " any'"),
                 "--priority=h2=90");
 
-        notify("h1", event, reason);
+        notify("h1", own);
 
         assertThat(result.json()).containsOnlyOnce("notify:web");
         awaitLog("$(id)", "any INSTANCE web " + Ascii.toUpperCase(state) + " 150");
     }
 
     @Test
-    void notifyFollowsTheGroupWhileAddressesComeAndGo() throws IOException, InterruptedException {
+    void anAddressOutsideOfTheImportedGroupRunsNoNotifyScript() throws IOException, InterruptedException {
         assertThat(run(base("notify /bin/true")).json()).contains("data:[{config:{notify:web},");
 
-        assertThat(notify("h1", "down", "cleanup")).containsExactly("BACKUP");
-        assertThat(notify("h1", "alive", "")).containsExactly("MASTER");
-        assertThat(notify("h1", "down", "removed", List.of("a/24"))).isEmpty();
-        assertThat(notify("h1", "down", "cleanup", List.of("c"))).isEmpty();
-        assertThat(notify("h1", "alive", "", List.of("c"))).isEmpty();
-        List<String> data = List.of("b/24", "c");
-        assertThat(notify("h1", "down", "unfit", data)).containsExactly("FAULT");
-        assertThat(notify("h1", "alive", "", data)).containsExactly("MASTER");
-        assertThat(notify("h1", "down", "removed", data)).containsExactly("STOP");
+        assertThat(notify("h1", "owner")).containsExactly("MASTER");
+        assertThat(notify(Map.of("FLIP_SERVER", "h1", "FLIP_STATE", "owner"))).isEmpty();
     }
 
     @Test
-    void theStateOfAKilledAgentDoesNotSuppressMaster() throws IOException, InterruptedException {
-        run(base("notify /bin/true"));
-        notify("h1", "alive", "");
+    void theNextStateWaitsForANotifyScript() throws IOException, InterruptedException {
+        run(base("notify '" + logger("[ $3 != FAULT ] || sleep 0.5") + "'"));
 
-        assertThat(notify("h1", "alive", "")).containsExactly("MASTER");
-    }
+        notify("h1", "unfit");
+        notify("h1", "standby");
 
-    @Test
-    void notifyRunsEvenIfItsStateCannotBeRecorded() throws IOException, InterruptedException {
-        run(base("notify /bin/true"));
-        write("notify", "a file in place of the folder");
-
-        assertThat(notify("h1", "alive", "")).contains("MASTER");
+        assertThat(Files.readAllLines(folder.resolve("log")))
+                .containsExactly("INSTANCE web FAULT 150", "INSTANCE web BACKUP 150");
     }
 
     @ParameterizedTest
@@ -476,7 +439,7 @@ class KeepalivedImportTest {
         Path gate = Path.of(write("gate", ""));
         run(base("notify_master '" + logger("while [ -e " + gate + " ]; do sleep 0.1; done") + " done'"));
 
-        notify("h2", "alive", "");
+        notify("h2", "owner");
         Files.delete(gate);
 
         awaitLog("done");

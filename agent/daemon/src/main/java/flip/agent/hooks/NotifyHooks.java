@@ -1,0 +1,119 @@
+package flip.agent.hooks;
+
+import com.google.common.collect.ImmutableMap;
+import flip.agent.os.Threads;
+import flip.agent.telemetry.Events;
+import flip.membership.protocol.ServerId;
+import flip.systems.RunOutcome;
+import flip.systems.ScriptEnvironment;
+import flip.systems.StateChange;
+import flip.systems.catalog.Datum;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Runs {@code notify} for each new state of this server: in order, and one at a time in each system. It outlasts a
+ * node, so that the last run of one comes before the first of the next. Thread-safe.
+ */
+public final class NotifyHooks {
+    private static final String EVENT = "notify";
+
+    private final Function<StateChange, CompletableFuture<?>> runner;
+
+    /** The systems that have a run, each with the changes that wait, by group. */
+    private final Map<String, Map<String, Deque<StateChange>>> busy = new HashMap<>();
+
+    public NotifyHooks(ServerId self, ProgramRunner programs) {
+        this(change -> run(self, programs, change));
+    }
+
+    /** Makes the hooks for a test. */
+    NotifyHooks(Function<StateChange, CompletableFuture<?>> runner) {
+        this.runner = runner;
+    }
+
+    /**
+     * Queues a run. Does not block. If the same state waits already, those after it are dropped instead. So a slow
+     * program never falls more than four states behind.
+     */
+    public synchronized void submit(StateChange change) {
+        String system = change.placed().spec().name();
+        Map<String, Deque<StateChange>> groups = busy.get(system);
+        if (groups == null) {
+            busy.put(system, new LinkedHashMap<>());
+            start(system, change);
+            return;
+        }
+        Deque<StateChange> waiting =
+                groups.computeIfAbsent(change.placed().group().name(), it -> new ArrayDeque<>());
+        while (waiting.stream().anyMatch(it -> it.state() == change.state())) {
+            waiting.removeLast();
+        }
+        waiting.add(change);
+    }
+
+    private void start(String system, StateChange change) {
+        Threads.reportIfFails(runner.apply(change).whenCompleteAsync((outcome, fault) -> ended(system), Threads.POOL));
+    }
+
+    private synchronized void ended(String system) {
+        Iterator<Deque<StateChange>> groups =
+                busy.getOrDefault(system, Map.of()).values().iterator();
+        if (!groups.hasNext()) {
+            busy.remove(system);
+            notifyAll();
+            return;
+        }
+        Deque<StateChange> waiting = groups.next();
+        StateChange next = waiting.remove();
+        if (waiting.isEmpty()) {
+            groups.remove();
+        }
+        start(system, next);
+    }
+
+    /** Waits until no run is left. Returns false if some are left after the timeout. */
+    public synchronized boolean awaitIdle(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (long left = timeout.toNanos(); !busy.isEmpty() && left > 0; left = deadline - System.nanoTime()) {
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return busy.isEmpty();
+    }
+
+    private static CompletableFuture<?> run(ServerId self, ProgramRunner programs, StateChange change) {
+        SystemSpec spec = change.placed().spec();
+        Datum first = change.placed().group().data().get(0);
+        Map<String, String> variables = ImmutableMap.<String, String>builder()
+                .putAll(ScriptEnvironment.of(
+                        EVENT,
+                        self,
+                        spec.name(),
+                        first,
+                        change.epoch(),
+                        change.placed().owners(),
+                        List.of()))
+                .put(ScriptEnvironment.STATE, change.state().word())
+                .buildOrThrow();
+        String label = EVENT + " " + change.state().word();
+        CompletableFuture<RunOutcome> run = programs.run(
+                spec.supervision().notifyHook(),
+                Optional.empty(),
+                first,
+                variables,
+                spec.timeout(),
+                line -> Events.scriptSaid(spec.name(), first.id(), label, line));
+        return run.thenAccept(outcome -> HookContext.log(label, spec.name(), first, outcome));
+    }
+}
