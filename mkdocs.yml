@@ -44,7 +44,7 @@ nav:
           - Deploy from git: docs/guides/deploy.md
           - Ansible: docs/guides/ansible.md
           - Upgrade: docs/guides/upgrade.md
-          - The service and its sandbox: docs/guides/systemd.md
+          - The service: docs/guides/systemd.md
       - Switch to it:
           - From keepalived: docs/guides/importing.md
           - From vippy: docs/guides/vippy.md

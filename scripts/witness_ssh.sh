@@ -9,7 +9,7 @@
 #   IdentityFile /etc/flip/witness_key
 #   UserKnownHostsFile /etc/flip/witness_known_hosts
 #
-# Keep these files out of /root. The sandbox of flip.service hides that folder.
+# If you use hardened.conf, keep these files out of /root, which it hides.
 set -uf
 program=witness_ssh
 # shellcheck source-path=SCRIPTDIR source=lib/witness.sh

@@ -25,6 +25,7 @@ class PackagesTest {
     private static final String FOLDER = "/run/example";
     private static final String SCP = "#!/bin/sh\ninstall -D -m 600 -t \"/run/scp/$2\" \"$1\"";
     private static final String AGENT = "systemctl show --value -p MainPID flip";
+    private static final String HAS_ADDRESS = "ip -o address | grep 10.0.0.50";
 
     /** Lists what has flip in its name, but for the files of this test. */
     private static final String TRACES = """
@@ -143,6 +144,25 @@ class PackagesTest {
         assertThat(web2.run("nft list tables")).isEqualTo("table inet flip_00_leases");
     }
 
+    @Test
+    void aClusterThatIsHardenedAsDoctorSuggestsFailsOver() throws IOException {
+        install(".deb", Packages::deb);
+        assertThat(web1.run("flip doctor")).contains("/usr/share/flip/hardened.conf");
+
+        guide("guides/systemd.md").follow("Harden the service");
+
+        for (SystemdHost host : servers) {
+            host.run("grep -x 'NoNewPrivs:.1' /proc/$(" + AGENT + ")/status");
+        }
+        assertThat(web1.run("flip doctor")).contains("is hardened").doesNotContain("hardened.conf");
+        web1.awaitSuccess(HAS_ADDRESS);
+
+        arbiter.run("ip link set port1 nomaster");
+
+        web2.awaitSuccess(HAS_ADDRESS);
+        web1.run("! " + HAS_ADDRESS);
+    }
+
     /** Follows the guide up to a healthy cluster. */
     private void install(String format, Function<String, Path> packageOf) throws IOException {
         Path first = packageOf.apply(VERSION);
@@ -172,7 +192,7 @@ class PackagesTest {
                     rootOf(servers.get(port - 1)) + "/");
         }
         guide.follow("Start the cluster");
-        web1.awaitSuccess("ip -o address | grep 10.0.0.50");
+        web1.awaitSuccess(HAS_ADDRESS);
         assertAllRun(VERSION);
     }
 

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The sandbox of the unit, as far as it can be tested without a running systemd. */
+/** The drop-in hardened.conf, as far as it can be tested without a running systemd. */
 @NeedsNamespaces
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class SandboxTest {
@@ -25,27 +26,31 @@ class SandboxTest {
             Pattern.compile("(?i)not permitted|permission denied|read-only|family not supported");
 
     private static final Path UNIT = Repository.root().resolve("packaging/flip.service");
+    private static final Path DROP_IN = UNIT.resolveSibling("hardened.conf");
     private static final String CAPABILITIES = "CapabilityBoundingSet=";
 
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    void systemdRatesTheExposureBelowFour() {
-        String report = Command.run("systemd-analyze", "security", "--offline=true", UNIT.toString());
+    void systemdRatesTheExposureBelowFour(@TempDir Path folder) throws IOException {
+        Path unit =
+                Files.writeString(folder.resolve("flip.service"), Files.readString(UNIT) + Files.readString(DROP_IN));
+
+        String report = Command.run("systemd-analyze", "security", "--offline=true", unit.toString());
 
         assertThat(report).containsPattern("exposure level for flip.service: [0-3]\\.");
     }
 
     @Test
-    void scriptsMoveAddressesWithTheCapabilitiesOfTheUnit() throws IOException {
+    void scriptsMoveAddressesWithTheCapabilitiesOfTheDropIn() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT);
 
         assertHandover(file);
     }
 
     @Test
-    void aDriverWithAKernelLeaseMovesAddressesWithTheCapabilitiesOfTheUnit() throws IOException {
+    void aDriverWithAKernelLeaseMovesAddressesWithTheCapabilitiesOfTheDropIn() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
         file.system(ClusterFile.SYSTEM).addProperty("kernel_lease", true);
 
@@ -84,9 +89,9 @@ class SandboxTest {
                 server, shell.formatted(agents.dataDir(server), agents.folder().resolve(server), capabilities()));
     }
 
-    /** The capabilities of the unit, as setpriv spells them. */
+    /** The capabilities of the drop-in, as setpriv spells them. */
     private static String capabilities() throws IOException {
-        List<String> lines = Files.readAllLines(UNIT).stream()
+        List<String> lines = Files.readAllLines(DROP_IN).stream()
                 .filter(line -> line.startsWith(CAPABILITIES))
                 .toList();
         assertThat(lines).hasSize(1);

@@ -83,6 +83,11 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
         await().atMost(ClusterExtension.TIMEOUT).untilAsserted(() -> run(commands));
     }
 
+    /** Adds the drop-in hardened.conf to the unit. It counts from the next start. */
+    void harden() {
+        run("ln -s /usr/share/flip/hardened.conf /etc/systemd/system/flip.service.d/; systemctl daemon-reload");
+    }
+
     /** Writes a file for root alone. */
     void write(String file, String text) {
         run("umask 077; cat >%s <<'END'\n%s\nEND".formatted(file, text));

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The installed unit and its drop-in, under a real systemd. */
+/** The installed unit under a real systemd. What works with hardened.conf is not tried again without it. */
 @NeedsNamespaces
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
 class SystemdTest {
@@ -42,16 +42,15 @@ class SystemdTest {
          "health": [{"command": "/bin/su -c true", "user": "app", "interval": "30 s", "fall": 1}]}}}}
 """;
 
-    /** Tries what the sandbox forbids, and notes what worked. */
-    private static final String OWN_SCRIPT = """
-            #!/bin/sh
-            {
-                touch /etc/written && echo write
-                touch /run/flip/given && chown 65534 /run/flip/given && echo chown
-                echo 1 >/proc/sys/net/ipv4/ip_forward && echo sysctl
-                mount -t tmpfs mounted-by-script /mnt && echo mount
-            } >/run/flip/trying
-            mv /run/flip/trying /run/flip/worked
+    private static final String OWN_SCRIPTS_FILE = """
+            {"id": "web1", "key": "%s", "mature": 0, "data_dir": "/var/elsewhere",
+             "servers": {"web1": {"ip": "10.0.0.1", "port": 220, "systems": ["db"]}},
+             "cluster": {"system": {"db": {
+               "driver": "ip_driver", "kernel_lease": true, "no_quorum_policy": "stop",
+               "data": ["10.0.1.1/24"], "config": {"interface": "eth0"}, "alive": "promote", "down": "ok",
+               "health": [{"command": ["/root/check", "db"], "timeout": "10 s", "interval": "10 s", "rise": 1},
+                          {"command": "log", "timeout": "10 s", "interval": "10 s", "rise": 1},
+                          {"command": "as_root", "user": "app", "timeout": "10 s", "interval": "10 s", "rise": 1}]}}}}
             """;
 
     @RegisterExtension
@@ -71,12 +70,12 @@ class SystemdTest {
     }
 
     @Test
-    void theUnitAcquiresReloadsSurvivesAKillAndStops() {
+    void theHardenedUnitAcquiresReloadsSurvivesAKillAndStops() {
         host.run("echo FLIP_ARCHIVE=now >>/etc/default/flip");
         host.write(
                 "/etc/systemd/system/flip.service.d/noexec.conf",
                 "[Service]\nTemporaryFileSystem=\nTemporaryFileSystem=/tmp:noexec /dev/shm:noexec");
-        host.run("systemctl daemon-reload");
+        host.harden();
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
         host.run("systemctl start flip");
         awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.1");
@@ -88,7 +87,7 @@ class SystemdTest {
                         host.run(
                                 "grep -hs . /proc/$(cat /var/lib/flip/ip_driver.lock)/task/*/stat | sed 's/.*) //' | cut -d' ' -f17 | sort -u"))
                 .isEqualTo("-15");
-        assertThat(doctor()).contains("flip.service runs `flip release`").doesNotContain("sandbox");
+        assertThat(doctor()).contains("flip.service runs `flip release`", "flip.service is hardened");
 
         configure(2, "/var/lib/flip", "ip_up", "10.0.2.2");
         host.run("systemctl reload flip");
@@ -148,29 +147,65 @@ class SystemdTest {
     }
 
     @Test
-    void aFolderElsewhereAndOtherScriptsWorkWithTheirDropIns() {
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
-        host.run("mkdir -m 700 /var/elsewhere /etc/flip/scripts");
-        host.write("/etc/flip/scripts/job", OWN_SCRIPT);
-        host.run("chmod 700 /etc/flip/scripts/job");
-        configure(1, "/var/elsewhere", "job", "10.0.2.1");
-        assertThat(doctor()).contains("ReadWritePaths=/var/elsewhere", "own-scripts.conf");
+    void ordinaryScriptsRunAsFromAShellOfRoot() {
+        host.run("""
+                echo FLIP_ARCHIVE=no >>/etc/default/flip
+                mkdir -m 755 /etc/flip/scripts /var/log
+                useradd -m app; echo secret >/home/app/password; chmod 700 /home/app
+                echo 'app ALL=(root) NOPASSWD: /usr/bin/id' >/etc/sudoers.d/app
+                echo from-host >/tmp/note
+                printf '#!/bin/sh\\ngrep secret /home/app/password\\n' >/root/check; chmod 700 /root/check
+                """);
+        script("ok", "true");
+        script("log", "echo checked >>/var/log/check.log");
+        script("as_root", "test \"$(sudo -n id -u)\" = 0");
+        script("promote", """
+                sudo -u app id -un >>/var/log/p.log
+                cat /tmp/note >>/var/log/p.log
+                mount -t tmpfs mounted-by-script /mnt
+                """);
+        host.write("/etc/flip/flip.json", OWN_SCRIPTS_FILE.formatted(key));
 
-        dropIn("ReadWritePaths=/var/elsewhere");
-        assertThat(workedAfterRestart()).isEmpty();
+        host.run("systemctl start flip");
 
-        host.run("cp /usr/share/flip/own-scripts.conf /etc/systemd/system/flip.service.d");
-        host.run("systemctl daemon-reload");
-        assertThat(workedAfterRestart().lines()).containsExactly("write", "chown", "sysctl", "mount");
-        assertThat(host.run("cat /proc/1/mounts")).contains("mounted-by-script");
+        host.awaitSuccess("grep mounted-by-script /proc/1/mounts && flip status | grep '^web1: healthy'");
+        awaitAddresses("10.0.1.1");
+        assertThat(host.run("cat /var/log/p.log").lines()).containsExactly("app", "from-host");
+        assertThat(host.run("sort -u /var/log/check.log")).isEqualTo("checked");
         assertThat(limits(AGENT)).isEqualTo(limits("1"));
         assertThat(doctor()).doesNotContain("sandbox");
+    }
+
+    @Test
+    void theHardenedUnitWritesOnlyToTheFoldersThatItIsGiven() {
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
+        host.run("mkdir -m 700 /var/elsewhere /etc/flip/scripts");
+        script("job", """
+                {
+                    touch /etc/written && echo write
+                    touch /var/elsewhere/given && echo given
+                    chown 65534 /var/elsewhere/given && echo chown
+                    echo 1 >/proc/sys/net/ipv4/ip_forward && echo sysctl
+                    mount -t tmpfs mounted-by-script /mnt && echo mount
+                } >/run/flip/trying || true
+                mv /run/flip/trying /run/flip/worked
+                """);
+        configure(1, "/var/elsewhere", "job", "10.0.2.1");
+        host.harden();
+        assertThat(doctor()).contains("ReadWritePaths=/var/elsewhere");
+
+        dropIn("ReadWritePaths=/var/elsewhere");
+        host.run("systemctl start flip");
+
+        host.awaitSuccess("test -e /run/flip/worked");
+        assertThat(host.run("cat /run/flip/worked")).isEqualTo("given");
     }
 
     @Test
     void aFullDiskIsNotMistakenForAReadOnlyOne() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
+        host.harden();
         host.run("mount -o remount,size=1m /var; cat /dev/zero >/var/filling || true");
 
         host.run("! systemctl start flip");
@@ -204,6 +239,7 @@ class SystemdTest {
         String stranger = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
         String member = "setpriv --reuid=65534 --regid=65534 --groups=flip-elect ";
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; chmod 1777 /tmp");
+        host.harden();
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
 
         host.run("systemctl start flip");
@@ -225,6 +261,7 @@ class SystemdTest {
         String cgroups = "/sys/fs/cgroup/system.slice/flip.service/flip-job-*";
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.write("/etc/flip/flip.json", JOB_FILE.formatted(key));
+        host.harden();
         host.run("systemctl start flip");
         host.awaitSuccess("grep -x \"$(pgrep -fx 'sleep 601')\" " + cgroups + "/cgroup.procs");
         assertThat(doctor()).contains("each job gets a cgroup");
@@ -267,6 +304,7 @@ echo start >>/var/notes/starts
 exec sleep 600
 """);
         host.write("/etc/flip/flip.json", USER_FILE.formatted(key));
+        host.harden();
         dropIn("ReadWritePaths=/var/notes");
 
         host.run("systemctl start flip");
@@ -327,12 +365,6 @@ exec sleep 600
         for (String address : addresses) {
             host.awaitSuccess("ip -o address | grep -F ' " + address + "/'");
         }
-    }
-
-    private String workedAfterRestart() {
-        host.run("systemctl restart flip");
-        host.awaitSuccess("test -e /run/flip/worked");
-        return host.run("cat /run/flip/worked");
     }
 
     private String limits(String process) {

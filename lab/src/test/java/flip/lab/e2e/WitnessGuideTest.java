@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Follows docs/guides/witness.md with real stores behind NAT. The agents run in the sandbox of the shipped unit. */
+/** Follows docs/guides/witness.md with real stores behind NAT. The agents run under hardened.conf. */
 @NeedsNamespaces
 @Tag("long")
 class WitnessGuideTest {
@@ -132,6 +132,7 @@ class WitnessGuideTest {
                 """);
         Guide guide = Guide.prepare("witness", Map.of("web1", first, "web2", second, "nas", nas))
                 .replace("--witness s3", "--witness " + kind);
+        pair.forEach(SystemdHost::harden);
         guide.follow("Write the file");
         second.write("/etc/flip/flip.json", first.run("cat /etc/flip/flip.json"));
         return guide;

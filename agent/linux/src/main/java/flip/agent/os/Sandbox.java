@@ -2,12 +2,12 @@ package flip.agent.os;
 
 import java.util.regex.Pattern;
 
-/** The limits that systemd puts on flip's programs. It recognizes the errors that they cause. */
+/** The limits that hardened.conf puts on flip's programs. It recognizes the errors that they cause. */
 public final class Sandbox {
     /** Start of each explanation. */
     public static final String ERROR_PREFIX = "flip's sandbox ";
 
-    private static final String DROP_IN = "see /usr/share/flip/own-scripts.conf";
+    private static final String REMOVE_DROP_IN = "remove the drop-in hardened.conf";
 
     /** The mount is read-only, but its file system is not. After a disk error, both are. */
     private static final Pattern PROTECT_SYSTEM = Pattern.compile("(?m)^(\\S+ ){4}/ ro\\b.* - \\S+ \\S+ rw");
@@ -42,12 +42,12 @@ public final class Sandbox {
      */
     public String explain(String error) {
         if (noNewPrivileges && SUDO.matcher(error).find()) {
-            return ERROR_PREFIX + "forbids sudo and su (write \"user\", or " + DROP_IN + "): " + error;
+            return ERROR_PREFIX + "forbids sudo and su (write \"user\", or " + REMOVE_DROP_IN + "): " + error;
         }
         if (mounts.contains("/inaccessible/dir /home ")
                 && HOME.matcher(error).find()
                 && NO_ACCESS.matcher(error).find()) {
-            return ERROR_PREFIX + "hides home folders (move the file, or " + DROP_IN + "): " + error;
+            return ERROR_PREFIX + "hides home folders (move the file, or " + REMOVE_DROP_IN + "): " + error;
         }
         if (READ_ONLY.matcher(error).find() && PROTECT_SYSTEM.matcher(mounts).find()) {
             return ERROR_PREFIX + "forbids writing there (add ReadWritePaths= with `systemctl edit flip`): " + error;

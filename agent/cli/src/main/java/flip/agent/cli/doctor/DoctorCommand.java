@@ -145,7 +145,7 @@ public final class DoctorCommand implements Callable<Integer> {
                         settings.dataDir(),
                         settings.clusterSpec().configuration().timing().guard())
                 .finding());
-        findings.addAll(new ServiceCheck(agent, SandboxCheck.of(systems, settings)).findings());
+        findings.addAll(new ServiceCheck(agent, SandboxCheck.of(settings)).findings());
         return findings;
     }
 

@@ -2,64 +2,70 @@ package flip.agent.cli.doctor;
 
 import flip.agent.config.Settings;
 import flip.agent.os.FileAccess;
-import flip.systems.catalog.SystemSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks whether the sandbox of the unit fits the scripts and folders of this server. */
+/** Mentions the drop-in hardened.conf where it would fit. Where it is in force, checks the folders of this server. */
 final class SandboxCheck {
-    /** Properties of the unit that this check reads. */
-    static final String PROPERTIES = "ProtectSystem,ReadWritePaths,StateDirectory,RuntimeDirectory,DropInPaths";
+    /** Properties of the unit that this check reads, beside LoadState. */
+    static final String PROPERTIES = "ProtectSystem,ReadWritePaths,StateDirectory,RuntimeDirectory";
 
-    private static final String DROP_IN = "/own-scripts.conf";
-    private static final Pattern SHIPPED = Pattern.compile("(.*/)?ip_(up|down|driver)(\\.sh)?");
+    private static final String CHECK = "sandbox";
 
-    private final List<String> ownScripts;
+    /** The folders of the agent that stay writable under the drop-in. */
+    private static final List<String> DEFAULT_FOLDERS = List.of("/var/lib/flip", "/run/flip", "/run/flip-elect");
+
+    private final boolean runsOnlyIpDriver;
     private final List<Path> written;
 
-    SandboxCheck(List<String> scripts, List<Path> written) {
-        this.ownScripts = scripts.stream()
-                .filter(SHIPPED.asMatchPredicate().negate())
-                .distinct()
-                .toList();
+    SandboxCheck(boolean runsOnlyIpDriver, List<Path> written) {
+        this.runsOnlyIpDriver = runsOnlyIpDriver;
         this.written = written.stream().distinct().toList();
     }
 
-    static SandboxCheck of(List<SystemSpec> systems, Settings settings) {
+    static SandboxCheck of(Settings settings) {
         List<Path> written = new ArrayList<>(List.of(settings.dataDir(), FileAccess.folderOf(settings.adminSocket())));
         if (settings.elections().isConfigured()) {
             written.add(FileAccess.folderOf(settings.elections().socket()));
         }
-        return new SandboxCheck(
-                systems.stream().flatMap(spec -> spec.toolNames().stream()).toList(), written);
+        boolean runsOnlyIpDriver = settings.programsInFile().isEmpty()
+                && !Files.exists(settings.pluginsDir())
+                && settings.clusterSpec().systems().values().stream()
+                        .flatMap(spec -> spec.toolNames().stream())
+                        .allMatch("ip_driver"::equals);
+        return new SandboxCheck(runsOnlyIpDriver, written);
     }
 
-    /** Warnings for a unit, by the output of {@code systemctl show}. */
+    /** Findings for a unit, by the output of {@code systemctl show}. */
     List<Finding> findings(String unit, String shown) {
-        if (words(shown, "ProtectSystem").noneMatch("strict"::equals)) {
-            return List.of();
+        if (words(shown, "ProtectSystem").anyMatch("strict"::equals)) {
+            return ofHardened(unit, shown);
         }
-        List<Finding> findings = new ArrayList<>();
-        // A copy of the drop-in that keeps some limits is the choice of the administrator.
-        if (!ownScripts.isEmpty() && words(shown, "DropInPaths").noneMatch(file -> file.endsWith(DROP_IN))) {
-            findings.add(Finding.warn(
-                    "sandbox",
-                    "%s allows only what the shipped scripts need, but also runs %s"
-                            .formatted(unit, String.join(", ", ownScripts)),
-                    "if your scripts need more, follow /usr/share/flip" + DROP_IN));
+        boolean wouldFit = runsOnlyIpDriver
+                && written.stream().allMatch(folder -> DEFAULT_FOLDERS.stream().anyMatch(folder::startsWith));
+        if (wouldFit && words(shown, "LoadState").anyMatch("loaded"::equals)) {
+            return List.of(Finding.ok(
+                    CHECK,
+                    "flip runs no program of yours, so you can harden %s: see /usr/share/flip/hardened.conf"
+                            .formatted(unit)));
         }
-        for (Path folder : written) {
-            if (writable(shown).noneMatch(folder::startsWith)) {
-                findings.add(Finding.warn(
-                        "sandbox",
+        return List.of();
+    }
+
+    private List<Finding> ofHardened(String unit, String shown) {
+        List<Finding> warnings = written.stream()
+                .filter(folder -> writable(shown).noneMatch(folder::startsWith))
+                .map(folder -> Finding.warn(
+                        CHECK,
                         unit + " does not let the agent write to " + folder,
-                        "add ReadWritePaths=%s with `systemctl edit %s`".formatted(folder, unit)));
-            }
-        }
-        return findings;
+                        "add ReadWritePaths=%s with `systemctl edit %s`".formatted(folder, unit)))
+                .toList();
+        return warnings.isEmpty()
+                ? List.of(Finding.ok(CHECK, unit + " is hardened, so flip's programs can write almost no file"))
+                : warnings;
     }
 
     private static Stream<String> writable(String shown) {

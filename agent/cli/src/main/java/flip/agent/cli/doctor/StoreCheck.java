@@ -38,7 +38,7 @@ final class StoreCheck {
         }
     }
 
-    /** Only the agent runs in the sandbox, and compares its result with that of the other server. */
+    /** Only the agent may run in a sandbox. It also compares its result with that of the other server. */
     static List<Finding> ofAgent(StatusReport report) {
         return report.problems().stream()
                 .filter(it -> it.code() == ProblemCode.WITNESS_UNREACHED || it.code() == ProblemCode.WITNESS_SPLIT)

@@ -63,10 +63,6 @@ final class ScriptReader {
                     "it seems to need a shell or a working directory, and gets neither; write \"/bin/sh -c '...'\" with absolute paths, and import again");
         }
         inspect(line, words);
-        to.note(
-                Rank.REVIEW,
-                "scripts",
-                "they run in the sandbox of flip.service, and can write almost no file; if they need more, see /usr/share/flip/own-scripts.conf");
         return words;
     }
 
