@@ -7,6 +7,8 @@ import flip.agent.control.file.StartSettings;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +48,9 @@ public final class AgentMain {
             }
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));
-        return Agent.CANNOT_START;
+        // Only an operator writes a missing file. Other causes can pass by themselves, so the unit tries again:
+        // this host's address, its name, the key file, or the mount behind a link may come late.
+        return Files.notExists(config, LinkOption.NOFOLLOW_LINKS) ? Agent.HALTED : Agent.CANNOT_START;
     }
 
     private static HeapMonitor heapMonitor(Path config, Settings settings, Agent agent) {

@@ -202,6 +202,26 @@ class SystemdTest {
     }
 
     @Test
+    void aStartIsNotRetriedWithoutAFileButIsWhileTheFileOrTheAddressMayStillCome() {
+        String restarts = "$(systemctl show --value -p NRestarts flip)";
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
+
+        host.run("! systemctl start flip");
+
+        host.awaitSuccess("systemctl is-failed flip");
+        assertThat(host.run("echo " + restarts)).isEqualTo("0");
+        assertThat(host.run("cat /run/flip.log")).contains("write the file with `flip init`");
+
+        host.run("ip address flush dev eth0; ln -s /mnt/flip.json /etc/flip/; ! systemctl start flip");
+        host.awaitSuccess("test " + restarts + " -gt 0");
+        host.write("/mnt/flip.json", JOB_FILE.formatted(key).replace("\"id\": \"web1\", ", ""));
+        host.awaitSuccess("grep 'the name of this host is' /run/flip.log");
+        host.run("ip address add 10.0.0.1/24 dev eth0");
+
+        host.awaitSuccess("systemctl is-active flip");
+    }
+
+    @Test
     void aFullDiskIsNotMistakenForAReadOnlyOne() {
         host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
