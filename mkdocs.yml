@@ -16,7 +16,7 @@ markdown_extensions:
       # The anchors of GitHub.
       slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
 
-# Paths begin at the root of the repository.
+# Paths begin at the root of the repository. The site is for operators, so it leaves docs/internals out.
 nav:
   - Home: README.md
   - Contents: docs/README.md
@@ -76,13 +76,3 @@ nav:
       - How flip works: docs/background/how-flip-works.md
       - Threat model: docs/background/threat-model.md
       - Reporting a vulnerability: SECURITY.md
-  - Internals:
-      - Architecture: ARCHITECTURE.md
-      - Contributing: CONTRIBUTING.md
-      - Frozen samples: compatibility/README.md
-      - Design: docs/internals/design.md
-      - How elections work: docs/internals/elections.md
-      - Decisions: docs/internals/decisions.md
-      - Evidence: docs/internals/evidence.md
-      - Benchmarks: docs/internals/benchmarks.md
-      - The fault matrix: docs/internals/faults.md

@@ -40,6 +40,8 @@ class SiteTest {
 
         assertThat(result.exitCode()).as(result.output()).isZero();
         assertThat(site.resolve("search/search_index.json")).content().contains("no_quorum");
+        assertThat(site.resolve("docs/internals")).doesNotExist();
+        assertThat(site.resolve("ARCHITECTURE.html")).doesNotExist();
         List<String> broken = new ArrayList<>();
         for (Path page : pages(site)) {
             for (MatchResult link :

@@ -3,6 +3,7 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import flip.lab.PageLinks;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -84,6 +85,14 @@ class InstallTest {
                 .contains("<version>" + Packages.VERSION + "<", "<licenses>", "<developers>", "<description>")
                 .doesNotContain("<parent>", "junit");
         assertThat(clients.resolve("node/LICENSE")).hasContent(licence);
+    }
+
+    @Test
+    void thePagesLeaveTheInternalsOutAndHaveNoBrokenLink() throws IOException {
+        Path doc = root.resolve("usr/share/doc/flip");
+
+        assertThat(doc.resolve("docs/internals")).doesNotExist();
+        assertThat(PageLinks.broken(doc)).isEmpty();
     }
 
     @Test
