@@ -300,8 +300,7 @@ final class Reconciler {
                         released < 0 ? actions.size() : released,
                         new Action.Exclude(wantedExclusions.latest(), wantedExclusions.conditions()));
             }
-            wakeAt = Moment.earlier(
-                    wakeAt, states.update(now, up && snapshot.isLeased(now), swept, leaving || ending));
+            wakeAt = Moment.earlier(wakeAt, states.update(now, up && snapshot.isLeased(now), swept, leaving || ending));
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
             wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));

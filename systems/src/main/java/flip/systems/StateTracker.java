@@ -139,7 +139,8 @@ final class StateTracker {
             return Optional.of(State.OWNER);
         }
         boolean isExcluded = pendingGroups.isExcluded(now, tracked.placed);
-        Fitness fitness = wantedExclusions.fitness(tracked.placed.spec().name()).health().fitness();
+        Fitness fitness =
+                wantedExclusions.fitness(tracked.placed.spec().name()).health().fitness();
         if (isOwner(tracked)) {
             // New settings, or a failed check of a datum, release it and acquire it again.
             boolean returns = isMember && !isExcluded && tracked.placed.owners().contains(desiredState.self());

@@ -1,6 +1,5 @@
 package flip.agent;
 
-import flip.agent.hooks.NotifyHooks;
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.Tokens;
@@ -21,6 +20,7 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.ElectionService;
+import flip.agent.hooks.NotifyHooks;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
 import flip.agent.http.AdminServer;
@@ -314,7 +314,9 @@ final class Agent {
     private void awaitNotifyHooks() throws InterruptedException {
         Duration timeout = agentShutdown.notifyTimeout();
         if (!notifyHooks.awaitIdle(timeout)) {
-            log.warn("\"notify\" has not ended within {} s: it is killed, and may not hear of the stop", timeout.toSeconds());
+            log.warn(
+                    "\"notify\" has not ended within {} s: it is killed, and may not hear of the stop",
+                    timeout.toSeconds());
         }
     }
 

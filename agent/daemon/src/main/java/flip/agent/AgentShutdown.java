@@ -181,7 +181,8 @@ final class AgentShutdown {
     /** Time for one run that has begun, and for the one that tells of the stop. */
     private static Duration longestNotify(ServerId self, ClusterSpec clusterSpec) {
         return clusterSpec.systems().values().stream()
-                .filter(it -> it.servers().contains(self) && it.supervision().notifyHook().isPresent())
+                .filter(it -> it.servers().contains(self)
+                        && it.supervision().notifyHook().isPresent())
                 .map(it -> it.timeout().multipliedBy(2))
                 .reduce(Duration.ZERO, Comparators::max);
     }

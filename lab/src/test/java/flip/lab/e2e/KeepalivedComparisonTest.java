@@ -1,6 +1,5 @@
 package flip.lab.e2e;
 
-import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,8 +126,7 @@ class KeepalivedComparisonTest {
                     .atMost(ClusterExtension.TIMEOUT)
                     .pollInterval(Duration.ofMillis(500))
                     .during(SETTLE_TIME)
-                    .untilAsserted(() -> assertThat(comparable(observe()))
-                            .isEqualTo(comparable(step.getValue())));
+                    .untilAsserted(() -> assertThat(comparable(observe())).isEqualTo(comparable(step.getValue())));
         }
         assertThat(Files.exists(folder.resolve("finished"))).isEqualTo(slowScriptEnded);
     }

@@ -1,6 +1,5 @@
 package flip.agent.runtime;
 
-import flip.systems.StateChange;
 import flip.agent.config.Settings;
 import flip.agent.disk.DiskWriter;
 import flip.agent.disk.StateFile;
@@ -22,6 +21,7 @@ import flip.systems.Node;
 import flip.systems.NodeExit;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
+import flip.systems.StateChange;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecCache;

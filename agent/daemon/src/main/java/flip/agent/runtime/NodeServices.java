@@ -1,10 +1,10 @@
 package flip.agent.runtime;
 
-import flip.agent.hooks.NotifyHooks;
 import flip.agent.config.Settings;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.NodeBridge;
+import flip.agent.hooks.NotifyHooks;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
 import flip.agent.plugins.Plugins;

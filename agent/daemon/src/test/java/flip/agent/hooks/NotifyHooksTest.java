@@ -1,11 +1,5 @@
 package flip.agent.hooks;
 
-import java.util.Objects;
-import java.nio.file.Path;
-import flip.systems.catalog.ClusterSpec;
-import flip.agent.config.ReadResult;
-import flip.agent.config.LocalIdSource;
-import flip.agent.config.ConfigurationFile;
 import static flip.systems.StateChange.State.OWNER;
 import static flip.systems.StateChange.State.STANDBY;
 import static flip.systems.StateChange.State.STOPPED;
@@ -13,11 +7,17 @@ import static flip.systems.StateChange.State.UNFIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
 import flip.systems.StateChange;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -69,7 +69,8 @@ class NotifyHooksTest {
 
     private void submit(String system, String datum, StateChange.State... states) {
         SystemSpec spec = Objects.requireNonNull(CLUSTER.systems().get(system));
-        PlacedGroup placed = new PlacedGroup("", spec, spec.groups().get(datum.equals("x") ? 0 : 1), ImmutableList.of());
+        PlacedGroup placed =
+                new PlacedGroup("", spec, spec.groups().get(datum.equals("x") ? 0 : 1), ImmutableList.of());
         for (StateChange.State state : states) {
             hooks.submit(new StateChange(placed, state, 1));
         }

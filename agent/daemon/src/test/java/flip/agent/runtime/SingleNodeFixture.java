@@ -1,6 +1,5 @@
 package flip.agent.runtime;
 
-import flip.agent.hooks.NotifyHooks;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.ElectionSettings;
@@ -15,6 +14,7 @@ import flip.agent.disk.StateFile;
 import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.ElectionService;
+import flip.agent.hooks.NotifyHooks;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
 import flip.agent.net.FreePort;

@@ -435,7 +435,7 @@ class KeepalivedImportTest {
     }
 
     @Test
-    void aSlowNotifyScriptOutlivesItsStep() throws IOException, InterruptedException {
+    void aSlowNotifyScriptOutlivesItsHook() throws IOException, InterruptedException {
         Path gate = Path.of(write("gate", ""));
         run(base("notify_master '" + logger("while [ -e " + gate + " ]; do sleep 0.1; done") + " done'"));
 
