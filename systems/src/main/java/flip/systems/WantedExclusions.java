@@ -83,8 +83,12 @@ final class WantedExclusions {
                         Map.Entry::getKey, it -> it.getValue().health().problems()));
     }
 
-    /** Decides what the fitness of this server means under the present plan. Returns when that is due again. */
-    Moment weighFitness(Moment now, boolean up, Links links) {
+    /**
+     * Decides what the fitness of this server means under the present plan. Returns when that is due again.
+     *
+     * @param knownEpoch epoch of the newest view that is known to be chosen
+     */
+    Moment weighFitness(Moment now, boolean up, long knownEpoch, Links links) {
         // A voter with a new disk remembers nothing, but it has begun a generation.
         boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
         Standing absent = isNew ? Standing.NEW : Standing.RETURNING;
@@ -92,6 +96,7 @@ final class WantedExclusions {
         health.clear();
         Moment wake = Moment.FOREVER;
         for (Map.Entry<String, LocalFitness> each : fitness.entrySet()) {
+            each.getValue().setPlanCurrent(desiredState.plan().epoch() >= knownEpoch);
             each.getValue()
                     .update(now, desiredState.plan(), up ? Standing.UP : absent, links.verdict(each.getKey()), locks)
                     .ifPresent(condition -> health.put(each.getKey(), condition));

@@ -42,7 +42,7 @@ public final class Given {
         return new ServerId(name);
     }
 
-    static Moment at(long millis) {
+    public static Moment at(long millis) {
         return new Moment(Duration.ofMillis(millis).toNanos());
     }
 

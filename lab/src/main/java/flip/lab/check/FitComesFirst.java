@@ -1,5 +1,10 @@
 package flip.lab.check;
 
+import java.util.TreeMap;
+import java.util.Deque;
+import java.util.ArrayDeque;
+import java.time.Duration;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Fitness;
@@ -25,13 +30,40 @@ import java.util.Optional;
  * I13: while a fit server is there, no datum is acquired by one that is known to be unfit for it, or released for such
  * a one. Under {@code keep}, no datum is released for nobody. A standby by its role gets nothing, and among avoided
  * servers the least penalty wins. The owner of a hold-down counts as fit. No failback goes to a server that the view
- * shows as failing.
+ * shows as failing, unless two reports have crossed.
  */
 final class FitComesFirst implements Invariant {
+    /** Time that a report may take to get into a view, with a lost packet or two. */
+    private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
+
     private final GroundTruth truth;
+
+    /** The views on which each server may have based a report that is still on its way, oldest first. */
+    private final Map<ServerId, Deque<Installed>> installed = new TreeMap<>();
+
+    private record Installed(Duration at, View view) {}
 
     FitComesFirst(GroundTruth truth) {
         this.truth = truth;
+    }
+
+    @Override
+    public void started(ServerId server) {
+        installed.remove(server);
+    }
+
+    @Override
+    public void installed(ServerId server, NodeStatus status) {
+        recentViews(server).add(new Installed(truth.elapsed(), status.view()));
+    }
+
+    private Deque<Installed> recentViews(ServerId server) {
+        Deque<Installed> views = installed.computeIfAbsent(server, it -> new ArrayDeque<>());
+        while (views.size() > 1
+                && truth.elapsed().minus(Iterables.get(views, 1).at()).compareTo(REPORT_DELAY) > 0) {
+            views.remove();
+        }
+        return views;
     }
 
     @Override
@@ -58,7 +90,7 @@ final class FitComesFirst implements Invariant {
         return fitness.compareTo(Fitness.FALLING) >= 0;
     }
 
-    private static void checkFailbacks(View before, View view, SystemSpec spec, List<ServerId> failing) {
+    private void checkFailbacks(View before, View view, SystemSpec spec, List<ServerId> failing) {
         Map<String, ImmutableList<ServerId>> former = Placement.of(spec, before);
         Map<String, ImmutableList<ServerId>> present = Placement.of(spec, view);
         for (DataGroup group : spec.groups()) {
@@ -76,7 +108,8 @@ final class FitComesFirst implements Invariant {
                     && isFailback
                     && !from.equals(to)
                     && to.stream().anyMatch(failing::contains)
-                    && !isHeldDown(view, spec, to)) {
+                    && !isHeldDown(view, spec, to)
+                    && !haveReportsCrossed(view, spec, from, to)) {
                 throw new Violation(
                         "I13",
                         "%s/%s goes from %s to %s, which is failing, in view %d: %s after %s"
@@ -90,6 +123,18 @@ final class FitComesFirst implements Invariant {
                                         conditions(before, spec)));
             }
         }
+    }
+
+    /**
+     * Returns whether the owner is marked as a standby, and the failing server has only just learned that it lost its
+     * data, if at all. Each then reports on the plan before. The plan has no other memory, so the data move once more.
+     */
+    private boolean haveReportsCrossed(View view, SystemSpec spec, List<ServerId> from, List<ServerId> to) {
+        return from.stream().allMatch(it -> view.isStandby(it, spec.name()))
+                && to.stream()
+                        .allMatch(server -> recentViews(server).stream()
+                                .flatMap(it -> Placement.of(spec, it.view()).values().stream())
+                                .anyMatch(owners -> owners.contains(server)));
     }
 
     /** A server that has just got its first data is still marked as a standby. */

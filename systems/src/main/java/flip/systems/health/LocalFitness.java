@@ -62,6 +62,11 @@ public final class LocalFitness {
     /** Moment at which {@link #standby} changes although no server is better or worse. */
     private Moment tieEndsAt = Moment.FOREVER;
 
+    /** Whether this server knows of no newer view than that of its plan. */
+    private boolean isPlanCurrent = true;
+
+    private boolean reportsHoldDown;
+
     /** Place of this server in the cluster. */
     public enum Standing {
         /** It was never up. */
@@ -84,6 +89,14 @@ public final class LocalFitness {
     /** Takes a new plan, before the next {@link #update}. */
     public void planned(Moment now, Plan before, Plan after) {
         holdDown.planned(now, Objects.requireNonNull(after.systems().get(system)), before, after);
+    }
+
+    /**
+     * Sets whether the plan is that of the newest known view. On an older one, this server ends no tie, and begins no
+     * hold-down. With a slow disk, each such report would undo the one before, and the data would never come to rest.
+     */
+    public void setPlanCurrent(boolean isCurrent) {
+        isPlanCurrent = isCurrent;
     }
 
     /** Ends each wait for the failback, on an operator's order. */
@@ -111,6 +124,7 @@ public final class LocalFitness {
         recoveryEndsAt = Moment.FOREVER;
         boolean isOwner = standing == Standing.UP && plan.owners(system).contains(self);
         holdDown.update(now, isOwner && !health.isHostFailing());
+        reportsHoldDown = holdDown.isActive() && (reportsHoldDown || isPlanCurrent);
         if (spec != null && spec.isFollower()) {
             return follow(now, plan, spec, standing == Standing.UP, locks);
         }
@@ -142,7 +156,7 @@ public final class LocalFitness {
         if (health.failsOnlyChecks()) {
             flags.add(Flag.CHECK_FAILS);
         }
-        if (holdDown.isActive()) {
+        if (reportsHoldDown) {
             flags.add(Flag.HOLD_DOWN_OWNER);
         } else if (!isOwner && others(view, spec).anyMatch(it -> it.has(Flag.HOLD_DOWN_OWNER))) {
             flags.add(Flag.HOLD_DOWN_STANDBY);
@@ -332,7 +346,13 @@ public final class LocalFitness {
                         .filter(it -> !Primaries.lacksRole(spec, view, it))
                         .allMatch(it -> own.isBetterThan(view.health(it, system)))) {
             standby = false;
-        } else if (!tieEndedAt.isAfter(now)) {
+        } else if (isPlanCurrent) {
+            endTie(now, plan, owner, tieEndedAt);
+        }
+    }
+
+    private void endTie(Moment now, Plan plan, boolean owner, Moment tieEndedAt) {
+        if (!tieEndedAt.isAfter(now)) {
             standby = !owner;
         } else if (standby == owner) {
             // Not at once: the answer to the last request may be on its way, and undo this one.
