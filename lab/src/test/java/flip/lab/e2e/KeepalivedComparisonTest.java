@@ -77,6 +77,7 @@ class KeepalivedComparisonTest {
             strings = {
                 "notify",
                 "nopreempt",
+                "equal",
                 "weight",
                 "small-weight",
                 "reverse",

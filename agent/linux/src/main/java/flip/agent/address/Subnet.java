@@ -23,7 +23,7 @@ public record Subnet(InetAddress address, int prefix) {
     }
 
     /** Reads an IPv4 address, with or without a prefix. */
-    static Optional<Subnet> parseIpv4(String text) {
+    public static Optional<Subnet> parseIpv4(String text) {
         String[] parts = text.split("/", 2);
         Optional<InetAddress> address = Words.ipv4(parts[0]);
         return parts.length == 1

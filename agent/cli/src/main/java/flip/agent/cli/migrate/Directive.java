@@ -132,7 +132,7 @@ final class Directive {
     }
 
     private String withoutSuffix(String word) {
-        String number = word.replaceFirst("(?<=\\d)[a-zA-Z;,]+$", "");
+        String number = word.replaceFirst("^([-+]?[\\d.]*\\d)[^\\d.].*", "$1");
         if (!number.equals(word)) {
             to.note(
                     Rank.CHANGED,

@@ -1,5 +1,6 @@
 package flip.agent.cli.migrate;
 
+import com.google.common.base.Joiner;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
@@ -78,7 +79,7 @@ public final class ImportCommand implements Callable<Integer> {
             index = "2..*",
             paramLabel = "FILE|NAME=IP",
             description =
-                    "For keepalived, the files of the other routers, and then all routers in the order of their files. For vippy, the addresses of nodes whose names are no host names.")
+                    "For keepalived, the files of the other routers, and then all routers in the order of their files. For vippy, the files of the other nodes in the order of `nodes`, and the addresses of nodes whose names are no host names.")
     private List<String> arguments = new ArrayList<>();
 
     @Mixin
@@ -136,7 +137,7 @@ public final class ImportCommand implements Callable<Integer> {
         write(json, translation.scriptFile(), script);
         PrintWriter out = spec.commandLine().getOut();
         int columns = Terminal.columns();
-        out.printf("%s is written. What is different in flip:%n", target);
+        out.printf("%s is written.%s%n", target, translation.notes().isEmpty() ? "" : " What is different in flip:");
         translation.notes().forEach((rank, notes) -> {
             out.printf("%n%s:%n", rank.heading());
             notes.forEach(note -> out.println(Terminal.wrapped("  " + note, columns)));
@@ -164,17 +165,21 @@ public final class ImportCommand implements Callable<Integer> {
             Matcher server = SERVER.matcher(argument);
             if (server.matches()) {
                 servers.put(server.group(1), server.group(2));
-            } else if (source == Source.KEEPALIVED && Files.exists(Path.of(argument))) {
+            } else if (Files.exists(Path.of(argument))) {
                 paths.add(Path.of(argument));
             } else {
-                throw failed(argument + " is neither NAME=IP nor a file of keepalived");
+                throw failed(argument + " is neither NAME=IP nor a file");
             }
         }
         Translation translation = new Translation(target);
         HostFiles files = new HostFiles.Local();
         try {
             if (source == Source.VIPPY) {
-                VippyFile.translate(files.read(file), translation);
+                List<String> texts = new ArrayList<>();
+                for (Path path : paths) {
+                    texts.add(files.read(path));
+                }
+                VippyFile.translate(texts, translation);
             }
             translation.servers().putAll(servers);
             if (source == Source.KEEPALIVED) {
@@ -185,7 +190,7 @@ public final class ImportCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw failed(file + " cannot be read: " + e);
         } catch (IllegalArgumentException e) {
-            throw failed((source == Source.VIPPY ? file + ": " : "") + e.getMessage());
+            throw failed((source == Source.VIPPY ? Joiner.on(" or ").join(paths) + ": " : "") + e.getMessage());
         }
     }
 

@@ -2,7 +2,9 @@ package flip.agent.cli.migrate;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,6 +20,9 @@ final class KeepalivedFile {
     private final List<Path> paths;
     private final HostFiles files;
     private final Translation to;
+
+    /** The routers for which a file is meant: their own one, or one with lines for several hosts. */
+    private final Set<String> withFile = new HashSet<>();
 
     /**
      * Prepares an import.
@@ -55,7 +60,8 @@ final class KeepalivedFile {
             parsed.add(file);
         }
         timings(parsed);
-        Priorities priorities = new Priorities(Set.copyOf(routers.subList(0, paths.size())), source, to);
+        withFile.addAll(routers.subList(0, paths.size()));
+        Priorities priorities = new Priorities(withFile, source, to);
         systems.forEach(it -> new VrrpSystem(priorities.order(it), to).translate());
         UnreadDirectives.report(parsed, to);
     }
@@ -71,6 +77,9 @@ final class KeepalivedFile {
     private Directive parse(Path path, String router) {
         Preprocessor expanded = Preprocessor.run(files, path, configId(router));
         checkHosts(path, expanded.namedHosts());
+        if (!expanded.namedHosts().isEmpty()) {
+            withFile.add(router);
+        }
         Directive file = Directive.parse(expanded.lines(), to);
         boolean isEmpty = file.all("vrrp_instance").isEmpty();
         for (Preprocessor.Line line : expanded.emptyIncludes()) {
@@ -174,17 +183,20 @@ final class KeepalivedFile {
     private void timings(List<Directive> parsed) {
         long advert = parsed.stream()
                 .flatMap(it -> it.all("vrrp_instance").stream())
-                .mapToLong(it -> it.last("advert_int").map(Directive::millis).orElse(1000L))
+                .mapToLong(
+                        it -> it.last("advert_int").flatMap(this::advertMillis).orElse(1000L))
                 .min()
                 .orElseThrow();
         long timeout = advert + Math.max(150, advert / 2);
         to.put("gossip_interval", advert);
         to.put("ping_timeout", timeout);
-        to.note(
-                Rank.REVIEW,
-                "advert_int",
-                "a server that is cut off for "
-                        + timeout
-                        + " ms releases its addresses; raise \"ping_timeout\" if your network pauses that long");
+    }
+
+    private Optional<Long> advertMillis(Directive line) {
+        if (line.value().matches("\\d*\\.?\\d+")) {
+            return Optional.of(line.millis());
+        }
+        to.note(Rank.REVIEW, line, "\"" + line.value() + "\" is no number, so it counts as 1, as in keepalived");
+        return Optional.empty();
     }
 }

@@ -39,14 +39,21 @@ final class Priorities {
     List<VrrpGroup> order(List<VrrpGroup> routers) {
         List<VrrpGroup> ordered = routers.stream()
                 .map(it -> it.withPriority(priority(it, routers)))
-                .sorted(Comparator.comparingInt(VrrpGroup::priority).reversed())
+                .sorted(Comparator.comparingInt(Priorities::healthy)
+                        .thenComparing(VrrpGroup::startsAsMaster)
+                        .reversed())
                 .toList();
+        boolean areEqual = ordered.size() > 1 && healthy(ordered.get(0)) == healthy(Iterables.getLast(ordered));
         for (int i = 0; i < ordered.size(); i++) {
             for (VrrpGroup lower : Iterables.skip(ordered, i + 1)) {
-                compare(ordered.get(i), lower);
+                if (!areEqual) {
+                    noteTie(ordered.get(i), lower);
+                }
+                compareWeights(ordered.get(i), lower);
             }
         }
-        return ordered;
+        // A router preempts only a lower priority.
+        return areEqual ? ordered.stream().map(it -> it.withFailback("manual")).toList() : ordered;
     }
 
     private int priority(VrrpGroup group, List<VrrpGroup> routers) {
@@ -80,15 +87,19 @@ final class Priorities {
         return guess;
     }
 
-    private void compare(VrrpGroup higher, VrrpGroup lower) {
-        if (higher.priority() == lower.priority() && !higher.failback().equals("manual")) {
+    /** A system has one {@code failback}, and a third router with another priority needs it as it is. */
+    private void noteTie(VrrpGroup first, VrrpGroup second) {
+        if (healthy(first) == healthy(second) && !first.failback().equals("manual")) {
             to.note(
                     Rank.CHANGED,
-                    higher.name(),
-                    "%s and %s have the same priority, but flip returns to the first; write \"failback\": \"manual\" to prevent that"
-                            .formatted(higher.router(), lower.router()));
+                    first.name(),
+                    "%s and %s have the same priority, but flip returns to the first"
+                            .formatted(first.router(), second.router()));
         }
-        if (!higher.hasWeights()) {
+    }
+
+    private void compareWeights(VrrpGroup higher, VrrpGroup lower) {
+        if (!higher.hasWeights() && !lower.hasWeights()) {
             return;
         }
         if (lower.failback().equals("manual")
@@ -129,6 +140,11 @@ final class Priorities {
                     .toList());
         }
         return sums;
+    }
+
+    /** The priority while all checks pass. */
+    private static int healthy(VrrpGroup group) {
+        return group.priority() == VrrpGroup.OWNER_PRIORITY ? group.priority() : effective(group, 0);
     }
 
     private static int effective(VrrpGroup group, int loss) {

@@ -1,8 +1,13 @@
 package flip.agent.cli.migrate;
 
 import flip.agent.os.ShellQuoting;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +37,15 @@ final class ScriptReader {
     private static final Pattern KEEPALIVED = Pattern.compile("\\bkeepalived(\\.service|\\.pid)?(?![\\w/.-])");
 
     private static final Pattern CONTROL = Pattern.compile("\\b(p?kill(all)?|stop|restart|systemctl|pidof|pgrep)\\b");
+
+    /** Sets a variable, in a shell or in Python. The groups are its name and its value. */
+    private static final Pattern ASSIGNMENT = Pattern.compile("\\b(\\w+)(?: ?=| in )([^;]*)");
+
+    private static final Pattern WORD = Pattern.compile("\\w+|\\$\\{?[\\d@*]");
+
+    /** A search for all processes of that name, and for nothing else in that line. */
+    private static final Pattern JAVA_SEARCH =
+            Pattern.compile("\\b(pidof|pgrep|killall|ps)( -\\w+)* java\\b(?!.*grep)");
 
     private final Directive file;
     private final HostFiles files;
@@ -69,29 +83,31 @@ final class ScriptReader {
     /** Like {@link #command}, for a check. Unlike keepalived, flip kills what a check leaves running. */
     List<String> checkCommand(Directive line) {
         List<String> words = command(line);
-        String advice = "flip kills what a check leaves running; start services with systemctl";
         if (code(words)
                 .flatMap(COMMAND_SEPARATOR::splitAsStream)
                 .map(String::strip)
                 .anyMatch(ScriptReader::startsService)) {
-            to.note(Rank.CHANGED, line, "it seems to start a service, but " + advice);
-        } else {
-            to.note(Rank.REVIEW, "checks", advice);
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "it seems to start a service, but flip kills what a check leaves running; start services with systemctl");
+        }
+        if (code(words).anyMatch(it -> JAVA_SEARCH.matcher(it).find())) {
+            to.note(
+                    Rank.CHANGED,
+                    line,
+                    "it seems to look for any java, and so it would find flip; write a check with \"process\": \"java\"");
         }
         return words;
     }
 
     /** Returns the user of a script; empty for root. */
     Optional<String> user(Optional<String> written) {
-        if (written.isEmpty() && file.global("script_user").isEmpty()) {
+        if (written.isEmpty() && file.global("script_user").isEmpty() && defaultUser.equals(DEFAULT_USER)) {
             to.note(
                     Rank.REVIEW,
                     "script_user",
-                    "the file names none, so scripts run as "
-                            + defaultUser
-                            + "; keepalived takes "
-                            + DEFAULT_USER
-                            + " on routers with that user");
+                    "the file names none, so scripts run as " + DEFAULT_USER + ", whom each server must have");
         }
         return Optional.of(written.orElse(defaultUser)).filter(it -> !it.matches("root(:root)?"));
     }
@@ -106,7 +122,7 @@ final class ScriptReader {
                                 + " cannot be read here; make sure that each server has it, and that it does not work by stopping keepalived");
             }
         }
-        if (code(words).anyMatch(ScriptReader::controlsKeepalived)) {
+        if (controlsKeepalived(words)) {
             to.note(
                     Rank.CHANGED,
                     line,
@@ -138,8 +154,30 @@ final class ScriptReader {
                 .map(it -> it.replaceFirst("(^|\\s)#.*", ""));
     }
 
-    private static boolean controlsKeepalived(String line) {
-        return KEEPALIVED.matcher(line).find() && CONTROL.matcher(line).find();
+    /** Follows keepalived's name, and the verb, through the variables and arguments of a script. */
+    private boolean controlsKeepalived(List<String> words) {
+        List<String> lines = code(words).toList();
+        List<String> arguments = words.subList(1, words.size());
+        return !Collections.disjoint(linesWith(KEEPALIVED, lines, arguments), linesWith(CONTROL, lines, arguments));
+    }
+
+    /** Returns the lines that have a pattern, or use a variable or an argument that has it. */
+    private static Set<String> linesWith(Pattern pattern, List<String> lines, List<String> arguments) {
+        boolean isPassed = arguments.stream().anyMatch(it -> pattern.matcher(it).matches());
+        Set<String> variables = new HashSet<>();
+        Predicate<String> has = text -> pattern.matcher(text).find()
+                || WORD.matcher(text)
+                        .results()
+                        .map(MatchResult::group)
+                        .anyMatch(it -> variables.contains(it) || (isPassed && it.startsWith("$")));
+        for (String line : lines) {
+            ASSIGNMENT
+                    .matcher(line)
+                    .results()
+                    .filter(it -> has.test(it.group(2)))
+                    .forEach(it -> variables.add(it.group(1)));
+        }
+        return lines.stream().filter(has).collect(Collectors.toSet());
     }
 
     private static boolean startsService(String command) {

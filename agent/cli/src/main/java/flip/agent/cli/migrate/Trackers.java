@@ -1,5 +1,6 @@
 package flip.agent.cli.migrate;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,10 +15,20 @@ import java.util.regex.Pattern;
 
 /** Translates the tracked scripts, processes and interfaces of one router into health checks. */
 final class Trackers {
-    private static final Pattern PROCESS = Pattern.compile("(?:\\S*/)?(?:killall -0|pidof|pgrep -x) (\\w[\\w.-]*)");
+    /**
+     * Commands that find the same processes as the built-in check: by the name that the kernel keeps. pidof and longer
+     * names also compare the command line. For java, any of these commands would find flip itself.
+     */
+    private static final Pattern PROCESS =
+            Pattern.compile("(?:\\S*/)?(?:killall -0|pgrep -x|(?:pidof|pgrep)(?= java$)) (\\w[\\w-]{0,13})");
+
     private static final Pattern PORT = Pattern.compile("</dev/tcp/([\\w.]+)/(\\d+)");
     private static final int INTERFACE_INTERVAL_MILLIS = 100;
     private static final int PROCESS_INTERVAL_MILLIS = 500;
+    private static final int COMMAND_TIMEOUT_MILLIS = 5000;
+
+    /** Linux keeps so many characters of the name of a process. */
+    private static final int PROCESS_NAME_LENGTH = 15;
 
     /**
      * A health check.
@@ -26,16 +37,46 @@ final class Trackers {
      * @param command empty for other kinds
      * @param weight added to the priority while the check passes if positive, and while it fails if negative
      */
-    record Check(String name, Map<String, Object> keys, List<String> command, int weight) {
-        /** Turns a check of an interface into a command, which may differ between servers. Other checks stay. */
-        Check withInterfaceAsCommand() {
-            if (!keys.containsKey("interface")) {
+    record Check(Map<String, Object> keys, List<String> command, int weight) {
+        /** Turns a built-in check into a command, which can be negated, or differ between servers. */
+        Check asCommand() {
+            if (!command.isEmpty()) {
                 return this;
             }
             Map<String, Object> others = new LinkedHashMap<>(keys);
-            others.remove("interface");
-            others.put("interval", PROCESS_INTERVAL_MILLIS);
-            return new Check(name, others, List.of("grep", "-qx", "1", "/sys/class/net/" + name + "/carrier"), weight);
+            List<String> words;
+            if (others.remove("interface") instanceof String name) {
+                words = List.of("/usr/bin/env", "grep", "-qx", "1", "/sys/class/net/" + name + "/carrier");
+                others.put("interval", PROCESS_INTERVAL_MILLIS);
+            } else if (others.remove("tcp") instanceof String target) {
+                words = List.of("/bin/bash", "-c", "</dev/tcp/" + target.replace(':', '/'));
+            } else {
+                String name = String.valueOf(others.remove("process"));
+                words = List.of("/usr/bin/env", "pgrep", "-x", Ascii.truncate(name, PROCESS_NAME_LENGTH, ""));
+            }
+            others.putIfAbsent("timeout", COMMAND_TIMEOUT_MILLIS);
+            return new Check(others, words, weight);
+        }
+
+        /** Returns a check that passes when this one fails. */
+        private Check reversed() {
+            Check plain = asCommand();
+            Map<String, Object> swapped = new LinkedHashMap<>(plain.keys());
+            swapped.put("rise", keys.getOrDefault("fall", 1));
+            swapped.put("fall", keys.getOrDefault("rise", 1));
+            List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", "! \"$@\"", "reverse"));
+            words.addAll(plain.command());
+            return new Check(swapped, words, -weight);
+        }
+
+        /** Returns all keys, as the file has them. */
+        Map<String, Object> toJson() {
+            Map<String, Object> all = new LinkedHashMap<>();
+            if (!command.isEmpty()) {
+                all.put("command", command);
+            }
+            all.putAll(keys);
+            return all;
         }
     }
 
@@ -68,7 +109,7 @@ final class Trackers {
         Optional<String> primary = block.get("interface");
         Optional<Directive> untracked = block.last("dont_track_primary");
         if (untracked.isEmpty()) {
-            primary.ifPresent(it -> trackInterface(it, 0));
+            primary.ifPresent(it -> trackInterface(it, new Weight(0, false)));
         } else if (primary.filter(watched::contains).isPresent()) {
             to.note(
                     Rank.CHANGED,
@@ -76,7 +117,7 @@ final class Trackers {
                     "an address always leaves an interface without a carrier; connect the servers through a switch");
         }
         for (Directive line : block.items("track_interface")) {
-            weight(line, line, allowsWeights).ifPresent(it -> trackInterface(line.name(), it.value()));
+            weight(line, line, allowsWeights).ifPresent(it -> trackInterface(line.name(), it));
         }
         for (Directive line : block.items("track_script")) {
             definition("vrrp_script", line)
@@ -84,8 +125,8 @@ final class Trackers {
         }
         for (Directive line : block.items("track_process")) {
             definition("vrrp_track_process", line)
-                    .ifPresent(process ->
-                            weight(line, process, allowsWeights).ifPresent(it -> trackProcess(process, it.value())));
+                    .ifPresent(
+                            process -> weight(line, process, allowsWeights).ifPresent(it -> trackProcess(process, it)));
         }
     }
 
@@ -126,50 +167,44 @@ final class Trackers {
                     Rank.CHANGED,
                     line,
                     "it is left out, because keepalived takes no weight from a member of a sync group; remove the weight or track it in the group, and import again");
-        } else if (reverse && !definition.name().equals("vrrp_script")) {
-            to.note(
-                    Rank.CHANGED,
-                    line,
-                    "it is left out, because only a script can be reversed; write a \"health\" check with a \"command\" for it");
-        } else {
-            return Optional.of(new Weight(value, reverse));
+            definition.dismiss();
+            return Optional.empty();
         }
-        definition.dismiss();
-        return Optional.empty();
+        return Optional.of(new Weight(value, reverse));
     }
 
-    private void trackInterface(String name, int weight) {
-        if (!watched.contains(name)) {
+    private void trackInterface(String name, Weight weight) {
+        if (!watched.contains(name) || weight.reverse()) {
             add(
-                    name,
                     ImmutableMap.of("interface", name, "interval", INTERFACE_INTERVAL_MILLIS, "fall", 2),
                     List.of(),
                     weight);
         }
     }
 
-    private void trackProcess(Directive process, int weight) {
-        String name = required(process, "process").value();
+    private void trackProcess(Directive process, Weight weight) {
+        String path = required(process, "process").value();
+        String name = path.substring(path.lastIndexOf('/') + 1);
         long delay = process.last("delay").map(Directive::millis).orElse(0L);
         Function<String, Long> tries =
                 key -> 1 + process.last(key).map(Directive::millis).orElse(delay) / PROCESS_INTERVAL_MILLIS;
-        process.last("quorum")
-                .filter(it -> it.number() != 1)
-                .ifPresent(it ->
-                        to.note(Rank.CHANGED, it, "one process is enough now; count them in a \"command\" check"));
-        add(
-                process.value(),
-                ImmutableMap.of(
-                        "process",
-                        name.substring(name.lastIndexOf('/') + 1),
-                        "interval",
-                        PROCESS_INTERVAL_MILLIS,
-                        "rise",
-                        tries.apply("fork_delay"),
-                        "fall",
-                        tries.apply("terminate_delay")),
-                List.of(),
-                weight);
+        Map<String, Object> keys = ImmutableMap.of(
+                "process",
+                name,
+                "interval",
+                PROCESS_INTERVAL_MILLIS,
+                "rise",
+                tries.apply("fork_delay"),
+                "fall",
+                tries.apply("terminate_delay"));
+        int quorum = process.last("quorum").map(Directive::number).orElse(1);
+        if (quorum > 1) {
+            Check search = new Check(keys, List.of(), 0).asCommand();
+            String count = "[ $(%s | wc -l) -ge %d ]".formatted(ScriptReader.quote(search.command()), quorum);
+            add(search.keys(), List.of("/bin/sh", "-c", count), weight);
+        } else {
+            add(keys, List.of(), weight);
+        }
     }
 
     private void trackScript(Directive script, Weight weight) {
@@ -179,13 +214,16 @@ final class Trackers {
         Matcher port = PORT.matcher(line.value());
         Map<String, Object> keys = new LinkedHashMap<>();
         List<String> command = List.of();
-        if (process.matches() && !weight.reverse()) {
+        if (process.matches()) {
             keys.put("process", process.group(1));
-        } else if (port.matches() && !weight.reverse()) {
+        } else if (port.matches()) {
             keys.put("tcp", port.group(1) + ":" + port.group(2));
         } else {
-            command = command(line, weight.reverse());
+            command = command(line);
             scripts.user(user).ifPresent(it -> keys.put("user", it));
+        }
+        if (weight.reverse()) {
+            to.note(Rank.REVIEW, line, "reverse negates its exit code, but a timeout still counts against the server");
         }
         long interval = script.last("interval")
                 .map(Directive::millis)
@@ -197,13 +235,9 @@ final class Trackers {
                 .orElse(interval);
         keys.put("interval", interval);
         keys.put("timeout", timeout);
-        keys.put(
-                weight.reverse() ? "fall" : "rise",
-                script.last("rise").map(this::tries).orElse(1));
-        keys.put(
-                weight.reverse() ? "rise" : "fall",
-                script.last("fall").map(this::tries).orElse(1));
-        add(script.value(), keys, command, weight.reverse() ? -weight.value() : weight.value());
+        keys.put("rise", script.last("rise").map(this::tries).orElse(1));
+        keys.put("fall", script.last("fall").map(this::tries).orElse(1));
+        add(keys, command, weight);
     }
 
     private int tries(Directive line) {
@@ -214,7 +248,7 @@ final class Trackers {
         return Math.max(1, tries);
     }
 
-    private List<String> command(Directive line, boolean reverse) {
+    private List<String> command(Directive line) {
         List<String> words = new ArrayList<>(scripts.checkCommand(line));
         if (!line.unreadWords().isEmpty()) {
             to.note(
@@ -225,22 +259,20 @@ final class Trackers {
                             + "\" is outside of the quotes, so keepalived does not pass it either; add it to the \"command\" if you want it");
             line.dismiss();
         }
-        if (reverse) {
-            to.note(Rank.REVIEW, line, "reverse negates its exit code, but a timeout still counts against the server");
-            words.addAll(0, List.of("/bin/sh", "-c", "! \"$@\"", "reverse"));
-        } else if (words.size() == 1 || !words.get(0).startsWith("/")) {
+        if (words.size() == 1 || !words.get(0).startsWith("/")) {
             // Otherwise flip would pass the datum, or search scripts_dir in place of PATH.
             words.add(0, "/usr/bin/env");
         }
         return words;
     }
 
-    private void add(String name, Map<String, Object> keys, List<String> command, int weight) {
+    private void add(Map<String, Object> keys, List<String> command, Weight weight) {
         Map<String, Object> all = new LinkedHashMap<>(keys);
-        if (weight != 0) {
-            all.put("penalty", Math.abs(weight));
+        if (weight.value() != 0) {
+            all.put("penalty", Math.abs(weight.value()));
         }
-        checks.add(new Check(name, all, command, weight));
+        Check check = new Check(all, command, weight.value());
+        checks.add(weight.reverse() ? check.reversed() : check);
     }
 
     private static Directive required(Directive block, String name) {

@@ -5,7 +5,9 @@ import com.google.common.io.MoreFiles;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import flip.agent.cli.common.WitnessOption;
+import flip.agent.config.HttpSettings;
 import flip.agent.config.SharedSecrets;
+import flip.agent.os.IpAddress;
 import flip.agent.os.TextSanitizer;
 import flip.membership.protocol.Witness;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A configuration that is made from that of another program, and what could not be carried over. */
 final class Translation {
@@ -136,6 +139,13 @@ final class Translation {
         Map<String, Object> all = new LinkedHashMap<>();
         servers.forEach((id, ip) -> all.put(id, server(id, ip, all.size() + 1)));
         arbiters.forEach((id, ip) -> all.put(id, ImmutableMap.of("ip", ip, "port", PORT)));
+        if (Stream.concat(servers.values().stream(), arbiters.values().stream())
+                .flatMap(it -> IpAddress.parse(it).stream())
+                .noneMatch(IpAddress::isLoopback)) { // Servers on one host would compete for the port.
+            put(
+                    "admin",
+                    Map.of("http", ImmutableMap.of("ip", HttpSettings.DEFAULT_IP, "port", HttpSettings.DEFAULT_PORT)));
+        }
         put("servers", all);
         put("cluster", Map.of("system", systems));
         return GSON.toJson(keys) + "\n";

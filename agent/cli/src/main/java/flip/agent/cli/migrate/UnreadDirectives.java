@@ -18,7 +18,7 @@ final class UnreadDirectives {
     private static final ImmutableList<Advice> ADVICE = ImmutableList.of(
             new Advice("authentication", Rank.NOT_NEEDED, "the \"key\" seals every packet"),
             new Advice(
-                    "(virtual_)?router_id|lvs_id|(vrrp_)?(version|skip_check_adv_addr|check_unicast_src|mcast_group[46])|native_ipv6|mcast_src_ip|vmac_xmit_base",
+                    "router_id|lvs_id|(vrrp_)?(version|skip_check_adv_addr|check_unicast_src|mcast_group[46])|native_ipv6|mcast_src_ip|vmac_xmit_base",
                     Rank.NOT_NEEDED,
                     "flip does not speak VRRP"),
             new Advice(

@@ -11,13 +11,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Translates a configuration of vippy. That is JavaScript, so single quotes and comments are read, too. */
 final class VippyFile {
+    private static final String SYSTEM = "ip";
+    private static final String INTERFACE = "interface";
     private static final String UNDOCUMENTED = "vippy does not document this key; it is left out";
 
     private static final ImmutableMap<String, String> ALTERNATIVES = ImmutableMap.of(
-            "chat", "flip needs no multicast; the \"ip\" of each server must reach it on UDP and TCP port 2200",
             "chat_interface", "the servers talk over the network of their \"ip\"",
             "arp-cache", "nothing to set; flip shares new neighbours every second",
             "management", "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}",
@@ -28,19 +31,19 @@ final class VippyFile {
     /**
      * Fills the translation.
      *
-     * @throws IllegalArgumentException when the text is no such configuration
+     * @param texts at least one file, in the order of the nodes. Of the others, only the interfaces count
+     * @throws IllegalArgumentException when a text is no such configuration
      */
-    static void translate(String text, Translation to) {
+    static void translate(List<String> texts, Translation to) {
         String where = "the file";
         try {
-            // The parser's own report of a wrong type would quote the file, with its secret.
-            if (!(JsonParser.parseString(text) instanceof JsonObject file) || !file.has("vips") || !file.has("nodes")) {
-                throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");
-            }
-            for (String key : file.keySet()) {
+            List<JsonObject> files = texts.stream().map(VippyFile::parse).toList();
+            for (String key : files.get(0).keySet()) {
                 where = key;
-                translate(key, file, to);
+                translate(key, files.get(0), to);
             }
+            where = "vips";
+            addresses(files, to);
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
             throw new IllegalArgumentException(
                     where
@@ -53,10 +56,18 @@ final class VippyFile {
         }
     }
 
+    private static JsonObject parse(String text) {
+        // The parser's own report of a wrong type would quote the file, with its secret.
+        if (JsonParser.parseString(text) instanceof JsonObject file && file.has("vips") && file.has("nodes")) {
+            return file;
+        }
+        throw new IllegalArgumentException("it lacks \"vips\" or \"nodes\"");
+    }
+
     private static void translate(String key, JsonObject file, Translation to) {
         JsonElement value = file.get(key);
         switch (key) {
-            case "secret" -> to.note(Rank.REVIEW, key, "the file has a new \"key\", which nobody can guess");
+            case "secret", "chat" -> {} // Each file has them, so the guide says what replaces them.
             case "version" -> to.put(key, Translation.number(key, value.getAsString()));
             case "mature" -> to.put(key, Translation.millis(value.getAsString()));
             case "interval" -> to.put("gossip_interval", Translation.millis(value.getAsString()));
@@ -66,13 +77,8 @@ final class VippyFile {
                 to.put("guard", Math.max(375, stale / 25));
             }
             case "nodes" -> items(value).forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
-            case "vips" ->
-                to.system("ip")
-                        .put(
-                                "data",
-                                items(value).stream().map(it -> group(it, file)).toList());
             case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
-            case "notify" -> {} // Each address has its part of it.
+            case "vips", "notify" -> {} // They need the files of all nodes.
             default ->
                 to.note(
                         ALTERNATIVES.containsKey(key) ? Rank.REVIEW : Rank.CHANGED,
@@ -105,19 +111,75 @@ final class VippyFile {
                 .toList();
     }
 
-    private static Map<String, Object> group(JsonElement vips, JsonObject file) {
+    /** One interface stands in the config of the system, because a server cannot override that of a datum. */
+    private static void addresses(List<JsonObject> files, Translation to) {
+        List<String> nodes = List.copyOf(to.servers().keySet());
+        if (files.size() > Math.max(1, nodes.size())) {
+            throw new IllegalArgumentException("there are more files than \"nodes\": give one for each node at most");
+        }
+        List<Map<String, String>> devices =
+                files.stream().map(VippyFile::interfaces).toList();
+        Map<String, String> usual = devices.get(0);
+        if (devices.stream().anyMatch(it -> !it.keySet().equals(usual.keySet()))) {
+            throw new IllegalArgumentException("the files have different addresses, which vippy forbids: correct them");
+        }
+        Map<String, Object> system = to.system(SYSTEM);
+        Optional<String> leading = usual.keySet().stream()
+                .filter(ip -> devices.stream().anyMatch(it -> !Objects.equals(it.get(ip), usual.get(ip))))
+                .findFirst()
+                .or(() -> usual.keySet().stream().findFirst());
+        String main = leading.map(usual::get).orElse("");
+        leading.ifPresent(it -> system.put("config", Map.of(INTERFACE, main)));
+        JsonObject file = files.get(0);
+        system.put(
+                "data",
+                items(file.get("vips")).stream()
+                        .map(it -> group(it, file, main))
+                        .toList());
+        for (int i = 1; i < files.size(); i++) {
+            String node = nodes.get(i);
+            String own = leading.map(devices.get(i)::get).orElse(main);
+            if (!own.equals(main)) {
+                to.override(node, SYSTEM, Map.of(INTERFACE, own));
+            }
+            devices.get(i).forEach((ip, device) -> {
+                String given = main.equals(usual.get(ip)) ? own : usual.get(ip);
+                if (!device.equals(given)) {
+                    to.note(
+                            Rank.CHANGED,
+                            ip,
+                            "%s has it on %s, but gets it on %s. Only one interface of a system can differ; move the address to a system of its own"
+                                    .formatted(node, device, given));
+                }
+            });
+        }
+    }
+
+    /** Returns the interface of each address. */
+    private static Map<String, String> interfaces(JsonObject file) {
+        Map<String, String> devices = new LinkedHashMap<>();
+        items(file.get("vips")).stream()
+                .flatMap(it -> items(it).stream())
+                .filter(it -> !it.isJsonPrimitive())
+                .forEach(it -> {
+                    String device = field(it, INTERFACE);
+                    devices.put(field(it, "ip"), device);
+                });
+        return devices;
+    }
+
+    private static Map<String, Object> group(JsonElement vips, JsonObject file, String mainInterface) {
         Map<String, Object> group = new LinkedHashMap<>();
         List<Object> data = new ArrayList<>();
         for (JsonElement item : items(vips)) {
             if (item.isJsonPrimitive()) {
                 group.put("prefer", item);
             } else {
-                String device = field(item, "interface");
-                data.add(ImmutableMap.of(
-                        "id",
-                        field(item, "ip"),
-                        "config",
-                        ImmutableMap.of("interface", device, "announce", Map.of("to", notified(file, device)))));
+                String device = field(item, INTERFACE);
+                Map<String, Object> config = new LinkedHashMap<>(Map.of(INTERFACE, device));
+                config.remove(INTERFACE, mainInterface);
+                config.put("announce", Map.of("to", notified(file, device)));
+                data.add(ImmutableMap.of("id", field(item, "ip"), "config", config));
             }
         }
         group.put("group", data);
@@ -128,7 +190,7 @@ final class VippyFile {
         return file.has("notify")
                 ? items(file.get("notify")).stream()
                         .filter(it ->
-                                it.isJsonPrimitive() || field(it, "interface").equals(device))
+                                it.isJsonPrimitive() || field(it, INTERFACE).equals(device))
                         .map(it -> it.isJsonPrimitive() ? it.getAsString() : field(it, "ip"))
                         .toList()
                 : List.of();

@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import flip.agent.address.AddressOptions;
 import flip.agent.address.Route;
 import flip.agent.address.Rule;
+import flip.agent.address.Subnet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Translates the addresses, routes and rules of instances that move together on one router. */
 final class VirtualAddresses {
     private static final String INTERFACE = "interface";
+    private static final int FIRST_RULE_PRIORITY = 16_384;
     private static final ImmutableMap<String, String> SYNONYMS =
             ImmutableMap.of("gw", "via", "lookup", "table", "preference", "priority", "pref", "priority");
 
@@ -187,24 +190,19 @@ final class VirtualAddresses {
         return announce;
     }
 
-    /** A route comes with its source, or else with an address of its interface, or else with the first. */
+    /** A route comes with its source. */
     private void route(Directive line) {
         Optional<String> source = line.after("src");
         Optional<String> device = device(line);
-        Optional<String> address = source.isPresent()
-                ? ipv4().keySet().stream()
-                        .filter(it -> withoutPrefix(it).equals(source.get()))
-                        .findFirst()
-                : ipv4().entrySet().stream()
-                        .filter(it -> device.orElse("").equals(it.getValue().get(INTERFACE)))
-                        .map(Map.Entry::getKey)
-                        .findFirst()
-                        .or(this::firstIpv4);
         String text = text(line)
                         .replaceAll("\\b(src \\S+|dev \\S+|(to|add|prepend)\\b) ?", "")
                         .strip()
                 + device.map(it -> " dev " + it).orElse("");
-        if (attach(line, "routes", text, address.filter(it -> Route.isList(text))) && source.isEmpty()) {
+        Optional<String> address = Optional.of(text)
+                .filter(Route::isList)
+                .flatMap(it -> Route.parseAll(it).stream().findFirst())
+                .flatMap(route -> source.isPresent() ? withAddress(source.get()) : usualSource(route));
+        if (attach(line, "routes", text, address) && source.isEmpty()) {
             to.note(
                     Rank.CHANGED,
                     line,
@@ -214,13 +212,49 @@ final class VirtualAddresses {
         }
     }
 
+    private Optional<String> withAddress(String ip) {
+        return ipv4().keySet().stream()
+                .filter(it -> withoutPrefix(it).equals(ip))
+                .findFirst();
+    }
+
+    /** Prefers an address of the route's interface, then one beside its gateway, then one beside its destination. */
+    private Optional<String> usualSource(Route route) {
+        Subnet target = route.destination();
+        Comparator<Map.Entry<String, Map<String, Object>>> fit = Comparator.comparing(
+                it -> route.device().orElse("").equals(it.getValue().get(INTERFACE)));
+        return ipv4().entrySet().stream()
+                .max(fit.thenComparing(it -> hasSubnet(
+                                it.getKey(),
+                                own -> route.gateway().filter(own::contains).isPresent()))
+                        .thenComparing(it -> hasSubnet(
+                                it.getKey(), own -> own.contains(target.address()) || target.contains(own.address()))))
+                .map(Map.Entry::getKey);
+    }
+
+    private static boolean hasSubnet(String address, Predicate<Subnet> test) {
+        return Subnet.parseIpv4(address).filter(test).isPresent();
+    }
+
     private void rule(Directive line) {
         String text = text(line).replace("from all", "from 0.0.0.0/0");
         // In flip, a rule without a selector is only for packets from its address.
-        String rule = text.startsWith("table") ? "from 0.0.0.0/0 " + text : text;
-        if (attach(line, "rules", rule, firstIpv4().filter(it -> Rule.isList(rule))) && !rule.contains("priority")) {
-            to.note(Rank.REVIEW, line, "the rule gets the priority 1000; write another if its order matters");
-        }
+        String selector = text.startsWith("table") ? "from 0.0.0.0/0 " : "";
+        String rule = selector + text + (hasPriority(line) ? "" : " priority " + usualPriority(line));
+        attach(line, "rules", rule, firstIpv4().filter(it -> Rule.isList(rule)));
+    }
+
+    private static boolean hasPriority(Directive rule) {
+        return text(rule).contains("priority");
+    }
+
+    /** keepalived counts down, so a later rule comes first. */
+    private long usualPriority(Directive rule) {
+        return FIRST_RULE_PRIORITY
+                - file.all("vrrp_instance").stream()
+                        .flatMap(it -> it.items("virtual_rules").stream())
+                        .filter(it -> rule.isBelow(it) && !hasPriority(it))
+                        .count();
     }
 
     private static String text(Directive line) {

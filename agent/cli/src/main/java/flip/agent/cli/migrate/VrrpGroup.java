@@ -35,6 +35,10 @@ record VrrpGroup(
         return new VrrpGroup(router, name, other, startsAsMaster, failback, addresses, checks, calls);
     }
 
+    VrrpGroup withFailback(String other) {
+        return new VrrpGroup(router, name, priority, startsAsMaster, other, addresses, checks, calls);
+    }
+
     boolean hasWeights() {
         return checks.stream().anyMatch(it -> it.weight() != 0);
     }
@@ -94,6 +98,8 @@ record VrrpGroup(
                 trackers.read(block, allowsWeights || block.equals(head));
                 calls.addAll(NotifyScript.read(block, scripts, to));
             }
+            // Each instance has one, and only a virtual MAC needs it.
+            instances.forEach(it -> it.all("virtual_router_id").forEach(Directive::dismiss));
             Directive first = instances.get(0);
             if (instances.stream()
                             .map(it -> priority(it) + " " + failback(it))
@@ -123,14 +129,17 @@ record VrrpGroup(
         }
 
         private int priority(Directive instance) {
-            int priority = instance.last("priority")
-                    .map(Directive::number)
-                    .orElse(isMaster(instance) ? OWNER_PRIORITY : DEFAULT_PRIORITY);
+            Optional<Directive> line = instance.last("priority");
+            if (line.isEmpty()) {
+                return isMaster(instance) ? OWNER_PRIORITY : DEFAULT_PRIORITY;
+            }
+            String written = line.get().value();
+            int priority = written.matches("\\+?\\d{1,6}") ? Integer.parseInt(written) : 0;
             if (priority < 1 || priority > OWNER_PRIORITY) {
                 to.note(
                         Rank.REVIEW,
-                        instance,
-                        "its priority is not from 1 to 255, so it counts as 100, as in keepalived");
+                        line.get(),
+                        "\"" + written + "\" is no number from 1 to 255, so it counts as 100, as in keepalived");
                 return DEFAULT_PRIORITY;
             }
             return priority;

@@ -2,13 +2,12 @@ package flip.agent.cli.migrate;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
-import flip.agent.os.ShellQuoting;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** Joins the routers' versions of one group into a system. Where flip has one value, the preferred router decides. */
 final class VrrpSystem {
@@ -63,17 +62,13 @@ final class VrrpSystem {
         if (!preferred.failback().equals("auto")) {
             system.put("failback", preferred.failback());
         }
-        if (!preferred.checks().isEmpty()) {
-            system.put(
-                    "health",
-                    IntStream.range(0, preferred.checks().size())
-                            .mapToObj(this::check)
-                            .toList());
+        List<String> servers = List.copyOf(to.servers().keySet());
+        List<Map<String, Object>> health = MergedChecks.of(routers.stream()
+                .sorted(Comparator.comparingInt(it -> servers.indexOf(it.router())))
+                .toList());
+        if (!health.isEmpty()) {
+            system.put("health", health);
             system.put("when_all_fail", "release");
-            to.note(
-                    Rank.REVIEW,
-                    "checks",
-                    "a server that fails again and again is held back for up to 10 min; `flip failback` ends that");
         }
         routers.forEach(this::addDifferences);
     }
@@ -82,43 +77,6 @@ final class VrrpSystem {
         return datum.getValue().isEmpty()
                 ? datum.getKey()
                 : ImmutableMap.of("id", datum.getKey(), "config", datum.getValue());
-    }
-
-    private Map<String, Object> check(int index) {
-        Trackers.Check check = preferred.checks().get(index);
-        Trackers.Check usual = check.withInterfaceAsCommand();
-        StringBuilder cases = new StringBuilder();
-        for (VrrpGroup other : Iterables.filter(routers, this::hasSameCheckKeys)) {
-            List<String> command =
-                    other.checks().get(index).withInterfaceAsCommand().command();
-            if (!command.equals(usual.command())) {
-                cases.append(
-                        "%s) exec %s;; ".formatted(ShellQuoting.quoted(other.router()), ScriptReader.quote(command)));
-            }
-        }
-        Map<String, Object> keys = new LinkedHashMap<>();
-        if (!cases.isEmpty()) {
-            keys.put(
-                    "command",
-                    List.of(
-                            "/bin/sh",
-                            "-c",
-                            "case $FLIP_SERVER in %s*) exec %s;; esac"
-                                    .formatted(cases, ScriptReader.quote(usual.command()))));
-        } else if (!check.command().isEmpty()) {
-            keys.put("command", check.command());
-        }
-        keys.putAll(cases.isEmpty() ? check.keys() : usual.keys());
-        return keys;
-    }
-
-    private boolean hasSameCheckKeys(VrrpGroup other) {
-        return other.checks().stream()
-                .map(it -> it.withInterfaceAsCommand().keys())
-                .toList()
-                .equals(preferred.checks().stream()
-                        .map(it -> it.withInterfaceAsCommand().keys())
-                        .toList());
     }
 
     private void addDifferences(VrrpGroup other) {
@@ -134,14 +92,6 @@ final class VrrpSystem {
         }
         if (!other.addresses().configs().equals(preferred.addresses().configs())) {
             noteDifference(other, "addresses or routes, " + other.addresses().configs(), "data");
-        }
-        if (!hasSameCheckKeys(other)) {
-            noteDifference(
-                    other,
-                    "checks, "
-                            + other.checks().stream().map(Trackers.Check::name).toList()
-                            + ", and always fails one whose interface or script it lacks",
-                    "health");
         }
         // The last router has nobody to preempt, unless weights reorder them.
         boolean canPreempt = other.hasWeights() || !other.equals(Iterables.getLast(routers));

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.io.Resources;
 import com.google.gson.JsonParser;
 import flip.agent.cli.Commands;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
+import flip.agent.config.WatchedAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -114,7 +118,6 @@ class ImportCommandTest {
 
         assertThat(said)
                 .contains(
-                        "chat: flip needs no multicast",
                         "chat_interface: the servers talk",
                         "arp-cache: nothing to set",
                         "management: run `flip status`",
@@ -133,6 +136,35 @@ class ImportCommandTest {
                         "id: 10.8.3.196/24",
                         "arp-cache",
                         "10.8.3.1/29");
+    }
+
+    @Test
+    void eachNodeOfVippyKeepsItsInterface() throws IOException {
+        String first = """
+            {nodes: [a, b, c], vips: [[{ip: '192.0.2.50', interface: eth0}], [{ip: '192.0.2.51', interface: eth1}]]}
+            """;
+        Path second = Files.writeString(folder.resolve("b"), first.replace("eth1", "ens4"));
+        Path third = Files.writeString(folder.resolve("c"), first.replace("eth", "em"));
+
+        assertThat(said("vippy", first, second.toString()))
+                .contains("is written")
+                .doesNotContain("different");
+        assertThat(interfacesOn("a")).containsExactly("eth0", "eth1");
+        assertThat(interfacesOn("b")).containsExactly("eth0", "ens4");
+
+        Files.delete(result());
+        assertThat(said("vippy", first, third.toString())).contains("b has it on em1, but gets it on eth1");
+    }
+
+    private List<String> interfacesOn(String server) {
+        ReadResult.Accepted read =
+                (ReadResult.Accepted) ConfigurationFile.read(result(), new LocalIdSource.Named(server), false);
+        return WatchedAddresses.of(
+                        read.settings().clusterSpec().systems().values(),
+                        read.settings().self())
+                .stream()
+                .map(WatchedAddresses.Watched::place)
+                .toList();
     }
 
     @Test
@@ -186,7 +218,7 @@ class ImportCommandTest {
 
         assertThat(said("vippy", "[" + old + "]")).contains("lacks").doesNotContain("long secret");
         assertThat(said("vippy", old.replace("[]", "[[{\"ip\": \"192.0.2.50\", \"interface\": \"eth0\"}]]")))
-                .contains("has a new");
+                .contains("is written");
         assertThat(result()).content().doesNotContain("long secret");
     }
 

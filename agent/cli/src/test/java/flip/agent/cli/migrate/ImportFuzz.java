@@ -30,7 +30,7 @@ public final class ImportFuzz {
     /** Entry point of the fuzzer. */
     public static void fuzzerTestOneInput(byte[] input) {
         String text = new String(input, StandardCharsets.UTF_8);
-        Limits.hold(input, BYTES_EACH, () -> translate(text, VippyFile::translate));
+        Limits.hold(input, BYTES_EACH, () -> translate(text, (file, into) -> VippyFile.translate(List.of(file), into)));
         Limits.hold(
                 input,
                 BYTES_EACH,

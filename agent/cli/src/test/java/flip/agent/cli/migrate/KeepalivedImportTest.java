@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Ascii;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import flip.agent.config.HttpSettings;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,7 +47,7 @@ class KeepalivedImportTest {
     /** The result of an import. The JSON has no quotes, and no blanks between its values. */
     private record Result(int exitCode, String output, String json) {
         String changes() {
-            return output.substring(0, output.indexOf("To check:"));
+            return output.replaceFirst("(?s)(To check|Not needed):.*", "");
         }
     }
 
@@ -122,13 +125,157 @@ class KeepalivedImportTest {
                 .containsOnlyOnce("eth0");
     }
 
+    @Test
+    void aPlainFileGetsTheHttpPortAndNoNotes() throws IOException {
+        Result result = run(tracking("script /bin/true", "user root"), "--priority=h2=100");
+
+        assertThat(result.json()).contains("admin:{http:{ip:127.0.0.1,port:%d}}".formatted(HttpSettings.DEFAULT_PORT));
+        assertThat(result.output().lines().filter(it -> !it.isEmpty())).hasSize(2);
+    }
+
+    @Test
+    void equalPrioritiesLeaveTheAddressWhereItIs() throws IOException {
+        for (String weight : List.of("weight 0", "weight -20")) {
+            Result result = run(tracking("script /bin/true", weight), "--priority=h2=150");
+
+            assertThat(result.json()).contains("failback:manual");
+            assertThat(result.exitCode()).isZero();
+        }
+    }
+
+    @Test
+    void aFileWithLinesForEachHostNeedsNoGuess() throws IOException {
+        assertThat(run(base("@h2 state BACKUP")).json()).contains("prefer:[h1,h2]", "failback:manual");
+    }
+
+    @Test
+    void aThirdRouterWithAHigherPriorityStillPreempts() throws IOException {
+        Result result = run(base(), "h4=192.0.2.4", "--priority=h2=100", "--priority=h4=100");
+
+        assertThat(result.json()).contains("prefer:[h1,h2,h4]").doesNotContain("failback");
+        assertThat(result.changes()).contains("h2 and h4 have the same priority");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "priority 150(main), 'prefer:[h2,h1]', counts as 100",
+        "priority 150;, 'prefer:[h2,h1]', counts as 100",
+        "priority 256, 'prefer:[h2,h1]', counts as 100",
+        "advert_int 2s, 'gossip_interval:1000,', counts as 1"
+    })
+    void aValueThatKeepalivedIgnoresGetsItsDefault(String line, String json, String note) throws IOException {
+        Result result = run(base(line), "--priority=h2=101");
+
+        assertThat(result.json()).contains(json);
+        assertThat(result.output()).contains(note);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        /usr/bin/pgrep -x web        | process:web
+        killall -0 web               | process:web
+        pidof java                   | process:java
+        pidof web                    | command:[/usr/bin/env,pidof,web]
+        pgrep web                    | command:[/usr/bin/env,pgrep,web]
+        pgrep -x php7.4              | command:[/usr/bin/env,pgrep,-x,php7.4]
+        killall -0 kube-controller-m | command:[/usr/bin/env,killall,-0,kube-controller-m]
+        """)
+    void aSearchIsBuiltInOnlyIfThatFindsTheSameProcesses(String command, String json) throws IOException {
+        assertThat(run(tracking("script '" + command + "'")).json()).contains("health:[{" + json + ",");
+    }
+
+    @Test
+    void aSearchThatWouldFindFlipIsAChange() throws IOException {
+        String script = write("check", "[ $(ps -C java --no-header | wc -l) -gt 0 ]");
+
+        assertThat(run(tracking("script " + script)).changes()).contains("it would find flip");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "198.51.100.0/25, 198.51.100.50/24",
+        "198.51.0.0/16 dev eth0, 198.51.100.50/24",
+        "default via 198.51.100.1, 198.51.100.50/24",
+        "198.51.100.0/25 via 192.0.2.1, 192.0.2.50/24",
+        "203.0.113.0/24, 192.0.2.50/24"
+    })
+    void theSourceOfARouteIsTheAddressInItsSubnet(String route, String source) throws IOException {
+        Result result = run(base("virtual_ipaddress { 198.51.100.50/24 }", "virtual_routes { " + route + " }"));
+
+        assertThat(result.json()).contains("{id:" + source + ",config:{routes:" + route + "}");
+    }
+
+    @Test
+    void rulesGetThePrioritiesThatKeepalivedGivesThem() throws IOException {
+        Result result = run(base("virtual_rules {", "table 7", "table 8 pref 9", "to 10.0.0.0/8 table 9", "}"));
+
+        assertThat(result.json()).contains("table 7 priority 16384,", "table 8 priority 9,", "table 9 priority 16383}");
+    }
+
+    /**
+     * Runs the commands of the written checks as the agent of a server would, and returns the keys of those that fail.
+     */
+    private List<JsonObject> failingOn(String server) throws IOException, InterruptedException {
+        JsonObject system = JsonParser.parseString(Files.readString(folder.resolve("flip.json")))
+                .getAsJsonObject()
+                .getAsJsonObject("cluster")
+                .getAsJsonObject("system")
+                .getAsJsonObject("web");
+        List<JsonObject> failing = new ArrayList<>();
+        for (JsonElement check : system.getAsJsonArray("health")) {
+            ProcessBuilder command =
+                    new ProcessBuilder(check.getAsJsonObject().getAsJsonArray("command").asList().stream()
+                            .map(JsonElement::getAsString)
+                            .toList());
+            command.environment().put("FLIP_SERVER", server);
+            if (command.start().waitFor() != 0) {
+                failing.add(check.getAsJsonObject());
+            }
+        }
+        return failing;
+    }
+
+    @Test
+    void aRouterWithAnotherWeightTestsItsOwnService() throws IOException, InterruptedException {
+        String script = "script '" + logger("") + " %s'";
+        String second = tracking(script.formatted("192.0.2.2"), "weight -70").replace("priority 150", "priority 100");
+
+        run(tracking(script.formatted("192.0.2.1"), "weight -60"), write("h2.conf", second));
+
+        assertThat(failingOn("h2")).map(it -> it.get("penalty").getAsInt()).containsExactly(70);
+        awaitLog("192.0.2.2");
+        assertThat(failingOn("h1")).map(it -> it.get("penalty").getAsInt()).containsExactly(60);
+        awaitLog("192.0.2.2", "192.0.2.1");
+    }
+
+    @Test
+    void aCheckThatOnlyOneRouterHasPassesOnTheOther() throws IOException, InterruptedException {
+        Result result = run(base(), write("h2.conf", base("priority 100", "track_interface { nosuch0 }")));
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(failingOn("h1")).isEmpty();
+        assertThat(failingOn("h2")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "track_interface { nosuch0 weight 0 reverse }, 0",
+        "track_interface { lo weight 0 reverse }, 1",
+        "track_process { many }, 1"
+    })
+    void whatNoBuiltInCheckCanSayBecomesACommand(String line, int failures) throws IOException, InterruptedException {
+        Result result = run("vrrp_track_process many { process java\n quorum 9999 }\n" + base(line));
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(failingOn("h1")).hasSize(failures);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         brand_new 1                                  | brand_new
         advert_int 1 surplus                         | "surplus" is left out
         virtual_ipaddress { 192.0.2.51 no_track }    | "no_track" is left out
         interface eth0 { nested }                    | nested
-        track_interface { eth1 weight -80 reverse }  | only a script can be reversed
         virtual_routes { blackhole 203.0.113.0/24 }  | cannot say this
         include missing/*.conf                       | matches no file
         dont_track_primary                           | without a carrier
@@ -190,6 +337,11 @@ class KeepalivedImportTest {
         "pidof nginx || systemctl stop keepalived, 2",
         "/etc/init.d/keepalived stop, 2",
         "killall keepalived, 2",
+        "'UNIT=keepalived\nsystemctl stop \"${UNIT}\"', 2",
+        "'FILE=/run/keepalived.pid\nPID=$(cat $FILE)\nkill $PID', 2",
+        "'END=\"systemctl stop\"\n$END keepalived', 2",
+        "'for each in nginx keepalived\ndo service $each stop; done', 2",
+        "'TAG=keepalived\nlogger -t $TAG checking\npidof nginx', 0",
         "' # pkill keepalived', 0",
         "/etc/keepalived/nginx.sh stop, 0"
     })
@@ -198,10 +350,18 @@ class KeepalivedImportTest {
     }
 
     @Test
+    void aCheckThatStopsItsArgumentIsAChange() throws IOException {
+        String script = write("check", "pidof nginx || systemctl stop $1");
+
+        assertThat(run(tracking("script '" + script + " keepalived'")).changes())
+                .contains("stop or query keepalived");
+    }
+
+    @Test
     void aReversedScriptCostsWhileItSucceeds() throws IOException {
         Result result = run(tracking("script /bin/true", "fall 4", "weight -80 reverse"), "--priority=h2=100");
 
-        assertThat(result.json()).contains("[/bin/sh,-c,! ", "fall:1,rise:4,penalty:80");
+        assertThat(result.json()).contains("[/bin/sh,-c,! ", "rise:4,fall:1,penalty:80");
         assertThat(result.exitCode()).isZero();
     }
 
@@ -244,15 +404,14 @@ class KeepalivedImportTest {
                 .contains(
                         "prefer:[h2,h1]",
                         "config:{www:{interface:eth0}}",
-                        "h1) exec /opt/check one;; *) exec /opt/check two;;");
+                        "h2) exec /opt/check two;; *) exec /opt/check one;;");
     }
 
     @Test
     void otherDifferencesBetweenRoutersAreChanges() throws IOException {
-        String second = base("priority 100", "track_interface { eth1 }", "virtual_ipaddress { 192.0.2.51 }");
+        String second = base("priority 100", "virtual_ipaddress { 192.0.2.51 }");
 
-        assertThat(run(base(), write("h2.conf", second)).changes())
-                .contains("h2 has other checks, [eth1]", "192.0.2.51");
+        assertThat(run(base(), write("h2.conf", second)).changes()).contains("h2 has other addresses", "192.0.2.51");
     }
 
     @Test
@@ -374,7 +533,8 @@ class KeepalivedImportTest {
     void aCheckThatStartsAServiceIsAChange(String script, int exitCode) throws IOException {
         Result result = run(tracking("script " + write("check", script)));
 
-        assertThat(result.output()).contains("kills what a check leaves running");
+        assertThat(result.output().contains("kills what a check leaves running"))
+                .isEqualTo(exitCode != 0);
         assertThat(result.exitCode()).isEqualTo(exitCode);
     }
 
