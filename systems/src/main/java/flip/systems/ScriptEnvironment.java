@@ -27,6 +27,11 @@ public final class ScriptEnvironment {
 
     private ScriptEnvironment() {}
 
+    /** Returns the variables of a run that is about no single system. */
+    public static ImmutableSortedMap<String, String> of(String event, ServerId self) {
+        return ImmutableSortedMap.of(EVENT, event, "FLIP_SERVER", self.value());
+    }
+
     /**
      * Returns the variables of one run, with those of the datum's config.
      *
@@ -42,8 +47,7 @@ public final class ScriptEnvironment {
             List<ServerId> owners,
             List<ServerId> previousOwners) {
         Map<String, String> variables = new TreeMap<>(datum.environment());
-        variables.put(EVENT, event);
-        variables.put("FLIP_SERVER", self.value());
+        variables.putAll(of(event, self));
         variables.put(SYSTEM, system);
         variables.put("FLIP_DATUM", datum.id());
         variables.put("FLIP_EPOCH", Long.toString(epoch));

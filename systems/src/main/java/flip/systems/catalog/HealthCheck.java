@@ -86,6 +86,11 @@ public record HealthCheck(
         return new HealthCheck(kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http, user);
     }
 
+    /** Returns a check with the same tries, and with fixed values for all that only judges their results. */
+    public HealthCheck unjudged() {
+        return new HealthCheck(kind, words, exists, interval, timeout, 1, 1, Fitness.UNFIT, false, 0, http, user);
+    }
+
     /** Identifies this check among those of its system. It changes with each setting. */
     public long id() {
         return Wire.digest(List.of(

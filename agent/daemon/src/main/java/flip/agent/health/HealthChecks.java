@@ -1,10 +1,14 @@
 package flip.agent.health;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import flip.agent.health.Subscribers.Subscriber;
 import flip.agent.helper.https.HttpGet;
 import flip.agent.hooks.HookContext;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Message;
-import flip.systems.Event;
+import flip.membership.protocol.ServerId;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
@@ -13,7 +17,6 @@ import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,9 +28,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Runs the health checks of the systems that this server carries. The node judges the results. Only on the event loop.
+ *
+ * <p>Systems with an equal check share its tries. A script that takes a lock would otherwise fail beside itself.
  */
 public final class HealthChecks {
 
@@ -37,9 +43,31 @@ public final class HealthChecks {
     /** Time between the first tries of two checks. Tries that began together would each need a thread. */
     private static final Duration STAGGER = Duration.ofMillis(1);
 
-    private record Key(String system, HealthCheck check) {}
+    /** Words of a command that name a variable which may differ between systems. */
+    private static final Pattern SYSTEM_VARIABLE = Pattern.compile("FLIP_(?!SERVER)");
 
-    private final Map<Key, RunningCheck> running = new HashMap<>();
+    /**
+     * What a try does. Checks with an equal key share their tries.
+     *
+     * @param check without the settings that only judge the results
+     * @param system the system if the try is told about it; otherwise empty
+     */
+    private record Key(HealthCheck check, String system) {
+        static Key of(String system, HealthCheck check) {
+            boolean isTold = switch (check.kind()) {
+                case PLUGIN -> true;
+                // A program without arguments gets the datum.
+                case COMMAND ->
+                    check.words().size() == 1 || check.words().stream().anyMatch(SYSTEM_VARIABLE.asPredicate());
+                default -> false;
+            };
+            return new Key(check.unjudged(), isTold ? system : "");
+        }
+    }
+
+    private record Shared(RunningCheck tries, Subscribers subscribers) {}
+
+    private final Map<Key, Shared> running = new HashMap<>();
 
     /** Present while there is an https check. */
     private Optional<HttpsChecks> https = Optional.empty();
@@ -58,35 +86,48 @@ public final class HealthChecks {
             return;
         }
         inUse = version;
-        Set<Key> ended = new HashSet<>(running.keySet());
-        Duration delay = Duration.ZERO;
-        for (String system : plan.systemNames()) {
-            for (HealthCheck check : plan.healthChecks(system, node.self())) {
-                Key key = new Key(system, check);
-                ended.remove(key);
-                if (!running.containsKey(key)) {
-                    running.put(key, start(key, delay));
-                    delay = delay.plus(STAGGER);
-                }
-            }
+        SetMultimap<Key, Subscriber> wanted = subscribers(plan, node.self());
+        for (Key key : List.copyOf(Sets.difference(running.keySet(), wanted.keySet()))) {
+            Objects.requireNonNull(running.remove(key)).tries().stop();
         }
-        for (Key key : ended) {
-            Objects.requireNonNull(running.remove(key)).stop();
+        Duration delay = Duration.ZERO;
+        for (Key key : wanted.keySet()) {
+            Shared shared = running.get(key);
+            if (shared == null) {
+                running.put(key, start(key, wanted.get(key), delay));
+                delay = delay.plus(STAGGER);
+            } else {
+                shared.subscribers().set(wanted.get(key));
+            }
         }
         if (running.keySet().stream().noneMatch(HealthChecks::isHttps)) {
             stopHttps();
         }
     }
 
-    private RunningCheck start(Key key, Duration delay) {
-        long id = key.check().id();
-        RunningCheck check = prepare(key);
-        check.start(delay, failure -> node.submit(new Event.Probed(key.system(), id, failure)));
-        return check;
+    private static SetMultimap<Key, Subscriber> subscribers(Plan plan, ServerId self) {
+        SetMultimap<Key, Subscriber> all = LinkedHashMultimap.create();
+        for (String system : plan.systemNames()) {
+            for (HealthCheck check : plan.healthChecks(system, self)) {
+                all.put(Key.of(system, check), new Subscriber(system, check.id()));
+            }
+        }
+        return all;
     }
 
-    private RunningCheck prepare(Key key) {
-        return new RunningCheck(key.check(), isHttps(key) ? https()::prepare : Optional::empty, attempt(key));
+    private Shared start(Key key, Set<Subscriber> first, Duration delay) {
+        Shared shared = prepare(key, first);
+        shared.tries().start(delay, shared.subscribers()::publish);
+        return shared;
+    }
+
+    private Shared prepare(Key key, Set<Subscriber> first) {
+        Subscribers subscribers = new Subscribers(node::submit);
+        subscribers.set(first);
+        return new Shared(
+                new RunningCheck(
+                        key.check(), isHttps(key) ? https()::prepare : Optional::empty, attempt(key, subscribers)),
+                subscribers);
     }
 
     /**
@@ -98,12 +139,13 @@ public final class HealthChecks {
     public static List<Message.FailedCheck> tryOnce(HookContext context, List<NewCheck> checks)
             throws InterruptedException {
         HealthChecks trial = new HealthChecks(context);
-        List<RunningCheck> tries = checks.stream()
-                .map(it -> trial.prepare(new Key(it.spec().name(), it.check())))
-                .toList();
+        SetMultimap<Key, Subscriber> planned = subscribers(context.plan(), context.self());
+        Map<Key, CompletableFuture<Optional<String>>> tries = new HashMap<>();
         try {
-            List<CompletableFuture<Optional<String>>> results =
-                    tries.stream().map(RunningCheck::tryOnce).toList();
+            List<CompletableFuture<Optional<String>>> results = checks.stream()
+                    .map(it -> Key.of(it.spec().name(), it.check()))
+                    .map(key -> tries.computeIfAbsent(key, it -> trial.tryOnce(it, planned.get(it))))
+                    .toList();
             long endNanos = System.nanoTime() + TRIAL_TIMEOUT.toNanos();
             List<Message.FailedCheck> failed = new ArrayList<>();
             for (int at = 0; at < checks.size(); at++) {
@@ -114,9 +156,14 @@ public final class HealthChecks {
             }
             return failed;
         } finally {
-            tries.forEach(RunningCheck::stop);
             trial.stop();
         }
+    }
+
+    private CompletableFuture<Optional<String>> tryOnce(Key key, Set<Subscriber> subscribers) {
+        Shared shared = prepare(key, subscribers);
+        running.put(key, shared);
+        return shared.tries().tryOnce();
     }
 
     private static Optional<String> await(Future<Optional<String>> result, long endNanos) throws InterruptedException {
@@ -129,14 +176,14 @@ public final class HealthChecks {
         }
     }
 
-    private Supplier<Optional<String>> attempt(Key key) {
+    private Supplier<Optional<String>> attempt(Key key, Subscribers subscribers) {
         HealthCheck check = key.check();
         if (isHttps(key)) {
             HttpsChecks shared = https();
             return () -> shared.failure(check.target(), check.http(), check.timeout());
         }
         return switch (check.kind()) {
-            case COMMAND -> () -> command(key);
+            case COMMAND -> () -> command(check, subscribers.systems());
             case PLUGIN -> () -> node.plugins().failure(check.target(), key.system(), check.timeout());
             default -> new BuiltInCheck(check)::failure;
         };
@@ -147,22 +194,15 @@ public final class HealthChecks {
                 && HttpGet.isSecure(key.check().target());
     }
 
-    private Optional<String> command(Key key) {
-        RunOutcome outcome = node.run(
-                        new Program(key.check().words()),
-                        key.check().user(),
-                        "health",
-                        key.system(),
-                        node.firstDatum(key.system()),
-                        List.of(),
-                        key.check().timeout())
+    private Optional<String> command(HealthCheck check, Set<String> systems) {
+        RunOutcome outcome = node.runHealthCheck(new Program(check.words()), check.user(), systems, check.timeout())
                 .join();
         return Optional.of(outcome.reason()).filter(reason -> !reason.isEmpty());
     }
 
     /** Ends all checks. */
     public void stop() {
-        running.values().forEach(RunningCheck::stop);
+        running.values().forEach(it -> it.tries().stop());
         running.clear();
         stopHttps();
     }

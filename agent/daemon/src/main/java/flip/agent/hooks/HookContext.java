@@ -1,6 +1,7 @@
 package flip.agent.hooks;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -41,6 +43,8 @@ public record HookContext(
         ProgramRunner programs,
         Plugins plugins) {
 
+    private static final Datum NO_DATUM = new Datum("", "{}", ImmutableSortedMap.of());
+
     public void execute(Runnable task) {
         loop.execute(task);
     }
@@ -57,7 +61,7 @@ public record HookContext(
     public Datum firstDatum(String system) {
         SystemSpec spec = plan().systems().get(system);
         return spec == null || spec.groups().isEmpty()
-                ? new Datum("", "{}", ImmutableSortedMap.of())
+                ? NO_DATUM
                 : spec.groups().get(0).data().get(0);
     }
 
@@ -80,6 +84,16 @@ public record HookContext(
                 program, user, datum, variables, limit, line -> Events.scriptSaid(system, datum.id(), event, line));
         Threads.reportIfFails(run.thenAccept(outcome -> log(event, system, datum, outcome)));
         return run;
+    }
+
+    /** Runs the command of a health check. If several systems share it, it gets the variables of none. */
+    public CompletableFuture<RunOutcome> runHealthCheck(
+            Program program, Optional<RunAs> user, Set<String> systems, Duration limit) {
+        if (systems.size() == 1) {
+            String system = Iterables.getOnlyElement(systems);
+            return run(program, user, "health", system, firstDatum(system), List.of(), limit);
+        }
+        return programs.run(program, user, NO_DATUM, ScriptEnvironment.of("health", self), limit, line -> {});
     }
 
     static void log(String event, String system, Datum datum, RunOutcome outcome) {

@@ -1,0 +1,47 @@
+package flip.agent.health;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import flip.systems.Event;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The checks of systems that get the results of one {@link RunningCheck}. Thread-safe. */
+final class Subscribers {
+    /** A check of a system, by {@link flip.systems.catalog.HealthCheck#id}. */
+    record Subscriber(String system, long check) {}
+
+    private final Consumer<Event> node;
+    private ImmutableSet<Subscriber> all = ImmutableSet.of();
+    private boolean hasPassed;
+
+    Subscribers(Consumer<Event> node) {
+        this.node = node;
+    }
+
+    /**
+     * Replaces the subscribers. A new one hears at once if the last try has passed: the next may be far away. It hears
+     * of no earlier failure, because two failures must be an interval apart.
+     */
+    synchronized void set(Set<Subscriber> next) {
+        if (hasPassed) {
+            Sets.difference(next, all).forEach(it -> tell(it, Optional.empty()));
+        }
+        all = ImmutableSet.copyOf(next);
+    }
+
+    synchronized Set<String> systems() {
+        return all.stream().map(Subscriber::system).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Passes the result of a try on. Does not block. */
+    synchronized void publish(Optional<String> failure) {
+        hasPassed = failure.isEmpty();
+        all.forEach(it -> tell(it, failure));
+    }
+
+    private void tell(Subscriber subscriber, Optional<String> failure) {
+        node.accept(new Event.Probed(subscriber.system(), subscriber.check(), failure));
+    }
+}
