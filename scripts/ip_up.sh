@@ -22,7 +22,13 @@ no_interface() {
 }
 
 not_added() {
-	case $problem in *'File exists'*) ;; *) refused "add $1 to $interface" ;; esac
+	case $problem in
+	*'File exists'*) ;;
+	*'invalid gateway'* | *'is unreachable'* | *'Cannot find device'* | *' not up'* | *' is down'*) # Otherwise no server might hold the address.
+		warn "cannot add $1 to $interface: $problem; the address is held without it"
+		;;
+	*) refused "add $1 to $interface" ;;
+	esac
 }
 
 # Sets $options for `ip addr`.

@@ -52,7 +52,8 @@ public sealed interface Event {
     /**
      * {@link flip.systems.health.HostFitness} has another verdict for a system.
      *
-     * @param lacksRoute whether no route of this host leads out of the interface of an address
+     * @param lacksRoute whether no route of this host leads out of the interface of an address, or a configured one
+     *     cannot be set
      */
     record Checked(String system, Fitness fitness, String reason, boolean lacksRoute) implements Report {
         public Checked(String system, Fitness fitness, String reason) {

@@ -12,6 +12,7 @@ import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import flip.systems.health.HostFacts;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,6 +140,22 @@ class MovesIntoFaultsTest {
         assertThat(moves).containsExactly("b", "a");
         assertThat(Stream.of("a", "b").map(it -> all.testNode("c").node().view().fitness(Given.id(it), "ip")))
                 .containsOnly(Fitness.FIT);
+    }
+
+    @Test
+    void aRouteThatNoServerCanSetIsNamedAndMovesNothingUntilOneCan() {
+        String reason = HostFacts.UNSET_ROUTE + " to the moon";
+        start(false);
+
+        Stream.of("b", "a").forEach(it -> all.testNode(it).step(new Event.Checked("ip", Fitness.FIT, reason, true)));
+        run(5000);
+        assertThat(moves).isEmpty();
+        assertThat(all.testNode("c").node().view().health(Given.id("a"), "ip").reason())
+                .isEqualTo(reason);
+
+        setRoute("b", true);
+        run(5000);
+        assertThat(moves).containsExactly("b");
     }
 
     @Test

@@ -74,9 +74,6 @@ class AddressDriverTest {
                 "alive ip 10.0.0.9 {\"interface\":\"eth0\",\"routes\":\"default by 10.0.0.1\"} |"
                         + " \"default by 10.0.0.1\" is not a route: correct \"routes\" in the config"
                         + " of system \"ip\", such as \"default via 192.0.2.1\"",
-                "alive ip 10.0.0.9 {\"interface\":\"eth0\",\"routes\":\"default via 10.9.0.1\"} |"
-                        + " cannot add the route \"default via 10.9.0.1\" of 10.0.0.9/32 to eth0:"
-                        + " Network is unreachable",
                 "alive ip 10.0.0.9 {\"interface\":\"eth0\",\"routes\":\"10.9.0.0/24/%p via 10.9.0.1\"} |"
                         + " \"10.9.0.0/24/%p via 10.9.0.1\" is not a route: correct \"routes\" in the"
                         + " config of system \"ip\", such as \"default via 192.0.2.1\"",

@@ -93,13 +93,14 @@ class AddressScriptsTest {
     }
 
     @Test
-    void aRouteThatTheKernelRefusesIsNamed() throws IOException {
+    void aRouteThatIsOutOfReachIsNamedAndTheAddressIsHeld() throws IOException {
         String config = "{\"interface\":\"v0\",\"routes\":\"default via 10.9.0.1\"}";
 
-        assertRefused(
-                hosts.up("10.9.0.9", config),
-                "ip_up: cannot add the route \"default via 10.9.0.1\" of 10.9.0.9 to v0: Error:"
-                        + " Nexthop has invalid gateway.");
+        CommandResult ran = hosts.up("10.9.0.9", config);
+
+        assertThat(ran.output()).contains("cannot add the route \"default via 10.9.0.1\" of 10.9.0.9 to v0");
+        assertThat(ran.exitCode()).isZero();
+        assertThat(hosts.addresses("v0")).containsExactly("10.9.0.9/32");
     }
 
     @Test

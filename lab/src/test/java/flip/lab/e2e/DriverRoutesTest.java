@@ -78,8 +78,18 @@ class DriverRoutesTest {
 
         assertThat(driver.ask("down ip 10.9.0.9 " + config)).isEqualTo("ok");
         assertThat(host.ip("route", "show", "table", "all")).doesNotContain("203.0.113.0", "10.8.0.0");
-        assertThat(driver.ask("alive ip 10.9.0.9 " + config.replace("wan", "gone")))
-                .contains("dev gone", "No such device");
+    }
+
+    @Test
+    void anAddressIsHeldWithoutTheRoutesThatAreOutOfReach() {
+        fixture.host().namespace().ip("link", "add", "off", "type", "veth", "peer", "off-peer");
+        String routes = "10.6.0.0/16 via 10.5.0.1, 10.7.0.0/16 dev gone, 10.4.0.0/16 dev off, 10.8.0.0/16";
+
+        assertThat(fixture.driver().ask("alive ip 10.9.0.9 {\"interface\":\"eth0\",\"routes\":\"" + routes + "\"}"))
+                .isEqualTo("ok");
+
+        assertThat(fixture.addresses()).containsExactly("10.9.0.9/32");
+        assertThat(fixture.host().namespace().ip("route")).contains("10.8.0.0/16");
     }
 
     /** Neither address may lose the subnet when the other one moves. */

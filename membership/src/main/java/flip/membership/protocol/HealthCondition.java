@@ -20,7 +20,9 @@ public record HealthCondition(
         Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role, ImmutableSet<Flag> flags) {
     /** A fact about a server and a system. The order is part of the wire format. */
     public enum Flag {
-        /** No route leads out of the interface of an address, apart from those that flip adds. */
+        /**
+         * No route leads out of the interface of an address, apart from those that flip adds. Or flip cannot add one.
+         */
         NO_ROUTE,
         /** A health check fails or has begun to, while the host and its links work. */
         CHECK_FAILS,

@@ -12,6 +12,9 @@ import java.util.TreeMap;
  * @param cutOff whether no interface towards the other servers has a carrier
  */
 public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> defects) {
+    /** Start of the reason of a {@link Kind#NO_ROUTE} that is about a configured route. */
+    public static final String UNSET_ROUTE = "this host cannot set the route";
+
     /**
      * Something that a system needs, and that this host lacks.
      *
@@ -23,7 +26,10 @@ public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> def
     public enum Kind {
         NO_INTERFACE,
         NO_CARRIER,
-        /** An interface has no address of its own, and no route but those that come with flip's addresses. */
+        /**
+         * An interface has no address of its own, and no route but those that come with flip's addresses. Or one of
+         * those cannot be set.
+         */
         NO_ROUTE,
         /** A start of the driver has failed, and no process is ready. */
         DRIVER_FAILED,

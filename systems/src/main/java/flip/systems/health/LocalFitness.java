@@ -132,7 +132,7 @@ public final class LocalFitness {
         health.ignoreChecks(false);
         HealthCondition own = withRole(now, plan, standing, link);
         if (spec != null && spec.servers().contains(self)) {
-            own = own.withFlags(flags(plan.view(), spec, isOwner));
+            own = health.withUnsetRoute(own).withFlags(flags(plan.view(), spec, isOwner));
         }
         return Optional.of(own).filter(it -> !it.equals(HealthCondition.FIT));
     }

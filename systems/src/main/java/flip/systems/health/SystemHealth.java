@@ -132,6 +132,15 @@ public final class SystemHealth {
         return lacksRoute;
     }
 
+    /** Lets a fit condition name a configured route that cannot be set. That is a fault even if all servers have it. */
+    HealthCondition withUnsetRoute(HealthCondition own) {
+        return own.fitness() == Fitness.FIT
+                        && own.reason().isEmpty()
+                        && hostVerdict.reason().startsWith(HostFacts.UNSET_ROUTE)
+                ? new HealthCondition(Fitness.FIT, hostVerdict.reason(), own.standby(), own.penalty(), own.role())
+                : own;
+    }
+
     /** Sets whether a missing route counts. It does not where no server has one: flip may not see how they route. */
     void weighRoute(boolean counts) {
         host = counts && lacksRoute && hostVerdict.fitness() == Fitness.FIT

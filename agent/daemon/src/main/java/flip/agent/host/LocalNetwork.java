@@ -1,5 +1,6 @@
 package flip.agent.host;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableMap;
@@ -7,6 +8,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Multimaps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import flip.agent.address.AddressSpec;
 import flip.agent.address.Route;
@@ -26,6 +28,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.health.HostFacts.Defect;
 import flip.systems.health.HostFacts.Kind;
+import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -37,6 +40,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -203,6 +207,7 @@ final class LocalNetwork {
         Map<String, Boolean> carriers = new HashMap<>();
         Map<String, Boolean> routes = new HashMap<>();
         ImmutableSet.Builder<Defect> defects = ImmutableSet.builder();
+        defects.addAll(unsetRoutes()); // First, because the first reason counts.
         for (Watched each : configured) {
             String system = each.name().system();
             if (!each.ours()) {
@@ -221,6 +226,54 @@ final class LocalNetwork {
             }
         }
         return defects.build().asList();
+    }
+
+    /** Returns a defect for each system with a route that this host cannot set. */
+    private List<Defect> unsetRoutes() {
+        // An interface that is lost is a defect of its own, and takes the routes with it.
+        Map<String, Boolean> carriers = new HashMap<>();
+        List<Watched> usable = configured.stream()
+                .filter(it -> it.ours() && isIpv4(it.address()) && mainNames.containsKey(it.place()))
+                .toList();
+        Set<String> routed = usable.stream()
+                .filter(it -> it.routed() && carriers.computeIfAbsent(main(it), Interfaces::hasCarrier))
+                .map(it -> it.name().system())
+                .collect(ImmutableSet.toImmutableSet());
+        if (routed.isEmpty()) {
+            return List.of();
+        }
+        Map<String, Optional<String>> working = new HashMap<>();
+        RouteCheck check;
+        try {
+            check = new RouteCheck(
+                    attachedNetworks(),
+                    name -> working.computeIfAbsent(
+                            name, it -> Interfaces.main(it).filter(Interfaces::isUp)));
+        } catch (IOException e) {
+            return List.of(); // As elsewhere, a host that does not show its routes counts as having them.
+        }
+        AddressSpec.Parser parser = new AddressSpec.Parser();
+        ImmutableListMultimap<String, Watched> bySystem =
+                Multimaps.index(usable, it -> it.name().system());
+        List<Defect> defects = new ArrayList<>();
+        for (String system : routed) {
+            check.firstFailure(bySystem.get(system).stream()
+                            .map(it -> parser.parse(system, it.name().datum(), it.configJson()))
+                            .toList())
+                    .ifPresent(reason -> defects.add(new Defect(system, Kind.NO_ROUTE, reason)));
+        }
+        return defects;
+    }
+
+    /** The subnets of fixed addresses count, too: in a VRF, their routes are not in the main table. */
+    private SetMultimap<String, Subnet> attachedNetworks() throws IOException {
+        SetMultimap<String, Subnet> networks = HashMultimap.create();
+        Interfaces.attachedNetworks().forEach(it -> networks.put(it.main(), new Subnet(it.network(), it.prefix())));
+        Set<InetAddress> moving = moving();
+        devices.forEach((name, device) -> device.getInterfaceAddresses().stream()
+                .filter(it -> isIpv4(it.getAddress()) && !moving.contains(it.getAddress()) && Interfaces.isUp(name))
+                .forEach(it -> networks.put(name, new Subnet(it.getAddress(), it.getNetworkPrefixLength()))));
+        return networks;
     }
 
     private static String lack(String what, Watched each) {

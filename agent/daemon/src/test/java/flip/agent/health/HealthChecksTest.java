@@ -1,5 +1,8 @@
 package flip.agent.health;
 
+import flip.membership.protocol.ConfigVersion;
+import com.google.common.collect.ImmutableSortedSet;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -131,7 +134,9 @@ class HealthChecksTest {
         ReadResult read = ConfigurationFile.read(file, new LocalIdSource.Anyone(), false);
         assertThat(read).isInstanceOf(ReadResult.Accepted.class);
         Settings settings = ((ReadResult.Accepted) read).settings();
-        plan.set(new Plan(settings.clusterSpec(), View.initial(settings.clusterSpec().configuration()), settings.self()));
+        View view = new View(
+                1, 1, version, new ConfigVersion(version, 0), Duration.ZERO, 1, Map.of(), ImmutableSortedSet.of());
+        plan.set(new Plan(settings.clusterSpec(), view, settings.self()));
         return settings;
     }
 

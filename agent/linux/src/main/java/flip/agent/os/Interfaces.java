@@ -29,6 +29,7 @@ public final class Interfaces {
     private static final int LOOPBACK = 0x8;
 
     private static final int WITHOUT_ARP = 0x80;
+    private static final int UP = 0x1;
 
     /** Names that no interface can have. As a path, they would lead to another folder. */
     private static final Pattern NO_NAME = Pattern.compile("(?s)\\.{0,2}|all|default|.*[/\\x00].*");
@@ -86,13 +87,21 @@ public final class Interfaces {
 
     /** Tells whether an interface answers questions for its addresses, unlike lo or a tunnel. */
     public static boolean answersArp(String main) {
+        return flags(main).filter(it -> (it & (LOOPBACK | WITHOUT_ARP)) == 0).isPresent();
+    }
+
+    /** Tells whether an interface is switched on, with or without a carrier. Where nobody can say so, it is. */
+    public static boolean isUp(String main) {
+        return flags(main).map(it -> (it & UP) != 0).orElse(true);
+    }
+
+    private static Optional<Integer> flags(String main) {
         try {
             // As in 0x1003.
-            String flags =
-                    Files.readString(DEVICES.resolve(main).resolve("flags")).strip();
-            return (Integer.decode(flags) & (LOOPBACK | WITHOUT_ARP)) == 0;
+            return Optional.of(Integer.decode(
+                    Files.readString(DEVICES.resolve(main).resolve("flags")).strip()));
         } catch (IOException | NumberFormatException e) {
-            return false; // Nobody knows.
+            return Optional.empty(); // Nobody knows.
         }
     }
 
@@ -123,9 +132,7 @@ public final class Interfaces {
     /** Counts those routes, without link-local and multicast ones. Where nobody can say so, there are very many. */
     public static long countRoutes(String main, boolean ipv4) {
         try (Stream<String> routes = Files.lines(ipv4 ? ROUTES : ROUTES_OF_IPV6)) {
-            return routes.map(line -> Splitter.on(CharMatcher.whitespace())
-                            .omitEmptyStrings()
-                            .splitToList(line))
+            return routes.map(Interfaces::words)
                     .filter(words -> ipv4 ? isRouteOfIpv4(main, words) : isRouteOfIpv6(main, words))
                     .count();
         } catch (IOException | UncheckedIOException e) {
@@ -133,18 +140,40 @@ public final class Interfaces {
         }
     }
 
-    /**
-     * A line begins with the interface and the destination. That is a hexadecimal number in the host's order of bytes.
-     */
+    /** A line begins with the interface and the destination. */
     private static boolean isRouteOfIpv4(String main, List<String> words) {
-        if (!words.get(0).equals(main)) {
-            return false;
-        }
+        return words.get(0).equals(main) && isRoutable(ipv4(words.get(1)));
+    }
+
+    /** Reads a hexadecimal number in the host's order of bytes. */
+    private static InetAddress ipv4(String word) {
         byte[] bytes = ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
-                .putInt(Integer.parseUnsignedInt(words.get(1), 16))
+                .putInt(Integer.parseUnsignedInt(word, 16))
                 .array();
-        return isRoutable(InetAddresses.fromInteger(Ints.fromByteArray(bytes)));
+        return InetAddresses.fromInteger(Ints.fromByteArray(bytes));
+    }
+
+    /** An IPv4 network that an interface reaches without a gateway. */
+    public record Attached(String main, InetAddress network, int prefix) {}
+
+    /** Returns the routes of the main table that have an interface, and no gateway. */
+    public static List<Attached> attachedNetworks() throws IOException {
+        // After a heading, the columns are: interface, destination, gateway, four others, and the mask.
+        try (Stream<String> routes = Files.lines(ROUTES)) {
+            return routes.skip(1)
+                    .map(Interfaces::words)
+                    .filter(it -> !it.get(0).equals("*") && it.get(2).equals("00000000"))
+                    .map(it -> new Attached(
+                            it.get(0), ipv4(it.get(1)), Integer.bitCount(Integer.parseUnsignedInt(it.get(7), 16))))
+                    .toList();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static List<String> words(String line) {
+        return Splitter.on(CharMatcher.whitespace()).omitEmptyStrings().splitToList(line);
     }
 
     /** Tells whether {@link #countRoutes} counts a route to that destination. */

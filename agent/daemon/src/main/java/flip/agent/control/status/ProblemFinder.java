@@ -32,6 +32,7 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.AddressPings;
 import flip.systems.health.HoldDown;
+import flip.systems.health.HostFacts;
 import flip.systems.health.SystemHealth;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Primaries;
@@ -60,6 +61,9 @@ final class ProblemFinder {
 
     private static final String NO_ROUTE_REMEDY =
             "Give the interface of the address its own address or route again, on that server.";
+
+    private static final String UNSET_ROUTE_REMEDY =
+            "Correct `routes`, or connect that server to the network of the gateway.";
 
     private final NodeStatus status;
     private final ServerId self;
@@ -497,6 +501,12 @@ final class ProblemFinder {
                     .with("system", system)
                     .with("cause", "hold_down"));
         }
+        if (health.fitness() == Fitness.FIT && health.reason().startsWith(HostFacts.UNSET_ROUTE)) {
+            add(Problem.of(ProblemCode.ADDRESS_UNROUTABLE, health.reasonOf(server))
+                    .withRemedy(UNSET_ROUTE_REMEDY)
+                    .with("server", server)
+                    .with("system", system));
+        }
         if (health.fitness() == Fitness.FIT) {
             return; // The report only says whether the server is a leader or a primary.
         }
@@ -515,6 +525,9 @@ final class ProblemFinder {
         }
         if (health.reason().startsWith(SystemHealth.HELD_BACK)) {
             return "That ends by itself. `flip failback` ends it now.";
+        }
+        if (health.reason().startsWith(HostFacts.UNSET_ROUTE)) {
+            return UNSET_ROUTE_REMEDY;
         }
         return health.has(HealthCondition.Flag.NO_ROUTE) ? NO_ROUTE_REMEDY : code.remedy();
     }

@@ -2,6 +2,7 @@ package flip.agent.helper.net;
 
 import static flip.agent.kernel.ErrnoException.EADDRNOTAVAIL;
 import static flip.agent.kernel.ErrnoException.EEXIST;
+import static flip.agent.kernel.ErrnoException.ENETDOWN;
 import static flip.agent.kernel.ErrnoException.ENETUNREACH;
 import static flip.agent.kernel.ErrnoException.ENODEV;
 import static flip.agent.kernel.ErrnoException.ENOENT;
@@ -93,7 +94,12 @@ public final class AddressManager implements AutoCloseable {
         lifetimes.renew(leaseEnds);
     }
 
-    /** Puts each address on its interface, with one prefix. Repairs those that are there already. */
+    /**
+     * Puts each address on its interface, with one prefix. Repairs those that are there already.
+     *
+     * <p>A route whose gateway or interface is out of reach is only logged. The address would otherwise be on no
+     * server. The agent sees such routes by itself, and prefers a server that can set them.
+     */
     public Map<AddressKey, String> add(Collection<VirtualAddress> addresses) throws IOException {
         Map<AddressKey, String> failures = new HashMap<>();
         Set<AddressKey> formerUsers = macLinks.users();
@@ -104,11 +110,15 @@ public final class AddressManager implements AutoCloseable {
         List<RouteChange> routes = routeAdditions(added);
         int[] errors = request(routes);
         for (int i = 0; i < errors.length; i++) {
-            if (errors[i] != 0 && errors[i] != EEXIST) {
-                RouteChange route = routes.get(i);
-                failures.put(
-                        route.owner().address().key(),
-                        "cannot add " + route.subject() + " of " + describe(route.owner(), "to", errors[i]));
+            if (errors[i] == 0 || errors[i] == EEXIST) {
+                continue;
+            }
+            RouteChange route = routes.get(i);
+            String problem = "cannot add " + route.subject() + " of " + describe(route.owner(), "to", errors[i]);
+            if (errors[i] == ENETUNREACH || errors[i] == ENETDOWN || errors[i] == ENODEV) {
+                log.warn(problem + "; the address is held without it");
+            } else {
+                failures.put(route.owner().address().key(), problem);
             }
         }
         return failures;
