@@ -32,7 +32,8 @@ nav:
           - A provider's API: docs/guides/provider.md
           - Your own alive and down: docs/guides/scripts.md
           - Steps: docs/guides/steps.md
-          - Health checks and jobs: docs/guides/health.md
+          - Health checks: docs/guides/health.md
+          - Jobs and hooks: docs/guides/jobs.md
           - Elections: docs/guides/elections.md
       - Run it:
           - Arbiters: docs/guides/arbiters.md

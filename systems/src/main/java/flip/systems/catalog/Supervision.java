@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Checks, job and hooks of a system (docs/guides/health.md).
+ * Checks, job and hooks of a system (docs/guides/health.md and jobs.md).
  *
  * @param releasesWhenAllFail whether an unfit server holds nothing even if no other one is fit
  * @param failback time for which a server must be back before data return to it; zero for at once, or {@link #MANUAL}
