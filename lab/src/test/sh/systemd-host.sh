@@ -61,6 +61,7 @@ mount_root() {
 	done
 	rm -rf etc/flip # A mount would keep a purge from removing it.
 	mkdir var/tmp
+	chmod 1777 tmp var/tmp
 	cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty /dev/ptmx dev
 	# systemd would change settings of the whole kernel. Only those of the network belong to this host.
 	mount -t proc proc proc

@@ -42,7 +42,7 @@ class SigningTest {
         run(SIGN + KEY);
         run("""
                 rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/apt.conf /etc/apt/apt.conf.d/*
-                chmod 1777 /tmp; ip link set lo up
+                ip link set lo up
                 systemd-run /usr/bin/python3 -m http.server --bind 127.0.0.1 --directory "$PWD" 8080
                 """);
         host.awaitSuccess("curl -fsS " + URL + "/InRelease");

@@ -258,7 +258,7 @@ class SystemdTest {
         String elect = "flip elect /db -- printenv FLIP_TOKEN";
         String stranger = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
         String member = "setpriv --reuid=65534 --regid=65534 --groups=flip-elect ";
-        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip; chmod 1777 /tmp");
+        host.run("echo FLIP_ARCHIVE=no >>/etc/default/flip");
         host.harden();
         configure(1, "/var/lib/flip", "ip_up", "10.0.2.1");
 
