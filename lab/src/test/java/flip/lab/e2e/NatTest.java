@@ -14,6 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host publishes a port by NAT, as Docker does. The kernel remembers each such connection. */
 @NeedsNamespaces
@@ -33,6 +34,26 @@ class NatTest {
     @ParameterizedTest
     @CsvSource({ADDRESS + ", false", SIX + ", false", ADDRESS + ", true"})
     void aReleaseEndsThatConnection(String address, boolean byTheNextDriver) {
+        connectAndRelease(address, GUARDED, byTheNextDriver);
+
+        await().atMost(Duration.ofSeconds(10)).until(() -> !isAnswered(address));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepNatLeavesThatConnection(boolean byTheNextDriver) {
+        String config = GUARDED.replace("}", ",\"connections\":\"keep-nat\"}");
+
+        DriverSession driver = connectAndRelease(ADDRESS, config, byTheNextDriver);
+        driver.hangUp();
+        assertThat(driver.exitCode()).isZero();
+
+        assertThat(host.ip("address")).doesNotContain(ADDRESS);
+        await().atMost(Duration.ofSeconds(10)).until(() -> isAnswered(ADDRESS));
+    }
+
+    /** Returns the driver that has released the address. */
+    private DriverSession connectAndRelease(String address, String config, boolean byTheNextDriver) {
         host.run("nft", PUBLISHED);
         host.run("sh", "-c", "cd /proc/sys/net; echo 0 >ipv4/icmp_ratelimit; echo 0 >ipv6/icmp/ratelimit");
         // The client has missed the announcements of the next owner.
@@ -47,19 +68,16 @@ class NatTest {
                 six ? "fd00:8::1" : fixture.host().ip());
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", Duration.ofMinutes(1));
-        assertThat(driver.ask("alive ip " + address + " " + GUARDED)).isEqualTo("ok");
+        assertThat(driver.ask("alive ip " + address + " " + config)).isEqualTo("ok");
         await().atMost(DriverSession.TIMEOUT).until(() -> isAnswered(address));
 
         if (byTheNextDriver) {
             driver.signal(Netns.KILL);
             assertThat(driver.exitCode()).isNotZero();
             driver = fixture.driver();
-        } else {
-            assertThat(driver.ask("down ip " + address + " " + GUARDED)).isEqualTo("ok");
         }
-        assertThat(driver.ask("clock")).startsWith("ok ");
-
-        await().atMost(Duration.ofSeconds(10)).until(() -> !isAnswered(address));
+        assertThat(driver.ask("down ip " + address + " " + config)).isEqualTo("ok");
+        return driver;
     }
 
     /** Always the same connection. Nothing listens, so the answer is an error of ICMP. */

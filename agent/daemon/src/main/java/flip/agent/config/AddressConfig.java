@@ -115,7 +115,11 @@ final class AddressConfig {
                 AddressOptions::isLabel,
                 "Write the interface, a colon and a name, such as \"eth0:web\", in 15 characters at most.");
         match(config, "scope", it -> AddressOptions.Scope.parse(it).isPresent(), "Write global, site, link or host.");
-        match(config, "connections", Set.of("reset", "tickle")::contains, "Write reset or tickle.");
+        match(
+                config,
+                "connections",
+                Set.of("reset", "tickle", AddressOptions.KEEP_NAT)::contains,
+                "Write reset, tickle or keep-nat.");
         match(
                 config,
                 "mac",

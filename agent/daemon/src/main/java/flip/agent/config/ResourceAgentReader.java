@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import flip.agent.address.AddressOptions;
 import flip.agent.config.json.CanonicalJson;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.ProblemText;
@@ -52,13 +53,21 @@ public final class ResourceAgentReader {
     }
 
     /** Keys of a config that can change while its datum is held. They only concern the watch and the next takeover. */
-    Set<String> changeableKeys() {
+    Set<String> changeableKeys(Json.ObjectNode config) {
         boolean isAddress = fields.object()
                 .find(isDriver() ? DRIVER : "alive")
                 .flatMap(Json::scalar)
                 .filter(AddressSystems::isTool)
                 .isPresent();
-        return isAddress ? ImmutableSet.of("announce", "connections") : ImmutableSet.of();
+        if (!isAddress) {
+            return ImmutableSet.of();
+        }
+        // A driver releases an address by the config with which it has acquired it.
+        boolean keepsNat = config.find("connections")
+                .flatMap(Json::scalar)
+                .filter(AddressOptions.KEEP_NAT::equals)
+                .isPresent();
+        return keepsNat ? ImmutableSet.of("announce") : ImmutableSet.of("announce", "connections");
     }
 
     /** Adds the default of {@code kernel_lease} to the merged config of a datum. A loopback can have none. */

@@ -134,7 +134,7 @@ final class SystemsReader {
                 carriers.stream().map(ServerId::value).toList(),
                 servers.stream().map(entry -> entry.id().value()).toList(),
                 config,
-                merged -> configs.of(merged, agentReader::withDefaults, agentReader.changeableKeys()));
+                merged -> configs.of(merged, agentReader::withDefaults, agentReader.changeableKeys(merged)));
         boolean job = fields.has("run");
         ImmutableList<DataGroup> groups = data.read(
                 job && !fields.has("data") && !agentReader.isDriver()

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param label the part of the label behind the colon
  * @param source whether the host's own connections may come from the address
  * @param tickle whether the next owner asks former TCP clients to reconnect
+ * @param keepNat whether a release leaves the tracked connections that NAT leads elsewhere
  */
 public record AddressOptions(
         String interfaceName,
@@ -30,9 +31,13 @@ public record AddressOptions(
         boolean noPrefixRoute,
         boolean source,
         boolean tickle,
+        boolean keepNat,
         AnnounceOptions announce) {
     /** The longest name of an interface, and the longest label: {@code IFNAMSIZ} - 1. */
     public static final int MAX_NAME_BYTES = 15;
+
+    /** The value of {@code connections} for firewalls that share their connections, as with conntrackd. */
+    public static final String KEEP_NAT = "keep-nat";
 
     /** These are folders in {@code /proc/sys/net/ipv4/conf}, beside those of the interfaces. */
     private static final Set<String> RESERVED_NAMES = Set.of("", ".", "..", "all", "default");
@@ -90,6 +95,7 @@ public record AddressOptions(
                 config.flag("noprefixroute"),
                 config.flag("source"),
                 config.text("connections").equals("tickle"),
+                config.text("connections").equals(KEEP_NAT),
                 AnnounceOptions.of(config.object("announce")));
     }
 

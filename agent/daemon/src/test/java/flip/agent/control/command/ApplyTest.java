@@ -190,6 +190,7 @@ class ApplyTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         'eth0'       | 'eth0', 'announce': {'per_second': 5}           |
         'eth0'       | 'eth0', 'connections': 'tickle'                 |
+        'eth0'       | 'eth0', 'connections': 'keep-nat'               | 10.0.0.50
         'eth0'       | 'eth0', 'scope': 'link'                         | 10.0.0.50
         'port': 2    | 'port': 2, 'config': {'ip': {'scope': 'link'}}  | 10.0.0.50
         'alive': 'up' | 'alive': 'up', 'config': {'announce': true}    | mail

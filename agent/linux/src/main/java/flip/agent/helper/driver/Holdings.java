@@ -71,6 +71,9 @@ public final class Holdings implements AutoCloseable {
     /** End of each suspension, the earliest first. */
     private final Map<AddressKey, Moment> suspensionEnds = new LinkedHashMap<>();
 
+    /** Leftovers whose connections through NAT may still be there. Only a release has the config that decides. */
+    private final Set<InetAddress> removedLeftovers = new HashSet<>();
+
     // Work for finish().
     private final List<VirtualAddress> acquired = new ArrayList<>();
     private final Set<InetAddress> arrived = new HashSet<>();
@@ -96,7 +99,7 @@ public final class Holdings implements AutoCloseable {
             return true;
         }
         Map<AddressKey, String> failures = addresses.removeLeftovers(leftovers);
-        connections.endTranslated(addressesOf(leftovers));
+        removedLeftovers.addAll(addressesOf(leftovers));
         connections.endRemaining(addressesOf(leftovers));
         for (String reason : failures.values()) {
             log.warn("of a former driver: " + reason);
@@ -202,6 +205,7 @@ public final class Holdings implements AutoCloseable {
         lost.removeAll(batch.keySet());
         batch.keySet().forEach(this::forgetSuspension);
         arrived.addAll(addressesOf(batch.keySet()));
+        removedLeftovers.removeAll(arrived);
         fresh.removeAll(batch.keySet());
         forgetAbsent(fresh);
         admitted.forEach((at, address) -> replies[at] = failures.getOrDefault(address.key(), Reply.OK));
@@ -319,6 +323,7 @@ public final class Holdings implements AutoCloseable {
         Reply[] replies = new Reply[requests.size()];
         Arrays.fill(replies, Reply.OK);
         Map<Integer, VirtualAddress> found = new LinkedHashMap<>();
+        Set<InetAddress> translated = new HashSet<>();
         Set<AddressKey> strays = null;
         for (int at = 0; at < replies.length; at++) {
             Request request = requests.get(at);
@@ -329,7 +334,12 @@ public final class Holdings implements AutoCloseable {
                         strays = present();
                         strays.removeAll(held.keys());
                     }
-                    address = findStray(parse(request), strays);
+                    AddressSpec spec = parse(request);
+                    if (removedLeftovers.remove(spec.address())
+                            && !spec.options().keepNat()) {
+                        translated.add(spec.address());
+                    }
+                    address = findStray(spec, strays);
                 }
                 if (address.isPresent()) {
                     found.put(at, address.get());
@@ -339,6 +349,7 @@ public final class Holdings implements AutoCloseable {
             }
         }
         Map<AddressKey, String> failures = remove(found.values(), maySuspend);
+        connections.endTranslated(translated);
         for (Map.Entry<Integer, VirtualAddress> each : found.entrySet()) {
             String failure = failures.get(each.getValue().key());
             if (failure != null) {
@@ -382,9 +393,13 @@ public final class Holdings implements AutoCloseable {
         Set<AddressKey> keys = new LinkedHashSet<>();
         Set<AddressKey> leased = new HashSet<>();
         Set<AddressKey> ending = new HashSet<>();
+        Set<InetAddress> translated = new HashSet<>();
         Moment now = kernel.now();
         for (VirtualAddress address : leaving) {
             keys.add(address.key());
+            if (!address.spec().options().keepNat()) {
+                translated.add(address.key().address());
+            }
             if (leaseEnd(address.system()).isAfter(now)) {
                 leased.add(address.key());
             }
@@ -414,7 +429,7 @@ public final class Holdings implements AutoCloseable {
         } catch (IOException e) {
             keys.forEach(key -> failures.put(key, Reply.reason(e)));
         }
-        connections.endTranslated(addressesOf(keys)); // No kernel lease covers these without their address.
+        connections.endTranslated(translated); // No kernel lease covers these without their address.
         keys.removeAll(failures.keySet());
         keys.forEach(this::forget);
         return failures;
