@@ -80,6 +80,7 @@ final class KeepalivedFile {
         if (!expanded.namedHosts().isEmpty()) {
             withFile.add(router);
         }
+        Conntrackd.translate(expanded.lines(), files, to);
         Directive file = Directive.parse(expanded.lines(), to);
         boolean isEmpty = file.all("vrrp_instance").isEmpty();
         for (Preprocessor.Line line : expanded.emptyIncludes()) {

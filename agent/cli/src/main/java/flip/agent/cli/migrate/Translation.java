@@ -30,6 +30,7 @@ final class Translation {
 
     private final Map<String, Object> keys = new LinkedHashMap<>(Map.of("key", SharedSecrets.random()));
     private final Map<String, String> servers = new LinkedHashMap<>();
+    private final Map<String, Object> cluster = new LinkedHashMap<>();
     private final Map<String, Object> systems = new LinkedHashMap<>();
     private final Map<Rank, Set<String>> notes = new EnumMap<>(Rank.class);
     private final NotifyScript notifyScript = new NotifyScript();
@@ -49,6 +50,11 @@ final class Translation {
     /** Sets a key at the top of the file. */
     void put(String key, Object value) {
         keys.put(key, value);
+    }
+
+    /** Sets the config that all systems share. */
+    void shareConfig(Map<String, Object> config) {
+        cluster.put("config", config);
     }
 
     /** Adds a witness, after the timings are known. The heartbeat is shortened to what a witness needs. */
@@ -147,7 +153,8 @@ final class Translation {
                     Map.of("http", ImmutableMap.of("ip", HttpSettings.DEFAULT_IP, "port", HttpSettings.DEFAULT_PORT)));
         }
         put("servers", all);
-        put("cluster", Map.of("system", systems));
+        cluster.put("system", systems);
+        put("cluster", cluster);
         return GSON.toJson(keys) + "\n";
     }
 
