@@ -22,12 +22,15 @@ nav:
   - Contents: docs/README.md
   - Start:
       - Install: docs/start/install.md
+      - Open the firewall: docs/start/firewall.md
       - One machine: docs/start/one-machine.md
       - Prepare servers for a guide: docs/start/prepare.md
   - Guides:
       - Put it to use:
           - HAProxy: docs/guides/haproxy.md
           - PostgreSQL: docs/guides/postgresql.md
+          - Kubernetes: docs/guides/kubernetes.md
+          - A firewall pair: docs/guides/conntrackd.md
           - BIRD: docs/guides/bird.md
           - A provider's API: docs/guides/provider.md
           - Your own alive and down: docs/guides/scripts.md

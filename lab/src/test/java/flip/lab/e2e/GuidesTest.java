@@ -1,9 +1,12 @@
 package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -18,6 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class GuidesTest {
     private static final String SHARED_ADDRESS = "10.0.0.50";
     private static final String ROUTED_ADDRESS = "192.0.2.50";
+    private static final String IPV6_HOST = "[2001:db8::50]";
+
+    /** bin/test installs these programs from conda-forge. */
+    private static final Path KUBERNETES = Repository.root().resolve("target/kubernetes/bin");
 
     @RegisterExtension
     private final SystemdHost first = new SystemdHost();
@@ -94,8 +101,17 @@ class GuidesTest {
             awaitHealthy();
         }
         assertThat(first.run("flip events")).doesNotContain("is unfit");
+
+        router.run("ip address add 2001:db8::fe/64 dev br0 nodad");
+        first.run("ip address add 2001:db8::1/64 dev eth0 nodad");
+        second.run("ip address add 2001:db8::2/64 dev eth0 nodad");
+        guide.follow("Add IPv6");
+        awaitBalancer(IPV6_HOST, "web1");
+        awaitBalancer("web1");
+
         guide.follow("Try a failover");
         awaitBalancer("web2");
+        awaitBalancer(IPV6_HOST, "web2");
         guide.follow("Return to web1");
         awaitBalancer("web1");
 
@@ -205,6 +221,91 @@ class GuidesTest {
         awaitNoOwner(ROUTED_ADDRESS);
     }
 
+    @Test
+    void connectionsThroughTheFirewallsOutliveADrainAndACrash() throws IOException {
+        Guide guide = prepare("conntrackd", "fw");
+        connectAsFirewalls();
+        for (SystemdHost host : owners) {
+            installUnit(host, "nftables");
+            installUnit(host, "conntrackd");
+        }
+        guide.follow("Set up the firewalls");
+        guide.follow("Set up flip");
+        awaitHealthy();
+        awaitGateway(first);
+
+        try (OpenConnections connections = new OpenConnections()) {
+            connections.open(10, router, new InetSocketAddress(ROUTED_ADDRESS, 8080), arbiter);
+            connections.open(10, arbiter, new InetSocketAddress("192.0.2.254", 9000), router);
+            awaitCopies(second, 20);
+
+            connections.assertAllOutlive(() -> {
+                guide.follow("Try a failover");
+                awaitGateway(second);
+            });
+            connections.assertAllOutlive(() -> {
+                guide.follow("Return to fw1");
+                awaitGateway(first);
+            });
+            awaitCopies(second, 20);
+            connections.assertAllOutlive(() -> {
+                first.run(
+                        "for port in 0 1 2; do ip link set eth$port down; done; systemctl kill --signal=KILL flip; systemctl stop conntrackd");
+                awaitGateway(second);
+            });
+
+            // A firewall that boots knows no connection.
+            first.run("systemctl stop flip; conntrack --flush");
+            connections.assertAllOutlive(() -> {
+                first.run("for port in 0 1 2; do ip link set eth$port up; done; systemctl start conntrackd flip");
+                awaitGateway(first);
+            });
+        }
+
+        guide.follow("Undo it");
+        awaitNoOwner(SHARED_ADDRESS);
+    }
+
+    @Test
+    void kubernetesHasItsAddressOnAReadyApiServer() throws IOException {
+        assumeTrue(Files.exists(KUBERNETES), "bin/test needs micromamba to install Kubernetes");
+        SystemdHost third = arbiter;
+        Guide guide = Guide.prepare("kubernetes", Map.of("cp1", first, "cp2", second, "cp3", third));
+        connectBySwitch();
+        servers.forEach(GuidesTest::installKubernetes);
+        String kubectl = "kubectl --kubeconfig /etc/kubernetes/super-admin.conf --request-timeout 5s ";
+
+        guide.follow("Set up flip");
+        router.awaitSuccess("arping -c 1 -I br0 " + SHARED_ADDRESS);
+        // The first API server must also draw the address from another host.
+        first.run("systemctl stop flip");
+        router.awaitSuccess("arping -c 1 -I br0 " + SHARED_ADDRESS);
+        first.run("systemctl start flip");
+        guide.follow("Create the cluster");
+        joinKubernetes(second, "10.0.0.2");
+        joinKubernetes(third, "10.0.0.3");
+        awaitHealthy();
+        assertThat(first.run("ip address")).contains(SHARED_ADDRESS);
+        third.run(kubectl + "create namespace shop");
+
+        guide.follow("Try a failover");
+        first.awaitSuccess("! ip address | grep -F " + SHARED_ADDRESS);
+        third.awaitSuccess(kubectl + "get namespace shop");
+
+        guide.follow("Bring cp1 back");
+        awaitHealthy();
+        assertThat(first.run("ip address")).doesNotContain(SHARED_ADDRESS);
+
+        // This API server still accepts connections, but it is not ready.
+        SystemdHost owner = second.run("ip address").contains(SHARED_ADDRESS) ? second : third;
+        owner.run("systemctl stop etcd");
+        owner.awaitSuccess("! ip address | grep -F " + SHARED_ADDRESS);
+        owner.awaitSuccess(kubectl + "label --overwrite namespace shop open=yes");
+
+        guide.follow("Undo it");
+        servers.forEach(host -> assertThat(host.run("ip address")).doesNotContain(SHARED_ADDRESS));
+    }
+
     private Guide prepare(String name, String prefix) throws IOException {
         return Guide.prepare(name, Map.of(prefix + 1, first, prefix + 2, second, "arbiter", arbiter, "router", router));
     }
@@ -229,15 +330,50 @@ class GuidesTest {
         serve(second, "web2");
     }
 
+    /** The router is the outside, and the arbiter also has the server of the inside. */
+    private void connectAsFirewalls() {
+        connectBySwitch();
+        router.run("ip address flush dev br0; ip link add br1 up type bridge; ip address add 192.0.2.254/24 dev br1");
+        arbiter.run("ip address add 10.0.0.11/24 dev eth0; ip route add default via " + SHARED_ADDRESS);
+        cable(first, "eth2", second, "eth2");
+        for (int number = 1; number <= owners.size(); number++) {
+            SystemdHost firewall = owners.get(number - 1);
+            cable(firewall, "eth1", router, "out" + number);
+            router.run("ip link set out%d master br1".formatted(number));
+            firewall.run("ip address add 192.0.2.%1$d/24 dev eth1; ip address add 172.16.0.%1$d/30 dev eth2"
+                    .formatted(number));
+        }
+    }
+
     /** Connects a server to the router's port of the same number, from 1, and returns it. */
     private SystemdHost plugIn(int port) {
         SystemdHost server = servers.get(port - 1);
-        Command.run("ip link add eth0 netns %d type veth peer name eth%d netns %d"
-                .formatted(server.pid(), port, router.pid())
-                .split(" ", -1));
-        server.run("ip link set eth0 up");
-        router.run("ip link set eth%d up".formatted(port));
+        cable(server, "eth0", router, "eth" + port);
         return server;
+    }
+
+    private static void cable(SystemdHost host, String port, SystemdHost peer, String peerPort) {
+        Command.run("ip link add %s netns %d type veth peer name %s netns %d"
+                .formatted(port, host.pid(), peerPort, peer.pid())
+                .split(" ", -1));
+        host.run("ip link set " + port + " up");
+        peer.run("ip link set " + peerPort + " up");
+    }
+
+    private static void installKubernetes(SystemdHost host) {
+        for (String name : List.of("etcd", "etcdctl", "kube-apiserver", "kubectl")) {
+            host.install(KUBERNETES.resolve(name), name);
+        }
+        host.install(KUBERNETES.resolve("kubeadm"), "kubeadm.real");
+        host.install(Repository.root().resolve("lab/src/test/sh/kubeadm.sh"), "kubeadm");
+        host.run("mkdir -p /etc/kubernetes/pki; ip route add default via 10.0.0.254");
+    }
+
+    private void joinKubernetes(SystemdHost host, String ip) {
+        String authorities = first.run("cd /etc/kubernetes/pki; tar -c ca.* sa.* front-proxy-ca.* etcd/ca.* | base64");
+        host.run("echo '%s' | base64 -d | tar -x -C /etc/kubernetes/pki".formatted(authorities));
+        host.run("kubeadm join --control-plane-endpoint 10.0.0.50:6443 --apiserver-advertise-address " + ip
+                + " 10.0.0.1");
     }
 
     private static void installUnit(SystemdHost host, String name) {
@@ -268,8 +404,20 @@ class GuidesTest {
         first.awaitSuccess("flip status");
     }
 
+    private void awaitGateway(SystemdHost firewall) {
+        firewall.awaitSuccess("flip status | grep '10.0.0.50 .* held'");
+    }
+
+    private static void awaitCopies(SystemdHost standby, int connections) {
+        standby.awaitSuccess("test $(conntrackd -e | grep -c ESTABLISHED) = " + connections);
+    }
+
     private void awaitBalancer(String id) {
-        router.awaitSuccess("curl -fsSI -m 2 %s | grep 'x-balancer: %s'".formatted(SHARED_ADDRESS, id));
+        awaitBalancer(SHARED_ADDRESS, id);
+    }
+
+    private void awaitBalancer(String host, String id) {
+        router.awaitSuccess("curl -fsSI -m 2 '%s' | grep 'x-balancer: %s'".formatted(host, id));
     }
 
     private void awaitRoutedTo(String id) {

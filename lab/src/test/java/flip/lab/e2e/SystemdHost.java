@@ -71,6 +71,16 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
         return systemd;
     }
 
+    /** The host's network, for {@link Netns#call} only. */
+    Netns network() {
+        return new Netns("/proc/" + systemd + "/ns/net");
+    }
+
+    /** Copies a program of this machine to /usr/local/bin. The host does not see all folders. */
+    void install(Path program, String name) {
+        Command.run("install", program.toString(), "/proc/" + systemd + "/root/usr/local/bin/" + name);
+    }
+
     /** Runs shell commands that must succeed, and returns their output. */
     String run(String commands) {
         Command.Result result = attempt(commands);
