@@ -71,6 +71,12 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
     ClusterFile cluster(List<String> servers, List<String> moving, Function<Hosts, ClusterFile> write) {
         // Many addresses are asked less often, so that the client's socket has room.
         Duration period = QUESTION_PERIOD.multipliedBy(moving.size() < MANY ? 1 : 2);
+        return cluster(servers, moving, period, write);
+    }
+
+    /** The same, with a client that asks each address once in this period. */
+    ClusterFile cluster(
+            List<String> servers, List<String> moving, Duration period, Function<Hosts, ClusterFile> write) {
         Laboratory opened = Laboratory.open(servers, moving, period);
         lab = Optional.of(opened);
         addresses = new TreeSet<>(moving);

@@ -131,6 +131,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.addAll(OtherInterfacesCheck.findings(WatchedAddresses.all(settings.clusterSpec(), settings.self())));
         findings.addAll(JobsCheck.findings(systems, agent));
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
+        findings.addAll(KernelCheck.findings(systems, settings.self()));
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
             findings.addAll(NeighboursCheck.findings(systems));
         }

@@ -7,15 +7,12 @@ import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
 import java.io.IOException;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/** Checks that the helper can work on this host: native library, kernel, raw sockets. */
+/** Checks that the helper can work on this host: native library and raw sockets. */
 final class HelperCheck {
     private static final String NAME = "helper";
     private static final String LEASE_REMEDY =
             "restart the agent with CAP_NET_ADMIN and with nft on its PATH; its log has the cause";
-    private static final Pattern RELEASE = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})");
 
     private HelperCheck() {}
 
@@ -28,9 +25,7 @@ final class HelperCheck {
     static Finding finding(boolean needed, boolean hasAddresses) {
         try {
             Kernel kernel = NativeKernel.load();
-            return hasAddresses
-                    ? forAddresses(kernel, System.getProperty("os.version"), needed)
-                    : Finding.ok(NAME, "can run here");
+            return hasAddresses ? forAddresses(kernel, needed) : Finding.ok(NAME, "can run here");
         } catch (IOException e) {
             String sentence = String.valueOf(e.getMessage());
             int remedy = sentence.lastIndexOf(": "); // Each of these messages ends with one.
@@ -50,7 +45,7 @@ final class HelperCheck {
                 .toList();
     }
 
-    static Finding forAddresses(Kernel kernel, String release, boolean needed) {
+    static Finding forAddresses(Kernel kernel, boolean needed) {
         try {
             kernel.close(kernel.socket(Kernel.AF_PACKET, Kernel.SOCK_DGRAM, 0));
         } catch (ErrnoException e) {
@@ -60,14 +55,6 @@ final class HelperCheck {
                     e.errno() == ErrnoException.EPERM
                             ? "run the agent as root or with CAP_NET_RAW, and this command, too"
                             : "use a kernel and a sandbox that allow AF_PACKET");
-        }
-        Matcher version = RELEASE.matcher(release);
-
-        if (needed
-                && version.lookingAt()
-                && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2)) < 5_016) {
-            return Finding.warn(
-                    NAME, "Linux " + release + " may be too old for kernel leases", "use Linux 5.16 or later");
         }
         return Finding.ok(NAME, "can run here");
     }

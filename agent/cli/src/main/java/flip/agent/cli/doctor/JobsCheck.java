@@ -18,12 +18,21 @@ final class JobsCheck {
         long pid = agent.isPresent()
                 ? agent.get().agent().pid()
                 : ProcessHandle.current().pid();
-        return List.of(
-                Cgroup.isDelegatedTo(pid)
-                        ? Finding.ok("jobs", "each job gets a cgroup")
-                        : Finding.warn(
-                                "jobs",
-                                "each job gets only a process group, so a detached child may be missed",
-                                "use the unit of flip's package, or let the agent write to its cgroup (version 2)"));
+        return List.of(Cgroup.delegatedTo(pid)
+                .map(JobsCheck::withCgroup)
+                .orElseGet(() -> Finding.warn(
+                        "jobs",
+                        "each job gets only a process group, so a detached child may be missed",
+                        "use the unit of flip's package, or let the agent write to its cgroup (version 2)")));
+    }
+
+    private static Finding withCgroup(Cgroup cgroup) {
+        // The root has no cgroup.kill on any kernel.
+        return cgroup.killsAnyUser() || cgroup.isRoot()
+                ? Finding.ok("jobs", "each job gets a cgroup")
+                : Finding.warn(
+                        "jobs",
+                        "this kernel has no cgroup.kill, so a job that forks without end may outlast its stop",
+                        "use Linux 5.14 or later for such a job");
     }
 }

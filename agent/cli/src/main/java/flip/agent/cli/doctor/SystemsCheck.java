@@ -3,11 +3,9 @@ package flip.agent.cli.doctor;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.config.ResourceAgentReader;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
-import flip.agent.os.ProcessLauncher;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
@@ -22,18 +20,6 @@ import java.util.TreeSet;
 
 /** Checks the scripts or driver of each system, and what remains when the agent is killed. */
 final class SystemsCheck {
-    /** Tries the rules of a kernel lease in a namespace of their own, which leaves nothing. */
-    private static final List<String> TRIAL = List.of(
-            "unshare",
-            "--net",
-            "nft",
-            "add table inet flip_doctor {"
-                    + " set leased { type ipv4_addr; flags timeout; };"
-                    + " chain leave { type filter hook postrouting priority 0;"
-                    + " ip saddr @leased fib saddr type local accept; }; };"
-                    + " add table arp flip_doctor {"
-                    + " chain leave { type filter hook output priority 0; }; }");
-
     private final List<SystemSpec> systems;
     private final ScriptResolver folders;
     private final List<String> unlisted;
@@ -65,9 +51,6 @@ final class SystemsCheck {
 
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "list it")));
         systems.stream().map(this::killed).forEach(findings::add);
-        if (systems.stream().anyMatch(ResourceAgentReader::hasKernelLease)) {
-            findings.add(kernel());
-        }
         return findings;
     }
 
@@ -109,15 +92,5 @@ final class SystemsCheck {
                         + state.state()
                         + (state.trouble().isEmpty() ? "" : ": " + state.trouble()),
                 "read the log of the agent");
-    }
-
-    private static Finding kernel() {
-        ProcessLauncher.Result ended = ProcessLauncher.run(TRIAL);
-        return ended.isOk()
-                ? Finding.ok("kernel lease", "the kernel accepts its rules")
-                : Finding.fail(
-                        "kernel lease",
-                        "the kernel refuses its rules: " + ended.errorMessage(),
-                        "use a kernel of 5.16 or later with nftables, or write \"kernel_lease\": false");
     }
 }

@@ -40,19 +40,15 @@ class HelperCheckTest {
 
     @Test
     void aMissingPrivilegeFailsTheDriverAndWarnsScripts() throws IOException {
-        Finding finding = HelperCheck.forAddresses(kernel(false), "6.1.0", true);
+        Finding finding = HelperCheck.forAddresses(kernel(false), true);
 
         assertThat(finding.level()).isEqualTo(Level.FAIL);
         assertThat(finding.toString()).contains("CAP_NET_RAW");
-        assertThat(HelperCheck.forAddresses(kernel(false), "6.1.0", false).level())
-                .isEqualTo(Level.WARN);
+        assertThat(HelperCheck.forAddresses(kernel(false), false).level()).isEqualTo(Level.WARN);
     }
 
     @Test
-    void anOldKernelIsNamed() throws IOException {
-        assertThat(HelperCheck.forAddresses(kernel(true), "4.9.0-19", true).found())
-                .contains("4.9.0-19", "too old");
-        assertThat(HelperCheck.forAddresses(kernel(true), "5.16.0", true).level())
-                .isEqualTo(Level.OK);
+    void aRawSocketIsEnough() throws IOException {
+        assertThat(HelperCheck.forAddresses(kernel(true), true).level()).isEqualTo(Level.OK);
     }
 }

@@ -81,6 +81,11 @@ public final class PacketFilter implements AutoCloseable {
         return filter;
     }
 
+    /** Returns the script for {@code nft} that makes the empty tables of kernel leases, under this name. */
+    public static String leaseRules(String name) {
+        return new LeaseTables(name).script();
+    }
+
     /**
      * Returns the addresses that a former driver with this lock had under a kernel lease. Changes nothing, and starts
      * no process.

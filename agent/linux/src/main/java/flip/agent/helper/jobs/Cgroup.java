@@ -15,6 +15,7 @@ import java.util.Optional;
 /** A control group of version 2: see the kernel's Documentation/admin-guide/cgroup-v2.rst. */
 public record Cgroup(Path folder) {
     private static final String PROCS = "cgroup.procs";
+    private static final String EVENTS = "cgroup.events";
 
     /** Came with Linux 5.14. */
     private static final String KILL = "cgroup.kill";
@@ -24,12 +25,13 @@ public record Cgroup(Path folder) {
         return locate(ProcFs.ALL.resolve("self")).filter(Cgroup::isWritable).map(Cgroup::new);
     }
 
-    /** Returns whether another process of this user may make cgroups, inside its sandbox. */
-    public static boolean isDelegatedTo(long pid) {
+    /** Returns the cgroup of another process of this user, if it may make cgroups there, inside its sandbox. */
+    public static Optional<Cgroup> delegatedTo(long pid) {
         Path process = ProcFs.ALL.resolve(Long.toString(pid));
         return locate(process)
-                .filter(it -> isWritable(Path.of(process + "/root" + it)))
-                .isPresent();
+                .map(it -> Path.of(process + "/root" + it))
+                .filter(Cgroup::isWritable)
+                .map(Cgroup::new);
     }
 
     /** Finds the cgroup of a process among its mounts. A container may mount only a subtree. */
@@ -60,6 +62,11 @@ public record Cgroup(Path folder) {
     /** Returns whether {@link #kill} also ends the processes of other users. */
     public boolean killsAnyUser() {
         return Files.exists(folder.resolve(KILL));
+    }
+
+    /** Returns whether this is the root of all cgroups of the host. */
+    public boolean isRoot() {
+        return !Files.exists(folder.resolve(EVENTS));
     }
 
     /** Makes a cgroup below this one, and moves a process there. That can take tens of milliseconds. */
@@ -113,7 +120,7 @@ public record Cgroup(Path folder) {
     }
 
     boolean isPopulated() {
-        return ProcFs.text(folder.resolve("cgroup.events")).contains("populated 1");
+        return ProcFs.text(folder.resolve(EVENTS)).contains("populated 1");
     }
 
     /** Sends KILL to the processes here and below. Repeat it while the cgroup is populated. */
