@@ -292,7 +292,8 @@ final class Reconciler {
             }
             settlement.progress(now, snapshot).map(Action.ReportProgress::new).ifPresent(actions::add);
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
-            Moment wakeAt = leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up, snapshot.knownEpoch(), links);
+            Moment wakeAt =
+                    leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up, snapshot.knownEpoch(), links);
             if (wantedExclusions.update(now, swept, fences.reported())) {
                 // Before the next incarnation begins, which must know its exclusions.
                 int released = actions.indexOf(new Action.ReportReleased());

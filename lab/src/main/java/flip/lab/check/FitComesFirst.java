@@ -1,11 +1,7 @@
 package flip.lab.check;
 
-import java.util.TreeMap;
-import java.util.Deque;
-import java.util.ArrayDeque;
-import java.time.Duration;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -21,10 +17,14 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Primaries;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * I13: while a fit server is there, no datum is acquired by one that is known to be unfit for it, or released for such

@@ -63,6 +63,14 @@ public record AgentStatus(JsonObject json) {
                 .getAsString();
     }
 
+    /** Version of flip that a server has told; empty if it has not. */
+    public String versionOf(String server) {
+        return json.getAsJsonObject("servers")
+                .getAsJsonObject(server)
+                .get("version")
+                .getAsString();
+    }
+
     /** State of a datum on this server: down, raising, alive or lowering. */
     public String here(String system, String datum) {
         return json.getAsJsonObject("systems")

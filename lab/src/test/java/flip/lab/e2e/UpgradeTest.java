@@ -44,6 +44,7 @@ class UpgradeTest {
         for (Path version : List.of(later, now)) {
             for (String server : List.of("flip2", "flip", "flip1")) {
                 restart(server, version);
+                awaitVersion(server, FlipJar.version(version));
             }
         }
 
@@ -65,6 +66,16 @@ class UpgradeTest {
                 assertThat(fixture.lab().timeline().since(asked))
                         .noneMatch(change -> change.address().equals(each.getKey()));
             }
+        }
+    }
+
+    /** Waits until each server knows the version of this one, and finds no problem. */
+    private void awaitVersion(String server, String version) {
+        for (Host each : fixture.lab().hosts().servers()) {
+            fixture.awaitStatus(
+                    each.name(),
+                    status -> status.versionOf(server).equals(version)
+                            && status.problems().isEmpty());
         }
     }
 
@@ -101,7 +112,7 @@ class UpgradeTest {
                         "void ping(Moment now, Member member, Effects effects) {"
                                 + " effects.send(member.id(), new Message.Unknown(99));")
                 .compile(classes);
-        Path later = Files.copy(jar, folder.resolve("later.jar"));
+        Path later = FlipJar.copy(jar, folder.resolve("later.jar"), "1.99.0");
         try (FileSystem inside = FileSystems.newFileSystem(later);
                 Stream<Path> files = Files.walk(classes)) {
             for (Path file :

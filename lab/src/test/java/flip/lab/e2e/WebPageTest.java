@@ -9,6 +9,7 @@ import com.google.gson.Gson;
 import flip.client.Election;
 import flip.client.ElectionListener;
 import flip.client.ElectionOptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +36,16 @@ class WebPageTest {
     private final ClusterExtension fixture = new ClusterExtension();
 
     @Test
-    void anOperatorWatchesAndChangesTheClusterWithoutAReload() {
+    void anOperatorWatchesAndChangesTheClusterWithoutAReload() throws IOException {
         ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
         String tokenFile = fixture.script("token", TOKEN, "rw-------");
         file.json().add("admin", new Gson().toJsonTree(Map.of("http", Map.of("token_file", tokenFile))));
         try (Browser browser =
                 new Browser(fixture.host(ARBITER), fixture.agents().folder())) {
             fixture.agents().start("flip");
-            fixture.agents().start("flip1");
+            Path jar = Repository.root().resolve("agent/target/flip.jar");
+            Path later = FlipJar.copy(jar, fixture.agents().folder().resolve("later.jar"), "1.99.0");
+            fixture.agents().startAfter("flip1", "export FLIP_ARCHIVE=no FLIP_JAR=" + later);
             ClusterFile ofArbiter = file.copy();
             ofArbiter
                     .json()
@@ -57,6 +60,8 @@ class WebPageTest {
             browser.open("http://127.0.0.1:2280/");
             browser.run("window.isFirstLoad = true");
             browser.awaitText(VERDICT, "Healthy", "Tolerates 1 more failure");
+            browser.awaitText(
+                    "//section[@aria-label='Servers']", FlipJar.version(jar) + " on flip, flip2; 1.99.0 on flip1");
 
             answersQuestionsWithoutAToken(browser);
             showsElections(browser);

@@ -70,6 +70,7 @@ final class RandomMessages {
             () -> new Message.PathTestAnswer(random().nextBoolean()),
             () -> new Message.LastServed("ip", Duration.ofMillis(random().nextInt(9000))),
             () -> new Message.Acquired("ip", "group", Duration.ofMillis(random().nextInt(9000))),
+            () -> new Message.VersionReport("1.0.0", random().nextBoolean()),
             () -> new Message.Contacts(text(40)),
             () -> new Message.ValidationRequest(random().nextLong(), "{}"),
             () -> new Message.ValidationResult(

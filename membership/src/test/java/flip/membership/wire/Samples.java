@@ -354,6 +354,7 @@ public final class Samples {
                 .put("path-test-answer", new Message.PathTestAnswer(true))
                 .put("last-served", new Message.LastServed("ip", Duration.ofSeconds(3)))
                 .put("acquired", new Message.Acquired("ip", "10.0.0.50", Duration.ofMillis(40)))
+                .put("version-report", new Message.VersionReport("1.2.3", true))
                 .put(
                         "flagging",
                         new Message.ExclusionRequest(

@@ -308,7 +308,18 @@ final class StatusTable {
             notes.add(textColors.warning("not reached for " + DurationText.text(server.silentMs())));
         }
         roles(server).forEach(notes::add);
+        boolean showsVersion = id.equals(report.server())
+                ? report.servers().values().stream().anyMatch(it -> hasOtherVersion(it, report))
+                : hasOtherVersion(server, report);
+        if (showsVersion) {
+            notes.add("runs flip " + server.version());
+        }
         return String.join(", ", notes);
+    }
+
+    private static boolean hasOtherVersion(ServerReport server, StatusReport report) {
+        return !server.version().isEmpty()
+                && !server.version().equals(report.agent().version());
     }
 
     /** Whether a server may still hold data of others: it has not yet settled the present view. */

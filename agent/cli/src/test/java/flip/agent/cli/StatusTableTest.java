@@ -58,6 +58,18 @@ class StatusTableTest {
     }
 
     @Test
+    void versionsAreShownOnlyWhileTheyDiffer() {
+        String untold = "\"version\": \"\"";
+
+        assertThat(shown(120, untold, "\"version\": \"1.1\""))
+                .containsPattern("flip1 .*this server, runs flip 1\\.0")
+                .containsPattern("flip2 .*runs flip 1\\.1");
+        assertThat(shown(120, untold, "\"version\": \"1.0\"")).doesNotContain("runs flip");
+        assertThat(shown(120)).doesNotContain("runs flip");
+        assertThat(shown(120, untold, "\"other\": 0")).as("of an older agent").doesNotContain("runs flip");
+    }
+
+    @Test
     void electionsThatNobodyUsesAreOnlyInTheDetails() {
         StatusTable table = new StatusTable(new TextColors(false), 80);
 

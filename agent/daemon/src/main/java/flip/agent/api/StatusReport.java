@@ -1,5 +1,6 @@
 package flip.agent.api;
 
+import com.google.common.base.Strings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +142,7 @@ public record StatusReport(
      * @param arbiter whether it only votes, while other servers carry systems
      * @param checks agreed result of its checks, for each system that it carries
      * @param links of another server, its addresses as heard from here; of this server, its probed interfaces
+     * @param version of flip that its agent runs; empty if that agent does not run, or has not told it
      */
     public record ServerReport(
             String state,
@@ -157,7 +159,12 @@ public record StatusReport(
             boolean suspected,
             boolean arbiter,
             Map<String, CheckReport> checks,
-            List<LinkReport> links) {}
+            List<LinkReport> links,
+            String version) {
+        public ServerReport {
+            version = Strings.nullToEmpty(version); // An older agent leaves it out.
+        }
+    }
 
     /**
      * Result of the checks of one server for one system.

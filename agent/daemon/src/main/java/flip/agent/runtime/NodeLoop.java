@@ -300,6 +300,7 @@ public final class NodeLoop {
                         node.staleStates(),
                         reachability.silences(),
                         reachability.brokenPaths(),
+                        reachability.versions(),
                         witness.generationAge()));
     }
 

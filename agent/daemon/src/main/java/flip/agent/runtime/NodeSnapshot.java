@@ -38,6 +38,7 @@ public record NodeSnapshot(
      * @param staleStates servers that are refused for an old copy of their state
      * @param silences addresses that no longer answer a ping
      * @param brokenPaths for each server that long messages do not reach, their senders
+     * @param versions of flip, as the other servers that run have told them
      * @param generationAge time for which this agent has run in the present generation
      */
     public record Probes(
@@ -49,6 +50,7 @@ public record NodeSnapshot(
             List<StaleState> staleStates,
             List<AddressPings.Silence> silences,
             ImmutableSetMultimap<ServerId, ServerId> brokenPaths,
+            Map<ServerId, String> versions,
             Duration generationAge) {}
 
     public Duration age() {

@@ -17,9 +17,20 @@ export function Servers({ tools }) {
   return html`
     <${Section} title="Servers" tools=${tools}>
       <ul class=${layout}>${servers.map((server) => html`<${Item} key=${server.id} server=${server} />`)}</ul>
+      <${Versions} />
       <${Witness} />
     <//>
   `;
+}
+
+/** Versions differ during each upgrade, so this is no warning. */
+function Versions() {
+  const servers = usePage().cluster.servers.filter((server) => server.version);
+  const versions = [...new Set(servers.map((server) => server.version))];
+  if (versions.length < 2) return null;
+  const idsWith = (version) => servers.filter((server) => server.version === version).map((server) => server.id);
+  const groups = versions.map((version) => `${version} on ${names(idsWith(version))}`);
+  return html`<${Note} tone="idle" text="Versions of flip differ: ${groups.join("; ")}." />`;
 }
 
 function Witness() {

@@ -57,7 +57,8 @@ public final class Reports {
                                 false,
                                 false,
                                 Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0)),
-                                List.of()),
+                                List.of(),
+                                "1.0"),
                         "flip2",
                         new ServerReport(
                                 "down",
@@ -74,7 +75,8 @@ public final class Reports {
                                 true,
                                 false,
                                 Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0)),
-                                List.of())),
+                                List.of(),
+                                "")),
                 Map.of(
                         "ip",
                         new SystemReport(

@@ -1,8 +1,5 @@
 package flip.agent.health;
 
-import flip.membership.protocol.ConfigVersion;
-import com.google.common.collect.ImmutableSortedSet;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

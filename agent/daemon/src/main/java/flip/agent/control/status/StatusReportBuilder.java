@@ -247,7 +247,10 @@ public final class StatusReportBuilder {
                 server.suspected(),
                 server.voter() && checks.isEmpty() && !agentPart.systems().isEmpty(),
                 Collections.unmodifiableMap(checks),
-                id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart));
+                id.equals(status.self()) ? interfaces(agentPart) : paths(id, server, agentPart),
+                id.equals(status.self())
+                        ? agentPart.agent().version()
+                        : agentPart.probes().versions().getOrDefault(id, ""));
     }
 
     private static Map<String, SystemReport> systems(

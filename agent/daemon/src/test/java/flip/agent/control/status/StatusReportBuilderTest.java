@@ -67,6 +67,7 @@ class StatusReportBuilderTest {
     private List<StaleState> staleStates = List.of();
     private List<AddressPings.Silence> silences = List.of();
     private ImmutableSetMultimap<ServerId, ServerId> brokenPaths = ImmutableSetMultimap.of();
+    private Map<ServerId, String> versions = Map.of();
     private final Map<ServerId, ServerConditions> conditions = new TreeMap<>();
     private Optional<WitnessStatus> witness = Optional.empty();
     private Duration generationAge = Duration.ofMinutes(1);
@@ -148,6 +149,7 @@ class StatusReportBuilderTest {
                                 staleStates,
                                 silences,
                                 brokenPaths,
+                                versions,
                                 generationAge),
                         List.of(),
                         Instant.EPOCH,
@@ -584,6 +586,17 @@ class StatusReportBuilderTest {
         diskTrouble = Optional.of("the disk is full");
 
         assertThat(tree()).isEqualTo("disk_failed unfit -unfit -unfit");
+    }
+
+    @Test
+    void anotherVersionIsShownAndIsNoProblem() {
+        StatusReport before = report();
+        versions = Map.of(OTHER, "2");
+
+        assertThat(before.servers().values()).extracting(it -> it.version()).containsExactlyInAnyOrder("1", "");
+        assertThat(report().servers().values()).extracting(it -> it.version()).containsExactlyInAnyOrder("1", "2");
+        assertThat(report().problems()).isEqualTo(before.problems());
+        assertThat(report().warnings()).isEqualTo(before.warnings());
     }
 
     @Test
