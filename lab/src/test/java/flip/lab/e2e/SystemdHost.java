@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -15,6 +16,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** A throwaway host for one test, with a real systemd as process 1. */
 final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
     private static final Path SCRIPT = Repository.root().resolve("lab/src/test/sh/systemd-host.sh");
+
+    /** One block of a guide may install a package, and wait for the cluster twice. */
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(5);
 
     private final boolean hasFlip;
     private Optional<Process> started = Optional.empty();
@@ -122,7 +126,7 @@ final class SystemdHost implements BeforeEachCallback, AfterEachCallback {
     private Command.Result attempt(String commands) {
         return Command.attempt(
                 "",
-                ClusterExtension.TIMEOUT,
+                COMMAND_TIMEOUT,
                 "nsenter",
                 "--all",
                 "--target=" + systemd,
