@@ -239,8 +239,8 @@ class PackagesTest {
 
     private Guide guide(String page) throws IOException {
         return new Guide(Files.readString(Repository.root().resolve("docs/" + page)), byName)
-                .replace("1.0.0-rc2", NEXT_VERSION)
-                .replace("1.0.0~rc2", NEXT_VERSION.replace('-', '~'))
+                .replace("1.0.0-rc3", NEXT_VERSION)
+                .replace("1.0.0~rc3", NEXT_VERSION.replace('-', '~'))
                 .replace("x86_64", Command.run("uname", "-m").strip())
                 .replace("dnf install -y", "rpm -U --nodeps")
                 .replace("dnf remove -y", "rpm -e");
