@@ -1,7 +1,6 @@
 package flip.agent.hooks;
 
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Iterables;
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
@@ -90,7 +89,7 @@ public record HookContext(
     public CompletableFuture<RunOutcome> runHealthCheck(
             Program program, Optional<RunAs> user, Set<String> systems, Duration limit) {
         if (systems.size() == 1) {
-            String system = Iterables.getOnlyElement(systems);
+            String system = systems.iterator().next();
             return run(program, user, "health", system, firstDatum(system), List.of(), limit);
         }
         return programs.run(program, user, NO_DATUM, ScriptEnvironment.of("health", self), limit, line -> {});
