@@ -10,6 +10,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Step;
 import flip.systems.health.LinkProbe;
+import flip.systems.health.Routing;
 import java.util.Optional;
 
 /** Event that a node takes. Events are records, so that they can be queued, logged and replayed. */
@@ -49,19 +50,14 @@ public sealed interface Event {
      */
     record Probed(String system, long check, Optional<String> failure) implements Report {}
 
-    /**
-     * {@link flip.systems.health.HostFitness} has another verdict for a system.
-     *
-     * @param lacksRoute whether no route of this host leads out of the interface of an address, or a configured one
-     *     cannot be set
-     */
-    record Checked(String system, Fitness fitness, String reason, boolean lacksRoute) implements Report {
+    /** {@link flip.systems.health.HostFitness} has another verdict for a system. */
+    record Checked(String system, Fitness fitness, String reason, Routing routing) implements Report {
         public Checked(String system, Fitness fitness, String reason) {
-            this(system, fitness, reason, false);
+            this(system, fitness, reason, Routing.COMPLETE);
         }
 
         public Checked(String system, HealthCondition verdict) {
-            this(system, verdict.fitness(), verdict.reason(), verdict.has(HealthCondition.Flag.NO_ROUTE));
+            this(system, verdict.fitness(), verdict.reason(), Routing.of(verdict));
         }
     }
 

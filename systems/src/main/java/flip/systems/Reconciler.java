@@ -201,7 +201,7 @@ final class Reconciler {
         } else if (event instanceof Event.Found found) {
             found(new DatumName(found.system(), found.datum()));
         } else if (event instanceof Event.Checked checked) {
-            health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.lacksRoute());
+            health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.routing());
             trigger.change();
         } else if (event instanceof Event.Probed probed
                 && health(probed.system()).probed(now, probed.check(), probed.failure())) {

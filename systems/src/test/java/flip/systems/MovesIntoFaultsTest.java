@@ -13,6 +13,7 @@ import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import flip.systems.health.HostFacts;
+import flip.systems.health.Routing;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,7 +106,9 @@ class MovesIntoFaultsTest {
     }
 
     private void setRoute(String server, boolean present) {
-        all.testNode(server).step(new Event.Checked("ip", Fitness.FIT, present ? "" : "no route", !present));
+        all.testNode(server)
+                .step(new Event.Checked(
+                        "ip", Fitness.FIT, present ? "" : "no route", present ? Routing.COMPLETE : Routing.MISSING));
     }
 
     @Test
@@ -143,11 +146,27 @@ class MovesIntoFaultsTest {
     }
 
     @Test
+    void aRouteThatNoServerCanSetDoesNotHideAnOwnerWithoutAnyRoute() {
+        start(false);
+        Stream.of("b", "a")
+                .forEach(
+                        it -> all.testNode(it).step(new Event.Checked("ip", Fitness.FIT, "unset", Routing.INCOMPLETE)));
+        run(5000);
+        assertThat(all.testNode("b").node().isConnected("ip")).isTrue();
+
+        setRoute("a", false);
+        run(5000);
+
+        assertThat(moves).containsExactly("b");
+    }
+
+    @Test
     void aRouteThatNoServerCanSetIsNamedAndMovesNothingUntilOneCan() {
         String reason = HostFacts.UNSET_ROUTE + " to the moon";
         start(false);
 
-        Stream.of("b", "a").forEach(it -> all.testNode(it).step(new Event.Checked("ip", Fitness.FIT, reason, true)));
+        Stream.of("b", "a")
+                .forEach(it -> all.testNode(it).step(new Event.Checked("ip", Fitness.FIT, reason, Routing.INCOMPLETE)));
         run(5000);
         assertThat(moves).isEmpty();
         assertThat(all.testNode("c").node().view().health(Given.id("a"), "ip").reason())

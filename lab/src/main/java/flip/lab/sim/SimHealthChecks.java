@@ -10,6 +10,7 @@ import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.Routing;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
@@ -153,7 +154,9 @@ final class SimHealthChecks {
         }
         hasHadVerdict = true;
         failures.merge(
-                system, finding.fitness().isBetterThan(Fitness.AVOIDED) && !finding.lacksRoute() ? 0 : 1, Integer::sum);
+                system,
+                finding.fitness().isBetterThan(Fitness.AVOIDED) && finding.routing() == Routing.COMPLETE ? 0 : 1,
+                Integer::sum);
         report(List.of(finding));
     }
 

@@ -43,6 +43,19 @@ class UnreachableGatewayTest {
         fixture.awaitStatus("flip2", it -> it.problems().isEmpty());
     }
 
+    @Test
+    void theSubnetOfAnAddressOnAnotherServerReachesNoGateway() {
+        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        file.system(ClusterFile.SYSTEM).add("data", JsonParser.parseString("""
+                    [{"id": "%s", "prefer": ["flip1"], "config": {"routes": "%s"}},
+                     {"id": "198.51.100.9/24", "prefer": ["flip"]}]
+                    """.formatted(FIRST, ROUTE)));
+
+        fixture.agents().startAll();
+
+        fixture.awaitProblem("flip2", "flip1 cannot set the route \"" + ROUTE + "\" of " + FIRST);
+    }
+
     private void connect(String server, String verb) {
         String address = server.equals("flip1") ? "198.51.100.1/24" : "198.51.100.2/24";
         fixture.host(server).namespace().ip("address", verb, address, "dev", Host.INTERFACE);

@@ -20,16 +20,16 @@ public record HealthCondition(
         Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role, ImmutableSet<Flag> flags) {
     /** A fact about a server and a system. The order is part of the wire format. */
     public enum Flag {
-        /**
-         * No route leads out of the interface of an address, apart from those that flip adds. Or flip cannot add one.
-         */
+        /** No route leads out of the interface of an address, apart from those that flip adds. */
         NO_ROUTE,
         /** A health check fails or has begun to, while the host and its links work. */
         CHECK_FAILS,
         /** The data have moved too often. For now they stay on this server, whatever its checks say. */
         HOLD_DOWN_OWNER,
         /** This server has no data, and takes none while another one is the {@link #HOLD_DOWN_OWNER}. */
-        HOLD_DOWN_STANDBY
+        HOLD_DOWN_STANDBY,
+        /** A configured route cannot be set. Never beside {@link #NO_ROUTE}. */
+        UNSET_ROUTE
     }
 
     /** Highest sum of penalties. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param cutOff whether no interface towards the other servers has a carrier
  */
 public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> defects) {
-    /** Start of the reason of a {@link Kind#NO_ROUTE} that is about a configured route. */
+    /** Start of the reason of a {@link Kind#UNSET_ROUTE}. */
     public static final String UNSET_ROUTE = "this host cannot set the route";
 
     /**
@@ -26,11 +26,10 @@ public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> def
     public enum Kind {
         NO_INTERFACE,
         NO_CARRIER,
-        /**
-         * An interface has no address of its own, and no route but those that come with flip's addresses. Or one of
-         * those cannot be set.
-         */
+        /** An interface has no address of its own, and no route but those that come with flip's addresses. */
         NO_ROUTE,
+        /** A route that comes with an address cannot be set. */
+        UNSET_ROUTE,
         /** A start of the driver has failed, and no process is ready. */
         DRIVER_FAILED,
         NO_KERNEL_LEASE,

@@ -28,13 +28,14 @@ import org.jspecify.annotations.Nullable;
  * interface, carrier or driver   FALLING    UNFIT       RISING, and FIT once that is confirmed
  * privilege or kernel lease      FALLING    AVOIDED     FIT
  * route of an address            FALLING    FIT         FIT
+ * configured route               FALLING    FIT         FIT
  * </pre>
  *
- * <p>An upper row hides a lower one. A missing route always sets {@link HealthCondition.Flag#NO_ROUTE}. It makes the
- * server avoided only if another one has a route, and {@link LocalFitness} decides that.
+ * <p>An upper row hides a lower one. A missing route always sets the flag of its {@link Routing}. It makes the server
+ * avoided only if another one is better, and {@link LocalFitness} decides that.
  *
- * <p>In the first scan, the first and the last row need no confirmation: this server is not up yet, and the others must
- * not release data for it.
+ * <p>In the first scan, the first row and the routes need no confirmation: this server is not up yet, and the others
+ * must not release data for it.
  */
 public final class HostFitness {
     /**
@@ -59,9 +60,10 @@ public final class HostFitness {
         }
     }
 
-    // The three rows.
+    // The four rows.
     private Map<String, Finding> unusable = ImmutableMap.of();
     private Map<String, Finding> unroutable = ImmutableMap.of();
+    private Map<String, Finding> unset = ImmutableMap.of();
     private Map<String, Finding> unprotected = ImmutableMap.of();
 
     /** Revision of the last scan; empty before the first. */
@@ -74,7 +76,8 @@ public final class HostFitness {
     public ImmutableSortedMap<String, HealthCondition> scanned(Moment now, HostFacts facts) {
         boolean isSameRevision = revision.equals(OptionalLong.of(facts.revision()));
         unusable = judgeUnusable(now, facts, isSameRevision);
-        unroutable = judgeRoutes(now, facts);
+        unroutable = judgeRoutes(now, facts, Kind.NO_ROUTE, unroutable);
+        unset = judgeRoutes(now, facts, Kind.UNSET_ROUTE, unset);
         unprotected = judgeProtection(now, facts);
         revision = OptionalLong.of(facts.revision());
 
@@ -93,7 +96,8 @@ public final class HostFitness {
     /** Moment at which a scan is due to confirm a finding; FOREVER if none is undecided. */
     public Moment rescanAt() {
         Moment due = Moment.FOREVER;
-        for (Finding finding : Iterables.concat(unusable.values(), unroutable.values(), unprotected.values())) {
+        for (Finding finding :
+                Iterables.concat(unusable.values(), unroutable.values(), unset.values(), unprotected.values())) {
             due = Moment.earlier(due, finding.confirmAt());
         }
         return due;
@@ -124,18 +128,17 @@ public final class HostFitness {
     }
 
     /** A server that is cut off may have lost its routes with the link, so its last findings stand. */
-    private Map<String, Finding> judgeRoutes(Moment now, HostFacts facts) {
+    private Map<String, Finding> judgeRoutes(Moment now, HostFacts facts, Kind kind, Map<String, Finding> before) {
         if (facts.cutOff()) {
-            return new TreeMap<>(
-                    Maps.filterValues(unroutable, it -> it.fitness().isDecided()));
+            return new TreeMap<>(Maps.filterValues(before, it -> it.fitness().isDecided()));
         }
         Map<String, Finding> findings = new TreeMap<>();
-        facts.reasons(Kind.NO_ROUTE)
+        facts.reasons(kind)
                 .forEach((system, reason) -> findings.put(
                         system,
                         revision.isEmpty()
                                 ? Finding.decided(Fitness.FIT, reason)
-                                : Finding.of(unroutable.get(system), Fitness.FIT, reason, now, CONFIRM_DELAY)));
+                                : Finding.of(before.get(system), Fitness.FIT, reason, now, CONFIRM_DELAY)));
         return findings;
     }
 
@@ -153,11 +156,17 @@ public final class HostFitness {
 
     private Map<String, HealthCondition> verdicts() {
         Map<String, HealthCondition> all = new TreeMap<>();
-        for (Map<String, Finding> row : List.of(unroutable, unprotected, unusable)) {
+        for (Map<String, Finding> row : List.of(unset, unroutable, unprotected, unusable)) {
             row.forEach((system, it) -> all.put(system, new HealthCondition(it.fitness(), it.reason(), false)));
         }
-        all.replaceAll((system, it) ->
-                unroutable.containsKey(system) ? it.withFlags(List.of(HealthCondition.Flag.NO_ROUTE)) : it);
+        all.replaceAll((system, it) -> it.withFlags(routing(system).flags()));
         return all;
+    }
+
+    private Routing routing(String system) {
+        if (unroutable.containsKey(system)) {
+            return Routing.MISSING;
+        }
+        return unset.containsKey(system) ? Routing.INCOMPLETE : Routing.COMPLETE;
     }
 }

@@ -138,7 +138,8 @@ public final class LocalFitness {
     }
 
     private boolean canAnotherRoute(View view, SystemSpec spec) {
-        return health.lacksRoute() && others(view, spec).anyMatch(it -> !it.has(Flag.NO_ROUTE));
+        return health.routing() != Routing.COMPLETE
+                && others(view, spec).anyMatch(it -> Routing.of(it).compareTo(health.routing()) < 0);
     }
 
     /** Conditions of the other servers that may be given data. */
@@ -150,9 +151,7 @@ public final class LocalFitness {
 
     private Set<Flag> flags(View view, SystemSpec spec, boolean isOwner) {
         Set<Flag> flags = EnumSet.noneOf(Flag.class);
-        if (health.lacksRoute()) {
-            flags.add(Flag.NO_ROUTE);
-        }
+        flags.addAll(health.routing().flags());
         if (health.failsOnlyChecks()) {
             flags.add(Flag.CHECK_FAILS);
         }

@@ -32,7 +32,7 @@ public final class SystemHealth {
     /** The verdict about the host, as it came. A missing route leaves it fit. */
     private HealthCondition hostVerdict = HealthCondition.FIT;
 
-    private boolean lacksRoute;
+    private Routing routing = Routing.COMPLETE;
     private Moment hostFitUntil = Moment.NEVER;
     private Moment linkFitUntil = Moment.NEVER;
     private HealthCondition pause = HealthCondition.FIT;
@@ -119,38 +119,36 @@ public final class SystemHealth {
     }
 
     /** Takes the verdict about the host. */
-    public void hostChecked(Moment now, Fitness fitness, String reason, boolean lacksRoute) {
+    public void hostChecked(Moment now, Fitness fitness, String reason, Routing routing) {
         if (hostVerdict.fitness().isBetterThan(Fitness.UNFIT)) {
             hostFitUntil = now;
         }
         hostVerdict = new HealthCondition(fitness, reason, false);
         host = hostVerdict;
-        this.lacksRoute = lacksRoute;
+        this.routing = routing;
     }
 
-    boolean lacksRoute() {
-        return lacksRoute;
+    Routing routing() {
+        return routing;
     }
 
     /** Lets a fit condition name a configured route that cannot be set. That is a fault even if all servers have it. */
     HealthCondition withUnsetRoute(HealthCondition own) {
-        return own.fitness() == Fitness.FIT
-                        && own.reason().isEmpty()
-                        && hostVerdict.reason().startsWith(HostFacts.UNSET_ROUTE)
+        return own.fitness() == Fitness.FIT && own.reason().isEmpty() && routing == Routing.INCOMPLETE
                 ? new HealthCondition(Fitness.FIT, hostVerdict.reason(), own.standby(), own.penalty(), own.role())
                 : own;
     }
 
     /** Sets whether a missing route counts. It does not where no server has one: flip may not see how they route. */
     void weighRoute(boolean counts) {
-        host = counts && lacksRoute && hostVerdict.fitness() == Fitness.FIT
+        host = counts && routing != Routing.COMPLETE && hostVerdict.fitness() == Fitness.FIT
                 ? new HealthCondition(Fitness.AVOIDED, hostVerdict.reason(), false)
                 : hostVerdict;
     }
 
     /** Returns whether the host has its interfaces, carriers and routes. */
     public boolean isConnected() {
-        return !lacksRoute && host.fitness().isBetterThan(Fitness.UNFIT);
+        return routing != Routing.MISSING && host.fitness().isBetterThan(Fitness.UNFIT);
     }
 
     /** Returns whether the host, a link or a route speaks for a move, whatever the checks say. */

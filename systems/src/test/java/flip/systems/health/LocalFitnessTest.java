@@ -32,7 +32,7 @@ class LocalFitnessTest {
 
     @BeforeEach
     void avoid() {
-        fitness.health().hostChecked(now, Fitness.AVOIDED, "a reason", false);
+        fitness.health().hostChecked(now, Fitness.AVOIDED, "a reason", Routing.COMPLETE);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package flip.agent.config;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import flip.agent.address.VirtualMac;
@@ -48,6 +49,7 @@ public final class WatchedAddresses {
      * Address on an interface.
      *
      * @param name the datum
+     * @param group name of the group that it moves with; empty if each server has all data
      * @param place name of the interface
      * @param ours whether this server may get it
      * @param routed whether routes come with it
@@ -56,6 +58,7 @@ public final class WatchedAddresses {
      */
     public record Watched(
             DatumName name,
+            String group,
             String place,
             InetAddress address,
             boolean ours,
@@ -88,15 +91,16 @@ public final class WatchedAddresses {
         ImmutableSet.Builder<Watched> all = ImmutableSet.builder();
         for (SystemSpec spec : systems) {
             boolean ours = spec.servers().contains(self);
-            for (Datum datum : data(spec)) {
-                if (isWatched(spec, datum)) {
+            for (DataGroup group : spec.groups()) {
+                String together = spec.kind() == SystemSpec.Kind.REPLICATE ? "" : group.name();
+                for (Datum datum : Iterables.filter(group.data(), it -> isWatched(spec, it))) {
                     String place = String.valueOf(datum.environment().get(INTERFACE));
                     InetAddress address = address(datum);
                     DatumName name = new DatumName(spec.name(), datum.id());
                     boolean routed = datum.environment().containsKey(ROUTES);
                     Optional<VirtualMac> mac =
                             Optional.ofNullable(datum.environment().get(MAC)).flatMap(VirtualMac::parse);
-                    all.add(new Watched(name, place, address, ours, routed, mac, datum.configJson()));
+                    all.add(new Watched(name, together, place, address, ours, routed, mac, datum.configJson()));
                 }
             }
         }

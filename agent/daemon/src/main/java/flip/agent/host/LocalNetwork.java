@@ -207,7 +207,7 @@ final class LocalNetwork {
         Map<String, Boolean> carriers = new HashMap<>();
         Map<String, Boolean> routes = new HashMap<>();
         ImmutableSet.Builder<Defect> defects = ImmutableSet.builder();
-        defects.addAll(unsetRoutes()); // First, because the first reason counts.
+        defects.addAll(unsetRoutes());
         for (Watched each : configured) {
             String system = each.name().system();
             if (!each.ours()) {
@@ -253,16 +253,20 @@ final class LocalNetwork {
             return List.of(); // As elsewhere, a host that does not show its routes counts as having them.
         }
         AddressSpec.Parser parser = new AddressSpec.Parser();
-        ImmutableListMultimap<String, Watched> bySystem =
-                Multimaps.index(usable, it -> it.name().system());
-        List<Defect> defects = new ArrayList<>();
-        for (String system : routed) {
-            check.firstFailure(bySystem.get(system).stream()
-                            .map(it -> parser.parse(system, it.name().datum(), it.configJson()))
-                            .toList())
-                    .ifPresent(reason -> defects.add(new Defect(system, Kind.NO_ROUTE, reason)));
+        // Only the addresses of its own group are sure to be on a server with a route.
+        ImmutableListMultimap<List<String>, Watched> byGroup =
+                Multimaps.index(usable, it -> List.of(it.name().system(), it.group()));
+        Map<String, Defect> defects = new TreeMap<>();
+        for (List<Watched> group : Multimaps.asMap(byGroup).values()) {
+            String system = group.get(0).name().system();
+            if (routed.contains(system) && !defects.containsKey(system)) {
+                check.firstFailure(group.stream()
+                                .map(it -> parser.parse(system, it.name().datum(), it.configJson()))
+                                .toList())
+                        .ifPresent(reason -> defects.put(system, new Defect(system, Kind.UNSET_ROUTE, reason)));
+            }
         }
-        return defects;
+        return List.copyOf(defects.values());
     }
 
     /** The subnets of fixed addresses count, too: in a VRF, their routes are not in the main table. */

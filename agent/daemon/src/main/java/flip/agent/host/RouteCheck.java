@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Foresees whether the kernel takes the routes of a system's addresses. A standby cannot try them, because their source
+ * Foresees whether the kernel takes the routes of a group's addresses. A standby cannot try them, because their source
  * is not there. So an owner and a standby are judged in the same way, and the answer moves nothing back and forth.
  */
 final class RouteCheck {
@@ -32,7 +32,7 @@ final class RouteCheck {
         this.workingInterface = workingInterface;
     }
 
-    /** Returns a sentence about the first route of a system that this host cannot set. */
+    /** Returns a sentence about the first route of a group that this host cannot set. */
     Optional<String> firstFailure(List<AddressSpec> addresses) {
         SetMultimap<String, Subnet> reached = HashMultimap.create(attached);
         addresses.forEach(it -> addNetworks(it, reached));

@@ -16,7 +16,7 @@ class OtherInterfacesCheckTest {
     void anAddressBelongsOnTheLinkOfItsVirtualMac() {
         InetAddress address = InetAddresses.forString("10.0.0.7");
         Optional<VirtualMac> mac = VirtualMac.parse("02:00:00:00:00:50");
-        Watched watched = new Watched(new DatumName("ip", "10.0.0.7"), "eth0", address, true, false, mac, "{}");
+        Watched watched = new Watched(new DatumName("ip", "10.0.0.7"), "", "eth0", address, true, false, mac, "{}");
 
         assertThat(OtherInterfacesCheck.places(Set.of(watched)).get(address))
                 .containsExactly("eth0", mac.orElseThrow().linkName());

@@ -1,0 +1,30 @@
+package flip.systems.health;
+
+import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+
+/** How well a host routes for a system. The best comes first. A server is avoided while another one is better. */
+public enum Routing {
+    COMPLETE,
+    /** A configured route cannot be set. The address still answers. */
+    INCOMPLETE,
+    /** No route leads out of the interface of an address, apart from those that flip adds. */
+    MISSING;
+
+    public static Routing of(HealthCondition condition) {
+        if (condition.has(Flag.NO_ROUTE)) {
+            return MISSING;
+        }
+        return condition.has(Flag.UNSET_ROUTE) ? INCOMPLETE : COMPLETE;
+    }
+
+    /** The flags that tell this to other servers. */
+    ImmutableSet<Flag> flags() {
+        return switch (this) {
+            case COMPLETE -> ImmutableSet.of();
+            case INCOMPLETE -> ImmutableSet.of(Flag.UNSET_ROUTE);
+            case MISSING -> ImmutableSet.of(Flag.NO_ROUTE);
+        };
+    }
+}
