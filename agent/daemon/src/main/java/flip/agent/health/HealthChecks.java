@@ -1,5 +1,6 @@
 package flip.agent.health;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -12,6 +13,7 @@ import flip.membership.protocol.ServerId;
 import flip.systems.RunOutcome;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.command.NewCheck;
 import flip.systems.placement.Plan;
 import java.time.Duration;
@@ -51,9 +53,10 @@ public final class HealthChecks {
      *
      * @param check without the settings that only judge the results
      * @param system the system if the try is told about it; otherwise empty
+     * @param variables what a command may read of the user's config
      */
-    private record Key(HealthCheck check, String system) {
-        static Key of(String system, HealthCheck check) {
+    private record Key(HealthCheck check, String system, ImmutableMap<String, String> variables) {
+        static Key of(SystemSpec spec, HealthCheck check) {
             boolean isTold = switch (check.kind()) {
                 case PLUGIN -> true;
                 // A program without arguments gets the datum.
@@ -61,7 +64,10 @@ public final class HealthChecks {
                     check.words().size() == 1 || check.words().stream().anyMatch(SYSTEM_VARIABLE.asPredicate());
                 default -> false;
             };
-            return new Key(check.unjudged(), isTold ? system : "");
+            return new Key(
+                    check.unjudged(),
+                    isTold ? spec.name() : "",
+                    check.kind() == HealthCheck.Kind.COMMAND ? HookContext.sharedVariables(spec) : ImmutableMap.of());
         }
     }
 
@@ -107,9 +113,9 @@ public final class HealthChecks {
 
     private static SetMultimap<Key, Subscriber> subscribers(Plan plan, ServerId self) {
         SetMultimap<Key, Subscriber> all = LinkedHashMultimap.create();
-        for (String system : plan.systemNames()) {
-            for (HealthCheck check : plan.healthChecks(system, self)) {
-                all.put(Key.of(system, check), new Subscriber(system, check.id()));
+        for (SystemSpec spec : plan.systems().values()) {
+            for (HealthCheck check : plan.healthChecks(spec.name(), self)) {
+                all.put(Key.of(spec, check), new Subscriber(spec.name(), check.id()));
             }
         }
         return all;
@@ -143,7 +149,7 @@ public final class HealthChecks {
         Map<Key, CompletableFuture<Optional<String>>> tries = new HashMap<>();
         try {
             List<CompletableFuture<Optional<String>>> results = checks.stream()
-                    .map(it -> Key.of(it.spec().name(), it.check()))
+                    .map(it -> Key.of(it.spec(), it.check()))
                     .map(key -> tries.computeIfAbsent(key, it -> trial.tryOnce(it, planned.get(it))))
                     .toList();
             long endNanos = System.nanoTime() + TRIAL_TIMEOUT.toNanos();
@@ -183,7 +189,7 @@ public final class HealthChecks {
             return () -> shared.failure(check.target(), check.http(), check.timeout());
         }
         return switch (check.kind()) {
-            case COMMAND -> () -> command(check, subscribers.systems());
+            case COMMAND -> () -> command(key, subscribers.systems());
             case PLUGIN -> () -> node.plugins().failure(check.target(), key.system(), check.timeout());
             default -> new BuiltInCheck(check)::failure;
         };
@@ -194,8 +200,10 @@ public final class HealthChecks {
                 && HttpGet.isSecure(key.check().target());
     }
 
-    private Optional<String> command(HealthCheck check, Set<String> systems) {
-        RunOutcome outcome = node.runHealthCheck(new Program(check.words()), check.user(), systems, check.timeout())
+    private Optional<String> command(Key key, Set<String> systems) {
+        HealthCheck check = key.check();
+        RunOutcome outcome = node.runHealthCheck(
+                        new Program(check.words()), check.user(), systems, key.variables(), check.timeout())
                 .join();
         return Optional.of(outcome.reason()).filter(reason -> !reason.isEmpty());
     }

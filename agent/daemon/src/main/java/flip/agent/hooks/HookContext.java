@@ -1,6 +1,7 @@
 package flip.agent.hooks;
 
 import com.google.common.collect.ImmutableSortedMap;
+import flip.agent.config.AddressConfig;
 import flip.agent.os.Latency;
 import flip.agent.os.Threads;
 import flip.agent.plugins.Plugins;
@@ -21,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What checks and hooks need of the agent. Any thread may use it.
@@ -58,10 +61,18 @@ public record HookContext(
 
     /** Datum that stands for a whole system. */
     public Datum firstDatum(String system) {
-        SystemSpec spec = plan().systems().get(system);
+        return firstDatum(plan().systems().get(system));
+    }
+
+    private static Datum firstDatum(@Nullable SystemSpec spec) {
         return spec == null || spec.groups().isEmpty()
                 ? NO_DATUM
                 : spec.groups().get(0).data().get(0);
+    }
+
+    /** The variables of a system that a shared health check gets. Systems share a command only if these are equal. */
+    public static ImmutableSortedMap<String, String> sharedVariables(SystemSpec spec) {
+        return AddressConfig.userVariables(firstDatum(spec));
     }
 
     /** Runs a program with the variables of a script. Checks run too often for the log. */
@@ -85,14 +96,16 @@ public record HookContext(
         return run;
     }
 
-    /** Runs the command of a health check. If several systems share it, it gets the variables of none. */
+    /** Runs the command of a health check. If several systems share it, it gets only their shared variables. */
     public CompletableFuture<RunOutcome> runHealthCheck(
-            Program program, Optional<RunAs> user, Set<String> systems, Duration limit) {
+            Program program, Optional<RunAs> user, Set<String> systems, Map<String, String> shared, Duration limit) {
         if (systems.size() == 1) {
             String system = systems.iterator().next();
             return run(program, user, "health", system, firstDatum(system), List.of(), limit);
         }
-        return programs.run(program, user, NO_DATUM, ScriptEnvironment.of("health", self), limit, line -> {});
+        Map<String, String> variables = new TreeMap<>(shared);
+        variables.putAll(ScriptEnvironment.of("health", self));
+        return programs.run(program, user, NO_DATUM, variables, limit, line -> {});
     }
 
     static void log(String event, String system, Datum datum, RunOutcome outcome) {

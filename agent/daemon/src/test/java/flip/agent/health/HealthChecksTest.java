@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two systems with one script. Its interval is so long that each check has only its first try. */
@@ -40,8 +41,8 @@ class HealthChecksTest {
         {"id": "a", "key": "correct horse battery", "scripts_dir": ".", "data_dir": ".", "version": %d,
          "servers": {"a": {"ip": "127.0.0.1", "port": 1, "systems": ["one", "two"]}},
          "cluster": {"system": {
-           "one": {"alive": "log", "down": "log", "data": ["1"], "health": [%s]},
-           "two": {"alive": "log", "down": "log", "data": ["2"], "health": [%s]}}}}
+           "one": {"alive": "log", "down": "log", "data": ["1"], "health": [%s], "config": {%s}},
+           "two": {"alive": "log", "down": "log", "data": ["2"], "health": [%s], "config": {%s}}}}}
         """;
 
     @TempDir
@@ -49,14 +50,15 @@ class HealthChecksTest {
 
     private final Queue<Event.Probed> results = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Plan> plan = new AtomicReference<>();
+    private List<String> configs = List.of("", "");
     private int version;
     private HookContext context;
     private HealthChecks checks;
 
     @BeforeEach
     void open() throws IOException {
-        Path script =
-                Files.writeString(folder.resolve("log"), "#!/bin/sh\necho \"$FLIP_SERVER/${FLIP_SYSTEM-}\" >>runs\n");
+        Path script = Files.writeString(
+                folder.resolve("log"), "#!/bin/sh\necho \"$FLIP_SERVER/${FLIP_SYSTEM-}${FLIP_CONFIG_port-}\" >>runs\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Settings settings = configure("", "");
         ProgramRunner programs =
@@ -81,7 +83,7 @@ class HealthChecksTest {
     void equalChecksRunOnceWhateverTheirResultsCost() throws IOException {
         configure(check("log web", 1), check("log web", 2));
 
-        checks.use(plan.get());
+        checks.use(context.plan());
 
         awaitPassed("one", "two");
         assertThat(runs()).containsExactly("a/");
@@ -92,20 +94,32 @@ class HealthChecksTest {
     void aCommandThatIsToldItsDatumRunsForEachSystem(String command) throws IOException {
         configure(check(command, 1), check(command, 1));
 
-        checks.use(plan.get());
+        checks.use(context.plan());
 
         awaitPassed("one", "two");
         assertThat(runs()).containsExactlyInAnyOrder("a/one", "a/two");
     }
 
+    @ParameterizedTest
+    @CsvSource({"80, a/80", "81, a/one80 a/two81"})
+    void aCommandIsSharedOnlyIfTheKeysOfTheUserAreEqual(int port, String runs) throws IOException {
+        configs = List.of("\"port\": 80, \"interface\": \"eth0\"", "\"interface\": \"eth1\", \"port\": " + port);
+        configure(check("log web", 1), check("log web", 1));
+
+        checks.use(context.plan());
+
+        awaitPassed("one", "two");
+        assertThat(runs()).containsExactlyInAnyOrder(runs.split(" ", -1));
+    }
+
     @Test
     void aSystemThatJoinsGetsTheLastGoodResult() throws IOException {
         configure(check("log web", 1), "");
-        checks.use(plan.get());
+        checks.use(context.plan());
         awaitPassed("one");
 
         configure(check("log web", 1), check("log web", 1));
-        checks.use(plan.get());
+        checks.use(context.plan());
 
         awaitPassed("one", "two");
         assertThat(runs()).containsExactly("a/one");
@@ -127,7 +141,8 @@ class HealthChecksTest {
     }
 
     private Settings configure(String ofOne, String ofTwo) throws IOException {
-        Path file = Files.writeString(folder.resolve("flip.json"), FILE.formatted(++version, ofOne, ofTwo));
+        Path file = Files.writeString(
+                folder.resolve("flip.json"), FILE.formatted(++version, ofOne, configs.get(0), ofTwo, configs.get(1)));
         ReadResult read = ConfigurationFile.read(file, new LocalIdSource.Anyone(), false);
         assertThat(read).isInstanceOf(ReadResult.Accepted.class);
         Settings settings = ((ReadResult.Accepted) read).settings();
