@@ -89,8 +89,11 @@ class SigningTest {
     void nothingIsSignedWithAnUnknownKeyOrAfterAPackageHasChanged() {
         assertThat(run("! " + SIGN + "other@flip.invalid")).contains("gpg has no secret key \"other@flip.invalid\"");
 
-        changeBytes("flip_*.deb");
+        run("touch flip_0_all.deb");
+        assertThat(run("! " + SIGN + KEY)).contains("have changed");
 
+        run("rm flip_0_all.deb");
+        changeBytes("flip_*.deb");
         assertThat(run("! " + SIGN + KEY)).contains("have changed");
         assertThat(run("ls")).doesNotContain(".asc", "apt");
     }
