@@ -212,9 +212,11 @@ class SystemdTest {
         assertThat(host.run("echo " + restarts)).isEqualTo("0");
         assertThat(host.run("cat /run/flip.log")).contains("write the file with `flip init`");
 
-        host.run("ip address flush dev eth0; ln -s /mnt/flip.json /etc/flip/; ! systemctl start flip");
+        host.run("ip address flush dev eth0; rm -r /etc/flip; ln -s /mnt/late /etc/flip; ! systemctl start flip");
         host.awaitSuccess("test " + restarts + " -gt 0");
-        host.write("/mnt/flip.json", JOB_FILE.formatted(key).replace("\"id\": \"web1\", ", ""));
+        host.run("mkdir /mnt/early");
+        host.write("/mnt/early/flip.json", JOB_FILE.formatted(key).replace("\"id\": \"web1\", ", ""));
+        host.run("mv /mnt/early /mnt/late");
         host.awaitSuccess("grep 'the name of this host is' /run/flip.log");
         host.run("ip address add 10.0.0.1/24 dev eth0");
 
