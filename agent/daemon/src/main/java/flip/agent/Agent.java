@@ -120,6 +120,7 @@ final class Agent {
         this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder);
         adminService.addProblemSource(this::localProblems);
         adminService.addProblemSource(Logging::problems);
+        adminService.addProblemSource(notifyHooks::problems);
         InternalErrors internalErrors = new InternalErrors(System::nanoTime);
         Threads.setFailureHandler(internalErrors::add);
         adminService.addProblemSource(internalErrors::problems);

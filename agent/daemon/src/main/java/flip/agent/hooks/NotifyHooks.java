@@ -1,6 +1,9 @@
 package flip.agent.hooks;
 
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableMap;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.ServerId;
@@ -18,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -29,7 +33,16 @@ import java.util.function.Function;
 public final class NotifyHooks {
     private static final String EVENT = "notify";
 
-    private final Function<StateChange, CompletableFuture<?>> runner;
+    /** Time for which the status shows a failure. No later run may come to end it. */
+    private static final Duration FAILURE_RETENTION = Duration.ofMinutes(30);
+
+    private final Function<StateChange, CompletableFuture<RunOutcome>> runner;
+
+    /** The last run of each group, if it has failed. */
+    private final Map<String, Problem> failures = CacheBuilder.newBuilder()
+            .expireAfterWrite(FAILURE_RETENTION)
+            .<String, Problem>build()
+            .asMap();
 
     /** The systems that have a run, each with the changes that wait, by group. */
     private final Map<String, Map<String, Deque<StateChange>>> busy = new HashMap<>();
@@ -39,7 +52,7 @@ public final class NotifyHooks {
     }
 
     /** Makes the hooks for a test. */
-    NotifyHooks(Function<StateChange, CompletableFuture<?>> runner) {
+    NotifyHooks(Function<StateChange, CompletableFuture<RunOutcome>> runner) {
         this.runner = runner;
     }
 
@@ -64,7 +77,28 @@ public final class NotifyHooks {
     }
 
     private void start(String system, StateChange change) {
-        Threads.reportIfFails(runner.apply(change).whenCompleteAsync((outcome, fault) -> ended(system), Threads.POOL));
+        Threads.reportIfFails(runner.apply(change)
+                .thenAccept(outcome -> note(change, outcome))
+                .whenCompleteAsync((done, fault) -> ended(system), Threads.POOL));
+    }
+
+    private void note(StateChange change, RunOutcome outcome) {
+        String group = change.placed().toString();
+        if (outcome instanceof RunOutcome.Succeeded) {
+            failures.remove(group);
+            return;
+        }
+        String message = "notify could not tell the state %s of %s: %s"
+                .formatted(change.state().word(), group, outcome.reason());
+        failures.put(
+                group,
+                Problem.of(ProblemCode.NOTIFY_FAILED, message)
+                        .with("system", change.placed().spec().name()));
+    }
+
+    /** The groups whose last run has failed lately. Does not block. */
+    public List<Problem> problems() {
+        return List.copyOf(new TreeMap<>(failures).values());
     }
 
     private synchronized void ended(String system) {
@@ -92,7 +126,7 @@ public final class NotifyHooks {
         return busy.isEmpty();
     }
 
-    private static CompletableFuture<?> run(ServerId self, ProgramRunner programs, StateChange change) {
+    private static CompletableFuture<RunOutcome> run(ServerId self, ProgramRunner programs, StateChange change) {
         SystemSpec spec = change.placed().spec();
         Datum first = change.placed().group().data().get(0);
         Map<String, String> variables = ImmutableMap.<String, String>builder()
@@ -114,6 +148,9 @@ public final class NotifyHooks {
                 variables,
                 spec.timeout(),
                 line -> Events.scriptSaid(spec.name(), first.id(), label, line));
-        return run.thenAccept(outcome -> HookContext.log(label, spec.name(), first, outcome));
+        return run.thenApply(outcome -> {
+            HookContext.log(label, spec.name(), first, outcome);
+            return outcome;
+        });
     }
 }

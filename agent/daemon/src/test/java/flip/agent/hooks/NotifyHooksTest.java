@@ -7,9 +7,11 @@ import static flip.systems.StateChange.State.UNFIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import flip.agent.api.Problem;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.systems.RunOutcome;
 import flip.systems.StateChange;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
@@ -42,7 +44,9 @@ class NotifyHooksTest {
 
     private final NotifyHooks hooks = new NotifyHooks(change -> {
         started.add(change.toString());
-        return end;
+        return end.thenApply(it -> change.state() == UNFIT
+                ? new RunOutcome.NotStarted("no such file")
+                : new RunOutcome.Succeeded(Duration.ZERO));
     });
 
     @Test
@@ -65,6 +69,18 @@ class NotifyHooksTest {
         finish();
 
         assertThat(started).containsExactly("ip/x owner", "ip/x unfit", "ip/x standby", "ip/x stopped", "ip/y unfit");
+    }
+
+    @Test
+    void aFailureIsAProblemUntilTheNextGoodRunOfItsGroup() throws InterruptedException {
+        submit("ip", "x", UNFIT);
+        submit("ip", "y", UNFIT, STANDBY);
+
+        finish();
+
+        assertThat(hooks.problems())
+                .extracting(Problem::message)
+                .containsExactly("notify could not tell the state unfit of ip/x: no such file");
     }
 
     private void submit(String system, String datum, StateChange.State... states) {

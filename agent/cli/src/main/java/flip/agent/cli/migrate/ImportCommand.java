@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:The file is written.",
             "1:It is not.",
-            "2:The file is written, but some behaviour changes: read the first notes. Or the usage is wrong."
+            "2:The file is written, but some behaviour changes: read the first notes."
         },
         footer = {
             "  flip import keepalived lb1.conf lb2.conf \\",
@@ -144,7 +144,9 @@ public final class ImportCommand implements Callable<Integer> {
         });
         out.printf("%nCopy the file to each server, and run `flip validate` there.%n");
         if (script.isPresent()) {
-            out.printf("Copy %s too, into /etc/flip/scripts. It calls the notify scripts.%n", translation.scriptFile());
+            out.printf(
+                    "Copy %s too, into /etc/flip/scripts of each router. It calls the notify scripts.%n",
+                    translation.scriptFile());
         }
         return translation.notes().containsKey(Rank.CHANGED) ? BEHAVIOUR_CHANGES : 0;
     }

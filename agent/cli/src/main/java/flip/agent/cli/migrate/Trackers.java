@@ -22,6 +22,9 @@ final class Trackers {
     private static final Pattern PROCESS =
             Pattern.compile("(?:\\S*/)?(?:killall -0|pgrep -x|(?:pidof|pgrep)(?= java$)) (\\w[\\w-]{0,13})");
 
+    /** Lists the Java processes but those of flip, as the built-in check does. bin/flip writes these words. */
+    private static final String OTHER_JAVA = "pgrep -ax java | grep -vF -e -Dflip.home= -e flip.agent.helper.";
+
     private static final Pattern PORT = Pattern.compile("</dev/tcp/([\\w.]+)/(\\d+)");
     private static final int INTERFACE_INTERVAL_MILLIS = 100;
     private static final int PROCESS_INTERVAL_MILLIS = 500;
@@ -52,7 +55,9 @@ final class Trackers {
                 words = List.of("/bin/bash", "-c", "</dev/tcp/" + target.replace(':', '/'));
             } else {
                 String name = String.valueOf(others.remove("process"));
-                words = List.of("/usr/bin/env", "pgrep", "-x", Ascii.truncate(name, PROCESS_NAME_LENGTH, ""));
+                words = name.equals("java")
+                        ? List.of("/bin/sh", "-c", OTHER_JAVA)
+                        : List.of("/usr/bin/env", "pgrep", "-x", Ascii.truncate(name, PROCESS_NAME_LENGTH, ""));
             }
             others.putIfAbsent("timeout", COMMAND_TIMEOUT_MILLIS);
             return new Check(others, words, weight);

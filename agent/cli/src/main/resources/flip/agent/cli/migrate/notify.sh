@@ -1,6 +1,6 @@
 #!/bin/sh
 # Calls the notify scripts of keepalived, as the hook "notify". `flip import` wrote this file, and you may edit it.
-# The scripts have no time limit. A failure goes to syslog, and moves nothing.
+# The scripts have no time limit. A failure moves nothing. It goes to syslog, and within the wait to `flip status`.
 
 # Starts the commands for INSTANCE:STATE:SERVER.
 notify() {
@@ -10,11 +10,11 @@ notify() {
 }
 
 # Starts a command that outlives this run. flip finds the processes of a run by FLIP_RUN.
-# Descriptor 3 stays open until the command ends. A daemon that it starts does not inherit that.
+# Descriptor 3 stays open until the command ends, and hears of a failure. A daemon that it starts does not inherit that.
 start() {
 	echo "$state: starting $1" >&2
 	# shellcheck disable=SC2016 # For the inner shell.
-	env -u FLIP_RUN setsid -f sh -c '("$@") 3>&- || logger -t flip "a script for $0 failed with exit code $?"' \
+	env -u FLIP_RUN setsid -f sh -c '("$@") 3>&- || { text="$* failed with exit code $?"; logger -t flip "$0: $text"; echo "$text" >&3; }' \
 		"$FLIP_CONFIG_notify $state" "$@" 3>&1 </dev/null >/dev/null 2>&1
 }
 
@@ -29,13 +29,15 @@ start_as() {
 # Only the data of an imported group have this key.
 [ -n "${FLIP_CONFIG_notify-}" ] || exit 0
 
+seconds=5
 case ${FLIP_STATE-} in
 owner) state=MASTER ;;
 standby) state=BACKUP ;;
 unfit) state=FAULT ;;
-stopped) state=STOP ;;
+stopped) state=STOP seconds=9 ;; # systemd then kills what is left.
 *) exit 0 ;; # A system without an address has this file as "alive" and "down", too.
 esac
 
 # The wait keeps the states in order. It has a limit, because keepalived lets a script run for ever.
-notify "$FLIP_CONFIG_notify:$state:$FLIP_SERVER" | timeout 5 cat || :
+failures=$(notify "$FLIP_CONFIG_notify:$state:$FLIP_SERVER" | timeout "$seconds" cat)
+[ -z "$failures" ] || { echo "$failures" >&2 && exit 1; }

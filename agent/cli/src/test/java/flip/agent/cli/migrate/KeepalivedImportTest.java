@@ -91,17 +91,18 @@ class KeepalivedImportTest {
         return notify(Map.of("FLIP_SERVER", server, "FLIP_STATE", state, "FLIP_CONFIG_notify", "web"));
     }
 
-    /** Runs the written script, and returns the states whose commands it started. */
+    /** Runs the written script, and returns its lines: of a command that it starts, only the state. */
     private List<String> notify(Map<String, String> variables) throws IOException, InterruptedException {
         ProcessBuilder script =
                 new ProcessBuilder(folder.resolve("scripts/flip_notify.sh").toString());
         script.environment().putAll(variables);
         Process run = script.start();
-        assertThat(run.waitFor()).isZero();
-        return run.errorReader()
+        List<String> lines = run.errorReader()
                 .lines()
                 .map(it -> it.replaceFirst(": starting.*", ""))
                 .toList();
+        assertThat(run.waitFor()).isEqualTo(lines.toString().contains("failed") ? 1 : 0);
+        return lines;
     }
 
     /** Returns a command that runs some code, logs its arguments, and fails. */
@@ -268,6 +269,20 @@ class KeepalivedImportTest {
 
         assertThat(result.exitCode()).isZero();
         assertThat(failingOn("h1")).hasSize(failures);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"org.apache.catalina.startup.Bootstrap, 0", "flip.agent.helper.HelperMain, 1"})
+    void aCommandThatLooksForJavaDoesNotFindFlip(String other, int exitCode) throws IOException, InterruptedException {
+        List<String> command = new Trackers.Check(Map.of("process", "java"), List.of(), 0)
+                .asCommand()
+                .command();
+        String pgrep = write("pgrep", "#!/bin/sh\necho 1 java -Dflip.home=/usr -jar flip.jar\necho 2 java " + other);
+        assertThat(Path.of(pgrep).toFile().setExecutable(true)).isTrue();
+        ProcessBuilder search = new ProcessBuilder(command);
+        search.environment().put("PATH", folder + ":/usr/bin:/bin");
+
+        assertThat(search.start().waitFor()).isEqualTo(exitCode);
     }
 
     @ParameterizedTest
@@ -506,6 +521,13 @@ class KeepalivedImportTest {
 
         assertThat(notify("h1", "owner")).containsExactly("MASTER");
         assertThat(notify(Map.of("FLIP_SERVER", "h1", "FLIP_STATE", "owner"))).isEmpty();
+    }
+
+    @Test
+    void aMissingNotifyScriptFailsTheHook() throws IOException, InterruptedException {
+        run(base("notify_master /no/such/promote"));
+
+        assertThat(notify("h1", "owner")).containsExactly("MASTER", "/no/such/promote failed with exit code 127");
     }
 
     @Test
