@@ -43,7 +43,7 @@ final class Priorities {
                         .thenComparing(VrrpGroup::startsAsMaster)
                         .reversed())
                 .toList();
-        boolean areEqual = ordered.size() > 1 && healthy(ordered.get(0)) == healthy(Iterables.getLast(ordered));
+        boolean areEqual = ordered.size() > 1 && healthy(ordered.get(0)) == healthy(ordered.get(ordered.size() - 1));
         for (int i = 0; i < ordered.size(); i++) {
             for (VrrpGroup lower : Iterables.skip(ordered, i + 1)) {
                 if (!areEqual) {
