@@ -1,7 +1,6 @@
 package flip.lab.check;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -18,8 +17,7 @@ import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +37,7 @@ final class FitComesFirst implements Invariant {
     private final GroundTruth truth;
 
     /** The views on which each server may have based a report that is still on its way, oldest first. */
-    private final Map<ServerId, Deque<Installed>> installed = new TreeMap<>();
+    private final Map<ServerId, List<Installed>> installed = new TreeMap<>();
 
     private record Installed(Duration at, View view) {}
 
@@ -57,11 +55,10 @@ final class FitComesFirst implements Invariant {
         recentViews(server).add(new Installed(truth.elapsed(), status.view()));
     }
 
-    private Deque<Installed> recentViews(ServerId server) {
-        Deque<Installed> views = installed.computeIfAbsent(server, it -> new ArrayDeque<>());
-        while (views.size() > 1
-                && truth.elapsed().minus(Iterables.get(views, 1).at()).compareTo(REPORT_DELAY) > 0) {
-            views.remove();
+    private List<Installed> recentViews(ServerId server) {
+        List<Installed> views = installed.computeIfAbsent(server, it -> new ArrayList<>());
+        while (views.size() > 1 && truth.elapsed().minus(views.get(1).at()).compareTo(REPORT_DELAY) > 0) {
+            views.remove(0);
         }
         return views;
     }
