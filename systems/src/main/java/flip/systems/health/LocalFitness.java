@@ -62,7 +62,7 @@ public final class LocalFitness {
     /** Moment at which {@link #standby} changes although no server is better or worse. */
     private Moment tieEndsAt = Moment.FOREVER;
 
-    /** Whether this server knows of no newer view than that of its plan. */
+    /** False while this server knows of a view that is newer than its plan. */
     private boolean isPlanCurrent = true;
 
     private boolean reportsHoldDown;

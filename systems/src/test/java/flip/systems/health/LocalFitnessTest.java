@@ -21,7 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a server reports while it knows of a newer view than that of its plan. Both servers are avoided. */
+/** Reports of a server whose plan is outdated. Both servers are avoided. */
 class LocalFitnessTest {
     private static final ServerId SELF = Given.id("a");
     private static final ClusterSpec FILE =

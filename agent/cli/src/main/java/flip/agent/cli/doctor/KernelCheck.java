@@ -52,7 +52,7 @@ final class KernelCheck {
                         "use a kernel with the modules nf_tables and nft_fib_inet, or write \"kernel_lease\": false");
     }
 
-    /** Asks for a link on no interface. Only a kernel that has macvlan gets as far as to miss that interface. */
+    /** Asks for a link on no interface. With macvlan the kernel answers ENODEV, and without it EOPNOTSUPP. */
     private static Finding virtualMac(VirtualMac mac) {
         try (Rtnetlink rtnetlink = new Rtnetlink(NativeKernel.load())) {
             int errno = rtnetlink.socket().request(List.of(LinkRequests.addMacvlan(mac, NO_INTERFACE)))[0];
