@@ -50,7 +50,7 @@ final class Reconciler {
     private final Fences fences;
     private final Links links = new Links();
     private final WantedExclusions wantedExclusions;
-    private final StateTracker states;
+    private final GroupStateTracker states;
     private final List<Action> actions = new ArrayList<>();
 
     /** Tools of everything that is held, or planned for this server, at the last reconciliation. */
@@ -88,7 +88,7 @@ final class Reconciler {
         settlement = new Settlement(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         fences = new Fences(self, actions);
-        states = new StateTracker(desiredState, holdings, pendingGroups, wantedExclusions, actions);
+        states = new GroupStateTracker(desiredState, holdings, pendingGroups, wantedExclusions, actions);
         acquirer = new Acquirer(
                 self,
                 desiredState,

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What the hook {@code notify} is told. The servers a and b carry the system, a is the home, and c only votes. */
-class StateTrackerTest {
+class GroupStateTrackerTest {
     private static final Duration A_WHILE = Duration.ofSeconds(5);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final HealthCheck CHECK = new HealthCheck(
@@ -82,10 +82,10 @@ class StateTrackerTest {
     void aStandbyIsUnfitOnlyAfterALongCut() {
         formed(Given.group("x"));
 
-        cutFor("b", StateTracker.CUT_OFF_DELAY.dividedBy(2));
+        cutFor("b", GroupStateTracker.CUT_OFF_DELAY.dividedBy(2));
         assertThat(told("b")).isEmpty();
 
-        cutFor("b", StateTracker.CUT_OFF_DELAY.multipliedBy(2));
+        cutFor("b", GroupStateTracker.CUT_OFF_DELAY.multipliedBy(2));
         assertThat(told("b")).containsExactly("unfit", "standby");
         assertThat(told("a")).isEmpty();
     }

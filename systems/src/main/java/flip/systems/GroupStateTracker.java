@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *
  * <p>The state is per group, and not per system: a standby for one group may own another.
  */
-final class StateTracker {
+final class GroupStateTracker {
     /**
      * Time without a lease after which a standby is unfit. A successor may lack its lease while it asks a witness, and
      * must not be halted for that. An owner that loses its data with its lease is unfit at once.
@@ -56,7 +56,7 @@ final class StateTracker {
         }
     }
 
-    StateTracker(
+    GroupStateTracker(
             DesiredState desiredState,
             Holdings holdings,
             PendingGroups pendingGroups,
