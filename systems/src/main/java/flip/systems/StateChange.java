@@ -10,15 +10,15 @@ import flip.systems.placement.PlacedGroup;
  * @param epoch epoch of the plan in force
  */
 public record StateChange(PlacedGroup placed, State state, long epoch) {
-    /** What a server is for a group. The states match keepalived's MASTER, BACKUP, FAULT and STOP. */
+    /** State of a server for a group. The states match keepalived's MASTER, BACKUP, FAULT and STOP. */
     public enum State {
-        /** It has acquired all data of the group, and has not released all of them since. */
+        /** The server has acquired all data of the group, and has not released all of them since. */
         OWNER,
-        /** It could take the group over. */
+        /** The server could take the group over. */
         STANDBY,
-        /** It could not: a check, its host or a step fails, or it is cut off. */
+        /** The server cannot take over: a check, its host or a step fails, or it is cut off. */
         UNFIT,
-        /** Its agent stops, or the group is no longer configured for it. */
+        /** The agent stops, or the group is no longer configured for this server. */
         STOPPED;
 
         /** Value of the variable {@link ScriptEnvironment#STATE}. */

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What the hook {@code notify} is told. The servers a and b carry the system, a is the home, and c only votes. */
+/** States for the hook {@code notify}. The servers a and b carry the system, a is the home, and c only votes. */
 class GroupStateTrackerTest {
     private static final Duration A_WHILE = Duration.ofSeconds(5);
     private static final Duration SECOND = Duration.ofSeconds(1);
