@@ -27,7 +27,7 @@ class RouteCheckTest {
         default via 10.0.0.1 dev eth1       | its interface does not reach its gateway
         10.9.0.0/24 dev gone                | its interface is missing or down
         """)
-    void aGatewayMustBeInANetworkOfTheHostOrOfTheSystem(String routes, String obstacle) {
+    void aGatewayMustBeInANetworkOfTheHostOrOfTheGroup(String routes, String obstacle) {
         AddressSpec.Parser parser = new AddressSpec.Parser();
         List<AddressSpec> addresses = List.of(
                 parser.parse("ip", "10.0.0.50/24", "{\"interface\": \"eth0\", \"routes\": \"" + routes + "\"}"),
