@@ -22,6 +22,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Orders to three running nodes. The home of x is a, and that of y is b. */
 class ConstraintsTest {
@@ -120,6 +122,30 @@ class ConstraintsTest {
         assertTable("x c", "y b");
 
         give(Kind.FAILBACK, "", "", "");
+        assertTable("x a", "y b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DRAIN, ''", "BAN, ip"})
+    void aManualFailbackAlsoWaitsAfterADrain(Kind kind, String system) {
+        start(Supervision.MANUAL);
+        give(kind, "a", system, "");
+
+        endOrders();
+        all.passes(Duration.ofSeconds(30));
+        assertTable("x c", "y b");
+
+        give(Kind.FAILBACK, "", "", "");
+        assertTable("x a", "y b");
+    }
+
+    @Test
+    void aDrainBeginsNoFailbackDelay() {
+        start(Duration.ofMinutes(5));
+        give(Kind.DRAIN, "a", "", "");
+
+        endOrders();
+
         assertTable("x a", "y b");
     }
 

@@ -219,7 +219,7 @@ public final class LocalFitness {
             failback();
             return HealthCondition.FIT;
         }
-        updateWaiting(now, plan, spec.supervision().failback(), standing, checked);
+        updateWaiting(now, plan, spec, standing, checked);
         boolean silent =
                 link.state() == Link.State.SILENT || (link.state() == Link.State.UNKNOWN && standing != Standing.NEW);
         forced &= silent;
@@ -319,18 +319,28 @@ public final class LocalFitness {
         return new HealthCondition(fitness, link.reason(), false);
     }
 
-    private void updateWaiting(Moment now, Plan plan, Duration failback, Standing standing, Fitness checked) {
+    private void updateWaiting(Moment now, Plan plan, SystemSpec spec, Standing standing, Fitness checked) {
+        Duration failback = spec.supervision().failback();
         boolean up = standing == Standing.UP;
         if (failback.isZero() || yielding || (up && plan.owners(system).contains(self))) {
             failback();
         } else if (up ? checked != Fitness.FIT && checked != Fitness.FALLING : standing == Standing.RETURNING) {
             waiting = true;
             failbackAt = Moment.FOREVER;
+        } else if (up && failback.equals(Supervision.MANUAL) && isDrainedOf(spec)) {
+            // A drain can end by itself, and the data must stay even then.
+            waiting = true;
         } else if (!failbackAt.isAfter(now)) {
             failback();
         } else if (waiting && !failback.equals(Supervision.MANUAL)) {
             failbackAt = Moment.earlier(failbackAt, now.plus(failback));
         }
+    }
+
+    private boolean isDrainedOf(SystemSpec spec) {
+        return !spec.groups().isEmpty()
+                && spec.groups().stream()
+                        .allMatch(it -> it.blockingConstraint(self).isPresent());
     }
 
     private void decide(Moment now, Plan plan, SystemSpec spec, HealthCondition own, Moment tieEndedAt) {

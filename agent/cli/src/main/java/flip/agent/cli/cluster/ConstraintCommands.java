@@ -37,6 +37,7 @@ public final class ConstraintCommands {
             name = "undrain",
             description = {
                 "Gives a drained server its addresses back.",
+                "With a manual failback, they return only after `flip failback`.",
                 "Name what the drain has named. A system also ends the drains of its single addresses."
             },
             footer = {"  flip undrain web1", "  flip undrain web1 10.0.0.50"})
