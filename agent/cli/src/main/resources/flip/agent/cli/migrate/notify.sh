@@ -10,11 +10,13 @@ notify() {
 }
 
 # Starts a command that outlives this run. flip finds the processes of a run by FLIP_RUN.
+# The command may start a daemon, so it does not get the raised priority of the agent.
 # Descriptor 3 stays open until the command ends, and hears of a failure. A daemon that it starts does not inherit that.
 start() {
 	echo "$state: starting $1" >&2
 	# shellcheck disable=SC2016 # For the inner shell.
-	env -u FLIP_RUN setsid -f sh -c '("$@") 3>&- || { text="$* failed with exit code $?"; logger -t flip "$0: $text"; echo "$text" >&3; }' \
+	env -u FLIP_RUN setsid -f sh -c 'renice 0 $$; echo 0 >/proc/self/oom_score_adj
+		("$@") 3>&- || { text="$* failed with exit code $?"; logger -t flip "$0: $text"; echo "$text" >&3; }' \
 		"$FLIP_CONFIG_notify $state" "$@" 3>&1 </dev/null >/dev/null 2>&1
 }
 

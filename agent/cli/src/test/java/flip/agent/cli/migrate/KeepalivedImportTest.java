@@ -2,6 +2,7 @@ package flip.agent.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Ascii;
 import com.google.gson.JsonElement;
@@ -521,6 +522,19 @@ class KeepalivedImportTest {
 
         assertThat(notify("h1", "owner")).containsExactly("MASTER");
         assertThat(notify(Map.of("FLIP_SERVER", "h1", "FLIP_STATE", "owner"))).isEmpty();
+    }
+
+    @Test
+    void aNotifyScriptHasTheUsualPriority() throws IOException, InterruptedException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root raises a priority");
+        run(base("notify_master '" + logger("set -- $(nice) $(cat /proc/self/oom_score_adj)") + "'"));
+        String script = folder.resolve("scripts/flip_notify.sh").toString();
+        ProcessBuilder hook = new ProcessBuilder("nice", "-n", "-10", "choom", "-n", "100", script);
+        hook.environment().putAll(Map.of("FLIP_SERVER", "h1", "FLIP_STATE", "owner", "FLIP_CONFIG_notify", "web"));
+
+        hook.start().waitFor();
+
+        awaitLog("0 0");
     }
 
     @Test
