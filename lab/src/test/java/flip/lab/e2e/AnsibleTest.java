@@ -100,9 +100,8 @@ class AnsibleTest {
         assertRefused("\"eth0\"},", "\"eth0\"}", "/dev/stdin:13");
         assertRefused("\"eth0\"", "\"eth9\"", "names the interface eth9");
         // The server that applies the file has nothing against it.
-        server("web1").run("ip link add eth8 type veth");
-        assertRefused(
-                "\"driver\"", "\"health\": [{\"interface\": \"eth8\"}], \"driver\"", "this host has no interface eth8");
+        server("web1").run("ip link add eth8 up type veth peer name eth7; ip link set eth7 up");
+        assertRefused("\"driver\"", "\"health\": [{\"interface\": \"eth8\"}], \"driver\"", "makes web2 unfit for ip");
         assertThat(project.failingPlay("-e", "flip_key=" + SandboxTest.newKey()))
                 .contains("flip_key is not a key of this cluster");
         thePreviousFileRollsBack();
@@ -235,8 +234,8 @@ class AnsibleTest {
         project.replace(FILE, ADDRESS, ADDRESS + "\", \"" + ADDED_ADDRESS);
         assertRefused(
                 "\"servers\"",
-                "\"data_dir\": \"/usr/flip\", \"ping_timeout\": \"3 s\", \"servers\"",
-                "cannot create data_dir /usr/flip");
+                "\"data_dir\": \"/proc/flip\", \"ping_timeout\": \"3 s\", \"servers\"",
+                "cannot create data_dir /proc/flip");
         project.write(FILE, good);
         assertThat(lab.timeline().since(start)).anyMatch(it -> it.address().equals(ADDED_ADDRESS));
         assertThat(lab.timeline().holders(ADDED_ADDRESS)).isEmpty();
