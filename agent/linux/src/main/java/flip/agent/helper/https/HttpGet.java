@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSocketFactory;
  * https.
  */
 public final class HttpGet {
-    private static final Pattern STATUS = Pattern.compile("HTTP/\\d\\.\\d (\\d{3})");
+    private static final Pattern STATUS = Pattern.compile("HTTP/\\d\\.\\d ([1-9]\\d\\d)");
     private static final int STATUS_BYTES = "HTTP/1.1 200".length();
 
     private HttpGet() {}
