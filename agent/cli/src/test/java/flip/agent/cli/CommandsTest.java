@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -383,6 +384,11 @@ class CommandsTest {
 
     @Test
     void validateSaysWhatAFilePromises() throws Exception {
+        Path scripts = Files.createDirectory(folder.resolve("scripts"));
+        for (String name : List.of("ip_up", "ip_down")) {
+            Files.createSymbolicLink(scripts.resolve(name), Path.of("/bin/true"));
+        }
+
         Ended ended = flip("validate", documented().toString());
 
         assertThat(ended.code()).isZero();

@@ -16,7 +16,7 @@ class ValidateCommandTest {
         Path file = Files.writeString(folder.resolve("flip.json"), """
                 {"key": "a key of sixteen or more",
                  "servers": {"a": {"ip": "127.0.0.1", "port": 2200, "systems": ["web"]}},
-                 "cluster": {"system": {"web": {"alive": "ip_up", "down": "ip_down", "data": ["10.0.0.50"],
+                 "cluster": {"system": {"web": {"alive": "/bin/true now", "down": "ip_donw", "data": ["10.0.0.50"],
                    "config": {"interface": "lo"},
                    "health": [{"command": "nosuch"}, {"interface": "nosuch0"}, {"plugin": "nosuch"}]}}}}
                 """);
@@ -31,7 +31,8 @@ class ValidateCommandTest {
         assertThat(code).isEqualTo(1);
         assertThat(said.toString())
                 .containsSubsequence(
-                        "there is no script",
+                        "there is no script /bin/true now",
+                        "ip_donw",
                         "health[0].command",
                         "no interface nosuch0",
                         "put its jar into plugins_dir");

@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
 /**
- * Finds the checks, jobs and hooks that cannot work on this host. Only commands ask: an agent starts all the same, and
- * is unfit.
+ * Finds the steps, checks, jobs and hooks that cannot work on this host. Only commands ask: an agent starts all the
+ * same, and is unfit.
  */
 public final class HostRequirements {
     private HostRequirements() {}
@@ -71,6 +71,9 @@ public final class HostRequirements {
 
     private static void check(
             Json.ObjectNode system, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+        for (String key : List.of("driver", "alive", "down")) {
+            system.find(key).ifPresent(value -> checkName(value, Kind.COMMAND, whyNot, problems));
+        }
         for (Json value : SupervisionReader.programs(system)) {
             checkProgram(value, whyNot, problems);
         }
@@ -85,11 +88,16 @@ public final class HostRequirements {
         }
         for (Kind kind : List.of(Kind.INTERFACE, Kind.PLUGIN)) {
             for (Json value : SupervisionReader.checks(system, kind)) {
-                value.scalar()
-                        .flatMap(name -> whyNot.apply(kind, name))
-                        .ifPresent(why -> problems.error(value.position(), why, ""));
+                checkName(value, kind, whyNot, problems);
             }
         }
+    }
+
+    private static void checkName(
+            Json value, Kind kind, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+        value.scalar()
+                .flatMap(name -> whyNot.apply(kind, name))
+                .ifPresent(why -> problems.error(value.position(), why, ""));
     }
 
     private static void checkProgram(Json value, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
