@@ -386,7 +386,7 @@ class CommandsTest {
     void validateSaysWhatAFilePromises() throws Exception {
         Path scripts = Files.createDirectory(folder.resolve("scripts"));
         for (String name : List.of("ip_up", "ip_down")) {
-            Files.createSymbolicLink(scripts.resolve(name), Path.of("/bin/true"));
+            Files.copy(Path.of("/bin/true"), scripts.resolve(name));
         }
 
         Ended ended = flip("validate", documented().toString());
