@@ -106,7 +106,7 @@ final class FitComesFirst implements Invariant {
                     && !from.equals(to)
                     && to.stream().anyMatch(failing::contains)
                     && !isHeldDown(view, spec, to)
-                    && !haveReportsCrossed(view, spec, from, to)) {
+                    && !haveReportsCrossed(spec, to)) {
                 throw new Violation(
                         "I13",
                         "%s/%s goes from %s to %s, which is failing, in view %d: %s after %s"
@@ -123,15 +123,14 @@ final class FitComesFirst implements Invariant {
     }
 
     /**
-     * Returns whether the owner is marked as a standby, and the failing server has only just learned that it lost its
-     * data, if at all. Each then reports on the plan before. The plan has no other memory, so the data move once more.
+     * Returns whether the failing server has only just learned that it lost its data, if at all. It then reports on the
+     * plan before. The plan has no other memory, so the data move once more.
      */
-    private boolean haveReportsCrossed(View view, SystemSpec spec, List<ServerId> from, List<ServerId> to) {
-        return from.stream().allMatch(it -> view.isStandby(it, spec.name()))
-                && to.stream()
-                        .allMatch(server -> recentViews(server).stream()
-                                .flatMap(it -> Placement.of(spec, it.view()).values().stream())
-                                .anyMatch(owners -> owners.contains(server)));
+    private boolean haveReportsCrossed(SystemSpec spec, List<ServerId> to) {
+        return to.stream()
+                .allMatch(server -> recentViews(server).stream()
+                        .flatMap(it -> Placement.of(spec, it.view()).values().stream())
+                        .anyMatch(owners -> owners.contains(server)));
     }
 
     /** A server that has just got its first data is still marked as a standby. */

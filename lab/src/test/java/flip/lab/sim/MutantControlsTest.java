@@ -192,6 +192,14 @@ class MutantControlsTest {
                         () -> SMALL.always(Fault.UNFIT),
                         15),
                 of(
+                        "a failing server without data that does not stand by",
+                        Mutant.of(
+                                "flip.systems.health.LocalFitness",
+                                "standby |= !plan.owners(system).contains(self);",
+                                "standby = false;"),
+                        () -> SMALL.always(Fault.UNFIT),
+                        2),
+                of(
                         "a persistent state that is written only once",
                         Mutant.of("flip.systems.Node", "            persist(persist, world);", """
                                 if (persist.number() == 1) {
