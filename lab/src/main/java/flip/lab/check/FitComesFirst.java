@@ -123,14 +123,16 @@ final class FitComesFirst implements Invariant {
     }
 
     /**
-     * Returns whether the failing server has only just learned that it lost its data, if at all. It then reports on the
-     * plan before. The plan has no other memory, so the data move once more.
+     * Returns whether the failing server has only just learned that others have the data, if at all. It then reports on
+     * the plan before, in which it had data, or in which no server was up. The plan has no other memory, so the data
+     * move once more.
      */
     private boolean haveReportsCrossed(SystemSpec spec, List<ServerId> to) {
         return to.stream()
                 .allMatch(server -> recentViews(server).stream()
-                        .flatMap(it -> Placement.of(spec, it.view()).values().stream())
-                        .anyMatch(owners -> owners.contains(server)));
+                        .map(Installed::view)
+                        .anyMatch(view -> spec.servers().stream().noneMatch(view::isAvailable)
+                                || Placement.of(spec, view).values().stream().anyMatch(it -> it.contains(server))));
     }
 
     /** A server that has just got its first data is still marked as a standby. */
