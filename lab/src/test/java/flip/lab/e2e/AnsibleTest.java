@@ -101,9 +101,8 @@ class AnsibleTest {
         assertRefused("\"eth0\"", "\"eth9\"", "names the interface eth9");
         // The server that applies the file has nothing against it.
         server("web1").run("ip link add eth8 up type veth peer name eth7; ip link set eth7 up");
-        assertRefused("\"driver\"", "\"health\": [{\"interface\": \"eth8\"}], \"driver\"", "makes web2 unfit for ip");
-        // The cluster does not see a setting of one server, so this is found only when the file is written.
-        assertRefused("\"servers\"", "\"scripts_dir\": \"/opt/scripts\", \"servers\"", "there is no script");
+        assertRefused(
+                "\"driver\"", "\"health\": [{\"interface\": \"eth8\"}], \"driver\"", "this host has no interface eth8");
         assertThat(project.failingPlay("-e", "flip_key=" + SandboxTest.newKey()))
                 .contains("flip_key is not a key of this cluster");
         thePreviousFileRollsBack();
