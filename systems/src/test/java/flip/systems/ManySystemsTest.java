@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hundreds of systems, all at home on a. */
+@Tag("slow")
 class ManySystemsTest {
     private static final int SYSTEMS = 300;
     private static final ClusterSpecReader NONE = text -> {

@@ -1,6 +1,7 @@
 package flip.agent;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -22,8 +23,11 @@ class LibraryUseTest {
     private static final ImportOption WITHOUT_TESTS =
             location -> !location.contains("/test-classes/") && !location.contains("-tests.jar");
 
-    private static final JavaClasses SHELL =
-            new ClassFileImporter().withImportOption(WITHOUT_TESTS).importPackages("flip.agent");
+    private static final JavaClasses SHIPPED = new ClassFileImporter()
+            .withImportOption(WITHOUT_TESTS)
+            .importPackages("flip.agent", "flip.systems", "flip.membership");
+
+    private static final JavaClasses SHELL = SHIPPED.that(resideInAPackage("flip.agent.."));
 
     @Test
     void theClassesOfAllThreeModulesAreFound() {
@@ -77,14 +81,10 @@ class LibraryUseTest {
     /** Rules are switched off only by tests in the lab. The agent always runs with all of them. */
     @Test
     void noShippedClassSwitchesARuleOff() {
-        JavaClasses shipped = new ClassFileImporter()
-                .withImportOption(WITHOUT_TESTS)
-                .importPackages("flip.agent", "flip.systems", "flip.membership");
-
         noClasses()
                 .should()
                 .callMethod("flip.membership.Rules", "without", "[Lflip.membership.Rule;")
                 .because("each rule stops a fault that was found")
-                .check(shipped);
+                .check(SHIPPED);
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -158,6 +159,7 @@ class ScriptRunnerTest {
     }
 
     @Test
+    @Tag("slow")
     void runsThatCannotBeEndedDoNotKeepOthersFromStarting() throws IOException {
         scripts.with("stuck", "echo stuck").with("mark", ": >marked");
         CountDownLatch never = new CountDownLatch(1);

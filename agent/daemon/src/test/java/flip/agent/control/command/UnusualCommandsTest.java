@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,6 +118,7 @@ class UnusualCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void aCommandThatChangesNothingIsIncompleteWhileAServerIsBehind() {
         cluster.behind = () -> List.of(new ServerId("b"));
 
