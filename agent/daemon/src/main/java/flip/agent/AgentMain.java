@@ -7,12 +7,9 @@ import flip.agent.control.file.StartSettings;
 import flip.agent.os.Signals;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Entry point of the daemon: reads the settings, starts the log, and runs the agent. */
@@ -49,14 +46,7 @@ public final class AgentMain {
             }
         }
         System.err.println(TextSanitizer.printableJson(readResult.report()));
-        // Only an operator writes a missing file. Other causes can pass by themselves, so the unit tries again:
-        // this host's address, its name, the key file, or the mount behind a link may come late.
-        return Files.notExists(config) && !isBehindBrokenLink(config) ? Agent.HALTED : Agent.CANNOT_START;
-    }
-
-    private static boolean isBehindBrokenLink(Path file) {
-        return Stream.iterate(file.toAbsolutePath(), Objects::nonNull, Path::getParent)
-                .anyMatch(it -> Files.isSymbolicLink(it) && Files.notExists(it));
+        return StartSettings.isPermanentFailure(config, readResult) ? Agent.HALTED : Agent.CANNOT_START;
     }
 
     private static HeapMonitor heapMonitor(Path config, Settings settings, Agent agent) {

@@ -212,6 +212,10 @@ class SystemdTest {
         assertThat(host.run("echo " + restarts)).isEqualTo("0");
         assertThat(host.run("cat /run/flip.log")).contains("write the file with `flip init`");
 
+        host.run("systemctl reset-failed flip; echo '{' >/etc/flip/flip.json; ! systemctl start flip");
+        host.awaitSuccess("systemctl is-failed flip");
+        assertThat(host.run("echo " + restarts)).isEqualTo("0");
+
         host.run("ip address flush dev eth0; rm -r /etc/flip; ln -s /mnt/late /etc/flip; ! systemctl start flip");
         host.awaitSuccess("test " + restarts + " -gt 0");
         host.run("mkdir /mnt/early");

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "0:The agent handed everything over, and left.",
             "1:It could not start, or could not rejoin the cluster. The last line says why.",
-            "2:It halted, or has no configuration file. An operator must act: the log says how.",
+            "2:It halted, or has no valid configuration. An operator must act: the log says how.",
             "3:It left before everything was handed over.",
             "70:An invariant was broken. `flip release` gives up what is still held."
         },

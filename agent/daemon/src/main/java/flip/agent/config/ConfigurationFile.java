@@ -156,6 +156,13 @@ public final class ConfigurationFile {
         return clusterSpec.map(DocumentDraft::first);
     }
 
+    /** Returns whether one of the errors of a result is in the text itself, and does not depend on this host. */
+    public static boolean isRefusedOnAnyHost(Path file, ReadResult result) throws UnreadableFileException {
+        Problems offline = new Problems(file.toString(), text(file), false);
+        return checkOffline(offline).isEmpty()
+                && offline.all().stream().filter(Problem::isError).anyMatch(result.problems()::contains);
+    }
+
     /**
      * Reads the file of an agent that starts. If the file has errors, a member of a cluster takes only its own keys
      * from it, and keeps the configuration in force. So a typing error costs neither a server nor its protection.

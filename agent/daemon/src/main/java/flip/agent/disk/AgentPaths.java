@@ -64,6 +64,15 @@ public record AgentPaths(Path config, String server, Path dataDir) {
                 .toList();
     }
 
+    /**
+     * Returns whether an agent has started with a file, even if its data_dir is missing now.
+     *
+     * @throws IOException if the notes cannot be read, or other users can change them
+     */
+    public static boolean hasStarted(Path folder, Path config) throws IOException {
+        return !Files.notExists(folder) && readAll(folder).stream().anyMatch(it -> it.config.equals(canonical(config)));
+    }
+
     private static List<AgentPaths> readAll(Path folder) throws IOException {
         List<AgentPaths> all = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {

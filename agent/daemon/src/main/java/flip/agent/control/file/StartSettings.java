@@ -15,9 +15,12 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the settings with which an agent starts: from its file, and from what an earlier run has left in data_dir. */
 public final class StartSettings {
@@ -29,6 +32,30 @@ public final class StartSettings {
                 ? new LocalIdSource.OfHost(host.hostName(), formerId(config))
                 : self;
         return ConfigurationFile.readAtStart(config, source, StartSettings::documentInForce, () -> formerTexts(config));
+    }
+
+    /**
+     * Returns whether a refused start will fail until an operator writes the file. Other causes can pass by themselves:
+     * this host's address, its name, the key file or a mount may come late.
+     *
+     * @param refused the result of {@link #read}
+     */
+    public static boolean isPermanentFailure(Path config, ReadResult refused) {
+        if (Files.notExists(config)) {
+            return !isBehindBrokenLink(config);
+        }
+        try {
+            // A member starts in spite of a typing error, as soon as its data_dir and its key are there.
+            return ConfigurationFile.isRefusedOnAnyHost(config, refused)
+                    && !AgentPaths.hasStarted(DefaultPaths.notesDir(config), config);
+        } catch (ConfigurationFile.UnreadableFileException | IOException e) {
+            return false; // The start has reported the same trouble.
+        }
+    }
+
+    private static boolean isBehindBrokenLink(Path file) {
+        return Stream.iterate(file.toAbsolutePath(), Objects::nonNull, Path::getParent)
+                .anyMatch(it -> Files.isSymbolicLink(it) && Files.notExists(it));
     }
 
     /** The same settings with the configuration in force, as far as data_dir tells it. */
