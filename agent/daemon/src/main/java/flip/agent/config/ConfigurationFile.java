@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** The configuration file, which describes the cluster and says which server this one is. */
 public final class ConfigurationFile {
-    /** Where the file is unless a command is told otherwise. */
+    /** Path of the file, unless a command names another one. */
     public static final String DEFAULT_PATH = "/etc/flip/flip.json";
 
     /** Largest file. What the servers agree on must be much smaller. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which refused starts are worth another try. */
+/** A refused start is retried only if its cause can pass. */
 class StartSettingsTest {
     private static final String VALID = """
             {"key": "a key of sixteen or more",
