@@ -95,6 +95,9 @@ public final class Failover {
     }
 
     private int measureAll() throws IOException {
+        // Ask first: once the page is written, the version calls a clean checkout dirty.
+        String version =
+                Command.run(Repository.launcher().toString(), "--version").strip();
         List<Benchmark> parts = parts();
         Page page = new Page(options.out(), INTRODUCTION, SECTIONS);
         for (Benchmark part : parts) {
@@ -102,19 +105,18 @@ public final class Failover {
                 measure(part, contenderSpecs(part), page);
             }
         }
-        drawChart();
+        drawChart(version);
         return failed ? 1 : 0;
     }
 
-    private void drawChart() throws IOException {
+    private void drawChart(String version) throws IOException {
         Optional<FailoverChart> chart = FailoverChart.of(measured);
         if (chart.isEmpty()) {
             progress.println("no chart is drawn: it needs all runs of crash and planned, with all contenders");
             return;
         }
-        String flip = Command.run(Repository.launcher().toString(), "--version").strip();
         List<String> setup = List.of(
-                "%s on three servers, and keepalived %s on two.".formatted(flip, Keepalived.version()),
+                "%s on three servers, and keepalived %s on two.".formatted(version, Keepalived.version()),
                 "Measured %s in network namespaces on %d cores. Each fault hits a cluster that has stood for %d s."
                         .formatted(
                                 LocalDate.now(ZoneId.systemDefault()),
