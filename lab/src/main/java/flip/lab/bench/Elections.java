@@ -53,7 +53,7 @@ public final class Elections {
             A program on each of five servers joins the same 1,000 paths. The coordinator's host leads them all, and crashes.
             The longest fields are a path of 128 bytes, an id of 64, and a value of 512.
             Memory is the most that any agent has before or after the crash, without its driver.
-            So many grants at once miss the bound for one lock: each record goes to each voter, and a server sends at most 1,000 packets a second.""";
+            So many grants at once miss the bound for one lock. Each record goes to each voter, and a server sends at most 1,000 packets a second.""";
 
     private static final String USAGE = """
             bin/bench elections [RUNS]
