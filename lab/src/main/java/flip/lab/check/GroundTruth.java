@@ -4,6 +4,7 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.List;
@@ -46,4 +47,7 @@ public interface GroundTruth {
 
     /** The document of that version. */
     ClusterSpec document(ConfigVersion version);
+
+    /** Whether a datum has failed under the present agent of that server, since it got another group or other steps. */
+    boolean hasFailedSinceChange(ServerId server, DatumName datum);
 }

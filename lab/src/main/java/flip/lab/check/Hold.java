@@ -31,6 +31,7 @@ public final class Hold {
 
     private boolean contested;
     private boolean repair;
+    private boolean serving;
 
     Hold(ServerId server, DatumStep datumStep, Incarnation incarnation) {
         this.server = server;
@@ -113,6 +114,16 @@ public final class Hold {
     /** Whether its server ever heard another host claim the thing. */
     boolean isContested() {
         return contested;
+    }
+
+    /** Whether its {@code alive} has succeeded, and no {@code down} has begun since. */
+    public boolean isServing() {
+        return serving;
+    }
+
+    /** Notes the success of an {@code alive}, or the start of a {@code down}. */
+    public void setServing(boolean now) {
+        serving = now;
     }
 
     void markRepair() {

@@ -7,16 +7,53 @@ package flip.lab.check;
 public enum KnownOutage {
     NO_QUORUM(
             Kind.PRICE,
-            "A server that works reaches no second vote",
-            "The other two may have voted it down, and one of them may have the address"),
+            "The server that works reaches no quorum: its peer and the third vote are both away",
+            "The other two may have voted it down, and the peer may have the address"),
+    FIRST_START(
+            Kind.PRICE,
+            "A new cluster starts, and one of its voters is missing",
+            "The missing one may belong to a cluster that runs, and the others may have lost their disks"),
     WINNER_LOST(
             Kind.PRICE,
-            "One server of a pair goes on alone, and fails before the other one is back",
+            "One server of a pair goes on alone with the store's vote, and fails before the two meet again",
             "The other one cannot tell that from a cut, behind which the first one still serves"),
+    RELEASE_FAILS(Kind.PRICE, "The owner fails to release the address", "The address may still be there"),
     FIRST_TO_STOP_RETURNS(
             Kind.FAULT,
             "A pair is shut down, and the server that stopped last stays off",
             "That server keeps the casting vote, although it holds nothing"),
+    FAILING_SERVER_WINS(
+            Kind.FAULT,
+            "A server of a pair asks the store first, although it has no carrier or has just paused",
+            "It takes the casting vote from its healthy peer, and then fails"),
+    ALL_AGENTS_RESTART(
+            Kind.FAULT,
+            "All voters restart or are voted down, while a server or a disk is missing",
+            "Nobody knows the longest ttl, so no leader is elected for two minutes"),
+    LEADER_IS_DRAINED(
+            Kind.FAULT,
+            "A server is drained whose leader an address follows",
+            "The address goes at once, although the leader still works"),
+    SERVICE_HAS_FLAPPED(
+            Kind.FAULT,
+            "The owner's service fails after services have flapped",
+            "Flap damping or a hold-down keeps the address from the server that works"),
+    DISK_HANGS(
+            Kind.FAULT,
+            "The disk of a server hangs, and its agent still answers",
+            "What must move to or from it waits for 10 s. In a pair, nothing moves at all"),
+    RELEASE_FAILS_AT_START(
+            Kind.FAULT,
+            "An agent starts and cannot release one address, while the quorum needs its vote",
+            "It refuses to vote itself down, so all its other addresses wait, too"),
+    NEW_ADDRESS_FAILS(
+            Kind.FAULT,
+            "An address is added to a group, and its first acquisition fails",
+            "Nobody tries again until an operator acts"),
+    ONE_WAY_LINKS(
+            Kind.FAULT,
+            "A server hears only one voter, and only another one hears it",
+            "It gets no lease, and is not voted down either"),
     OWNER_PAUSES(
             Kind.FAULT,
             "The owner pauses for up to 2 s",
@@ -24,7 +61,7 @@ public enum KnownOutage {
 
     /** Whether an outage is there to stay. */
     public enum Kind {
-        /** Serving could give two owners. The page "Where keepalived serves, and flip does not" lists these. */
+        /** Serving could give two owners. docs/background/how-flip-works.md lists these. */
         PRICE,
         /** flip could serve. Each has a stored case, which fails when the fault is gone. */
         FAULT

@@ -158,7 +158,7 @@ public final class Sim {
     private void line(Report report) {
         out.printf(
                 Locale.ROOT,
-                "seed %d: %d servers (%d do not vote), %d s, %d steps, %d views, %d leaders, trace %016x%s%n",
+                "seed %d: %d servers (%d do not vote), %d s, %d steps, %d views, %d leaders, trace %016x, %s%s%n",
                 report.seed(),
                 report.servers(),
                 report.onlookers(),
@@ -167,6 +167,7 @@ public final class Sim {
                 report.views(),
                 report.leaders(),
                 report.hash(),
+                report.availability().words(),
                 report.violation()
                         .map(it -> String.format(
                                 "%n  VIOLATED %s%n  replay: bin/sim --seed %d %s",

@@ -1,5 +1,6 @@
 package flip.lab.run;
 
+import flip.lab.check.Availability;
 import flip.lab.sim.Fault;
 import flip.lab.sim.Report;
 import java.util.Comparator;
@@ -20,7 +21,11 @@ final class Totals {
         long scripts = reports.stream().mapToLong(Report::scripts).sum();
         long leaders = reports.stream().mapToLong(Report::leaders).sum();
         long checks = reports.stream().mapToLong(Report::checks).sum();
-        Optional<Report> slowest = reports.stream().max(Comparator.comparingDouble(Report::boundUsed));
+        Optional<Report> slowest = reports.stream()
+                .max(Comparator.comparingDouble(it -> it.availability().boundUsed()));
+        Availability.Summary availability = reports.stream()
+                .map(Report::availability)
+                .reduce(Availability.Summary.EMPTY, Availability.Summary::plus);
         EnumMap<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(it -> it.counts().forEach((key, n) -> faults.merge(key, n, Long::sum)));
         long violations =
@@ -28,7 +33,8 @@ final class Totals {
         return String.format(
                 Locale.ROOT,
                 "%d seeds, %d simulated s in %.1f s: %d steps (%d a second), %d messages, %d views,"
-                        + " %d scripts, %d leaders, %d checks, longest convergence %.0f %% of its bound (seed %d)%n"
+                        + " %d scripts, %d leaders, %d checks%n"
+                        + "%s%nthe worst outage without an excuse took %.0f %% of its bound (seed %d)%n"
                         + "faults: %s%n%d violations",
                 reports.size(),
                 seconds,
@@ -40,7 +46,8 @@ final class Totals {
                 scripts,
                 leaders,
                 checks,
-                100 * slowest.map(Report::boundUsed).orElse(0.0),
+                availability.words(),
+                100 * availability.boundUsed(),
                 slowest.map(Report::seed).orElse(0L),
                 faults,
                 violations);

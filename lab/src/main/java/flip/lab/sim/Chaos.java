@@ -12,6 +12,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -43,7 +44,11 @@ final class Chaos {
     private final Operator operator;
     private final RandomCommands orders;
     private boolean mayLoseMajority;
+    private boolean keepsStoppedServersOff;
     private int era;
+
+    /** Length of all standstills so far. */
+    private long standstillNanos;
 
     Chaos(Cluster cluster, Scenario plan) {
         this.cluster = cluster;
@@ -122,13 +127,52 @@ final class Chaos {
     }
 
     /** Does that after a while, if there are still faults then. */
-    private void later(long nanos, Runnable act) {
+    private void after(long nanos, Runnable act) {
         int mine = era;
         simulation.after(nanos, () -> {
             if (mine == era) {
                 act.run();
             }
         });
+    }
+
+    /** Does the same, but the time of a standstill does not count. */
+    private void later(long nanos, Runnable act) {
+        long before = standstillNanos;
+        after(nanos, () -> {
+            if (before == standstillNanos) {
+                act.run();
+            } else {
+                later(standstillNanos - before, act);
+            }
+        });
+    }
+
+    /** Runs the cluster for a time in which no fault begins. Only brief pauses and the stalls of disks end. */
+    void standStill(Duration length) {
+        simulation.trace().log(simulation.nowNanos(), "!", () -> "the faults stand still");
+        NetworkConditions conditions = cluster.network().networkConditions();
+        // Loss and jitter would stretch the bound of I21 beyond this time.
+        cluster.network().networkConditions(NetworkConditions.HEALTHY);
+        standstillNanos += length.toNanos();
+        cluster.run(length);
+        cluster.network().networkConditions(conditions);
+    }
+
+    /** Lets a server that leaves stay off for a while, until the faults end. Otherwise it restarts at once. */
+    void keepStoppedServersOff() {
+        keepsStoppedServersOff = true;
+    }
+
+    private void leave(SimHost host) {
+        if (keepsStoppedServersOff) {
+            cluster.restartsByItself(host.id(), false);
+            later(spans(0, 8), () -> {
+                cluster.restartsByItself(host.id(), true);
+                cluster.startUnlessOff(host);
+            });
+        }
+        host.deliver(new Event.Leave());
     }
 
     private void happen(Fault fault) {
@@ -151,7 +195,7 @@ final class Chaos {
                 kill(host, random.nextBoolean());
                 host.drivers().all().forEach(Driver::kill);
             }
-            case LEAVE -> host.deliver(new Event.Leave());
+            case LEAVE -> leave(host);
             case PAUSE -> pause(host);
             case SUSPEND -> suspend(host);
             case DISK_STALL -> host.disk().stall(spans(0, random.nextInt(4) == 0 ? 12 : 3));
@@ -365,13 +409,16 @@ final class Chaos {
     private void failStep(SimHost host) {
         List<Hold> holds = cluster.holds().byServer(host.id());
         if (!holds.isEmpty()) {
-            host.deliver(RandomSteps.failure(any(holds), random));
+            Hold hold = any(holds);
+            host.scripts().noteFailure(hold.datum());
+            host.deliver(RandomSteps.failure(hold, random));
         }
     }
 
     private void reportStray(SimHost host) {
         SystemSpec system = any(cluster.simConfig().systems());
         String datum = any(any(system.groups()).data()).id();
+        simulation.disturbances().disturb(new DatumName(system.name(), datum), Duration.ZERO);
         host.deliver(new Event.Found(system.name(), datum));
         host.deliver(new Event.Removed(system.name(), datum));
     }
@@ -399,8 +446,18 @@ final class Chaos {
             return;
         }
         long length = spans(0.01, random.nextInt(3) == 0 ? 5 : 1);
-        host.pause(length > cluster.guard().toNanos() / 10);
-        later(length, host::resume);
+        boolean counts = length > cluster.guard().toNanos() / 10;
+        host.pause(counts);
+        resumeLater(host, length, counts);
+    }
+
+    /** A pause that is too brief to excuse a late release must stay so, also in a standstill. */
+    private void resumeLater(SimHost host, long nanos, boolean counts) {
+        if (counts) {
+            later(nanos, host::resume);
+        } else {
+            after(nanos, host::resume);
+        }
     }
 
     /** Puts a host to sleep. A pause that is too short to be noticed takes only a part of the guard. */
@@ -415,8 +472,9 @@ final class Chaos {
         boolean brief = random.nextBoolean() && (kind == Sleep.SUSPENDED || fresh);
         long most = kind == Sleep.SUSPENDED ? guard / 2 : guard / 4;
         long length = brief ? 1 + random.nextLong(most) : guard / 2 + 1 + spans(0, 4);
-        host.sleep(kind, length > guard / 4);
-        later(length, host::resume);
+        boolean counts = length > guard / 4;
+        host.sleep(kind, counts);
+        resumeLater(host, length, counts);
     }
 
     private void reconfigure(SimHost host) {
@@ -450,6 +508,7 @@ final class Chaos {
             host.lateness(20_000);
             host.disk().latency(Math.min(2_000_000, cluster.guard().toNanos() / 20));
             host.disk().stallEnds();
+            cluster.restartsByItself(host.id(), true);
             host.health().recoverAll();
             host.fences().faults(0, 0);
             host.resume();

@@ -22,11 +22,14 @@ import flip.systems.NodeExit;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -50,12 +53,18 @@ final class Cluster implements GroundTruth, SimEnvironment {
     private final SimWitness witness;
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
+
+    /** Moment at which each datum was first offered with another group, or with other steps. */
+    private final Map<DatumName, Long> changedAt = new TreeMap<>();
+
     private final SimConfigProposer proposer;
     private SimConfig simConfig;
     private Duration guard;
+    private final Duration firstGuard;
     private Duration shortestGrant;
     private Duration longestBinding;
     private final Set<ServerId> off = new TreeSet<>();
+    private final Set<ServerId> startedByHand = new TreeSet<>();
     private boolean servesLeavers = true;
 
     Cluster(Simulation simulation, CoreFactory maker, Rules rules, SimConfig simConfig) {
@@ -65,6 +74,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
         this.simConfig = simConfig;
         proposer = new SimConfigProposer(simulation, reader, checks);
         guard = simConfig.timing().guard();
+        firstGuard = guard;
         shortestGrant = simConfig.timing().longestBinding();
         longestBinding = shortestGrant;
         simConfig.systems().forEach(system -> systems.put(system.name(), system));
@@ -142,6 +152,11 @@ final class Cluster implements GroundTruth, SimEnvironment {
         return longestBinding;
     }
 
+    /** Longest time of a script that works. */
+    Duration scriptTime() {
+        return Duration.ofNanos(ScriptBehavior.good(firstGuard.toNanos()).aliveNanos());
+    }
+
     /** Sets the rules for processes that start from now on. */
     void rules(Rules now) {
         rules = now;
@@ -150,6 +165,15 @@ final class Cluster implements GroundTruth, SimEnvironment {
     /** Sets whether a process that left, or must begin anew, is started again soon. */
     void servesLeavers(boolean now) {
         servesLeavers = now;
+    }
+
+    /** Sets that for one server. */
+    void restartsByItself(ServerId server, boolean now) {
+        if (now) {
+            startedByHand.remove(server);
+        } else {
+            startedByHand.add(server);
+        }
     }
 
     /** An operator writes another configuration, and has it read on that host. */
@@ -170,6 +194,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     private void note(SimHost host, SimConfig changed) {
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
+        changed.systems().forEach(this::noteChangedData);
         simConfig = changed;
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0
@@ -178,6 +203,21 @@ final class Cluster implements GroundTruth, SimEnvironment {
         shortestGrant = shortestGrant.compareTo(span) < 0 ? shortestGrant : span;
         longestBinding = longestBinding.compareTo(span) > 0 ? longestBinding : span;
         changed.systems().forEach(system -> systems.put(system.name(), system));
+    }
+
+    private void noteChangedData(SystemSpec next) {
+        Optional<SystemSpec> former =
+                system(next.name()).filter(it -> it.steps().equals(next.steps()));
+        for (DataGroup group : next.groups()) {
+            for (Datum datum : group.data()) {
+                if (former.stream()
+                        .flatMap(it -> it.groups().stream())
+                        .noneMatch(it -> it.name().equals(group.name())
+                                && it.find(datum.id()).isPresent())) {
+                    changedAt.putIfAbsent(new DatumName(next.name(), datum.id()), simulation.nowNanos());
+                }
+            }
+        }
     }
 
     SimConfigProposer proposer() {
@@ -279,7 +319,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
             host.loseDisk();
             host.disk().put(anew.with());
         }
-        if (servesLeavers) {
+        if (servesLeavers && !startedByHand.contains(host.id())) {
             simulation.after(
                     RESTART_NANOS + simulation.random("restart").nextLong(RESTART_NANOS), () -> startUnlessOff(host));
         }
@@ -377,5 +417,10 @@ final class Cluster implements GroundTruth, SimEnvironment {
     @Override
     public ClusterSpec document(ConfigVersion version) {
         return reader.find(version);
+    }
+
+    @Override
+    public boolean hasFailedSinceChange(ServerId server, DatumName datum) {
+        return host(server).scripts().failedAtNanos(datum) >= changedAt.getOrDefault(datum, Long.MAX_VALUE);
     }
 }

@@ -138,7 +138,7 @@ final class DegradedPhase {
         return took;
     }
 
-    private void drain(SimHost host) {
+    void drain(SimHost host) {
         Constraint.Metadata metadata =
                 new Constraint.Metadata("operator", cluster.elapsed().toMillis(), 0, "");
         Constraint drain = new Constraint(Constraint.Kind.DRAIN, host.id().value(), "", "", metadata);

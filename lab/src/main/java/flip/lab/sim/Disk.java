@@ -27,6 +27,10 @@ final class Disk {
     private final RandomGenerator random;
     private final Owner owner;
     private Optional<byte[]> durable = Optional.empty();
+
+    /** The durable state, once it has been read. */
+    private Optional<PersistentState> decoded = Optional.empty();
+
     private List<Write> waiting = new ArrayList<>();
     private List<Write> writing = List.of();
     private long stalledUntilNanos;
@@ -41,7 +45,19 @@ final class Disk {
 
     /** State that a process reads when it starts now. */
     Optional<PersistentState> persistentState() {
-        return durable.map(MessageDecoder::promise);
+        if (decoded.isEmpty()) {
+            decoded = durable.map(MessageDecoder::promise);
+        }
+        return decoded;
+    }
+
+    boolean isStalled() {
+        return simulation.nowNanos() < stalledUntilNanos;
+    }
+
+    /** Longest time of a write, without a stall. */
+    long maxWriteNanos() {
+        return latencyNanos * 3 / 2;
     }
 
     void latency(long nanos) {
@@ -83,12 +99,13 @@ final class Disk {
     }
 
     private void keep(Write write) {
-        durable = Optional.of(Wire.encodeState(write.persistentState()));
+        put(write.persistentState());
         owner.durable(write.persistentState());
     }
 
     /** The disk hangs for that time. */
     void stall(long nanos) {
+        simulation.disturbances().disturbCluster();
         stalledUntilNanos = Math.max(stalledUntilNanos, simulation.nowNanos() + nanos);
     }
 
@@ -109,9 +126,10 @@ final class Disk {
         waiting = new ArrayList<>();
     }
 
-    /** Puts a state on the disk, for the next process. Only while none runs. */
+    /** Puts a state on the disk, for the next process. */
     void put(PersistentState persistentState) {
         durable = Optional.of(Wire.encodeState(persistentState));
+        decoded = Optional.empty();
     }
 
     /** The disk is lost, or the state file was set aside. */
@@ -120,5 +138,6 @@ final class Disk {
         writing = List.of();
         waiting = new ArrayList<>();
         durable = Optional.empty();
+        decoded = Optional.empty();
     }
 }

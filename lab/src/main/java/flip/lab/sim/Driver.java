@@ -28,6 +28,9 @@ final class Driver {
 
         /** The run had to wait for the driver, and begins now. */
         void begun(Run run);
+
+        /** Notes that the simulator has ended a driver. */
+        void disturb();
     }
 
     private final String name;
@@ -130,6 +133,7 @@ final class Driver {
 
     /** The agent ends this driver, because it does not answer. */
     void isEnded() {
+        agent.disturb();
         if (process.is(SimDriverPhase.READY) && wanted) {
             process.enters(SimDriverPhase.ENDING); // What is asked for from now on waits.
             tellOfEnd("does not answer");
@@ -297,6 +301,7 @@ final class Driver {
 
     /** Kills the driver alone. What it held stays. */
     void kill() {
+        agent.disturb();
         if (process.is(SimDriverPhase.READY)) {
             process.enters(SimDriverPhase.ENDING);
             tellOfEnd("is killed");
@@ -332,6 +337,11 @@ final class Driver {
         slowNanos = 0;
         has.scriptBehavior(0, false);
         release.run();
+    }
+
+    /** Whether the simulator delays the end of the process. Until then, no run begins. */
+    boolean isSlowToEnd() {
+        return slowNanos > 0 && process.is(SimDriverPhase.ENDING);
     }
 
     private void tellOfEnd(String reason) {

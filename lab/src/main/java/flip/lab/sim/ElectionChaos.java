@@ -68,6 +68,10 @@ final class ElectionChaos {
         }
     }
 
+    SimElections elections() {
+        return elections;
+    }
+
     /** Draws whether systems of the configuration follow a leader. */
     static SimConfig drawFollowers(SimConfig simConfig, RandomGenerator random) {
         return random.nextInt(FOLLOW_SHARE) == 0 ? SimConfigs.following(simConfig, PATHS.get(0)) : simConfig;
@@ -113,7 +117,10 @@ final class ElectionChaos {
             case JOIN -> join(program, any(paths));
             case LEAVE -> leave(program);
             case REJOIN -> leave(program).ifPresent(path -> join(program, path));
-            case RECONNECT -> program.disconnect("by chance");
+            case RECONNECT -> {
+                program.disturb();
+                program.disconnect("by chance");
+            }
             case KILL -> {
                 program.kill();
                 programs.remove(program);

@@ -51,6 +51,7 @@ final class ElectionTrial {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Cluster cluster;
+    private final AvailabilityMonitor availability;
     private final SimElections elections;
     private final Duration ttl;
     private final List<Entry> candidates = new ArrayList<>();
@@ -72,6 +73,7 @@ final class ElectionTrial {
         cluster = new Cluster(simulation, RealCore::new, rules, config);
         cluster.servesLeavers(false);
         elections = new SimElections(cluster, SimElections.MAX_GRANTS);
+        availability = new AvailabilityMonitor(cluster, Optional.of(elections));
         ttl = random.nextInt(4) == 0 ? Duration.ofSeconds(random.nextInt(10, 40)) : ElectionLimits.DEFAULT_TTL;
     }
 
@@ -104,7 +106,7 @@ final class ElectionTrial {
                 0,
                 cluster.checks().oneLeader().count(),
                 cluster.elapsed().dividedBy(SAMPLE_PERIOD),
-                0,
+                availability.summary(),
                 ImmutableSet.of(),
                 ImmutableMap.of());
     }
@@ -168,10 +170,7 @@ final class ElectionTrial {
     }
 
     private Duration afterTtl() {
-        return ttl.multipliedBy(102)
-                .dividedBy(100)
-                .plus(TIMING.longestBinding())
-                .plusMillis(500);
+        return PathObserver.successorDelay(ttl).plus(TIMING.longestBinding());
     }
 
     /** Takes a server away, and checks that other paths go on. */

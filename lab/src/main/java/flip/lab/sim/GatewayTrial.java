@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Run of one seed of a pair whose witness is the gateway. Both servers may win, so the usual invariants do not hold.
- * The run checks the weaker promise instead (I20). It also checks that a server which reaches the gateway serves alone.
+ * The run checks the weaker promise instead (I20). I21 holds as usual.
  */
 final class GatewayTrial {
     /** State of the network between the two servers and the gateway. */
@@ -44,6 +44,7 @@ final class GatewayTrial {
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Cluster cluster;
+    private final AvailabilityMonitor availability;
     private final List<DatumName> data;
     private Segment segment = Segment.WHOLE;
 
@@ -61,6 +62,7 @@ final class GatewayTrial {
                 .toList();
         cluster = new Cluster(simulation, RealCore::new, rules, config);
         cluster.checks().disable();
+        availability = new AvailabilityMonitor(cluster, Optional.empty());
     }
 
     private static SimConfig config(RandomGenerator random) {
@@ -90,10 +92,12 @@ final class GatewayTrial {
                     watch(Duration.ofMillis(random.nextLong(random.nextBoolean() ? 1500 : 8000)));
                 }
                 cluster.witness().faults(0);
+                watch(availability.bound().multipliedBy(2)); // The last faults stay until I21 has judged them.
                 if (random.nextBoolean()) {
                     serveAlone();
                 }
                 heal();
+                watch(availability.bound().multipliedBy(2));
             }
         } catch (Violation found) {
             violation = Optional.of(found);
@@ -112,7 +116,7 @@ final class GatewayTrial {
                 0,
                 0,
                 cluster.elapsed().dividedBy(SAMPLE_PERIOD),
-                0,
+                availability.summary(),
                 ImmutableSet.of(),
                 ImmutableMap.of());
     }
@@ -162,16 +166,7 @@ final class GatewayTrial {
         become(Segment.WHOLE, off);
         restartAll();
         cluster.turnOff(off.id());
-        // A server that has just begun anew has no vote until the other one lets it in.
-        await(
-                "the other server serves nothing while " + off.id() + " is off",
-                () -> isEachHeldOnce() || cluster.hosts().stream().anyMatch(GatewayTrial::waitsForPeer));
-    }
-
-    private static boolean waitsForPeer(SimHost host) {
-        return host.status()
-                .filter(it -> it.view().isFormed() && !it.view().isVoter(host.id(), host.identity()))
-                .isPresent();
+        watch(availability.bound().multipliedBy(2));
     }
 
     private void heal() {

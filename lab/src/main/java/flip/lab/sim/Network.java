@@ -92,15 +92,18 @@ final class Network {
     /** Cuts one direction. Several cuts of one direction add up. */
     void cut(ServerId from, ServerId to) {
         cuts[index(from)][index(to)]++;
+        simulation.disturbances().disturbCluster();
     }
 
     /** Ends one cut of that direction. */
     void mend(ServerId from, ServerId to) {
         cuts[index(from)][index(to)]--;
+        simulation.disturbances().disturbCluster();
     }
 
     /** Ends all cuts. */
     void mendAll() {
+        simulation.disturbances().disturbCluster();
         for (int[] row : cuts) {
             Arrays.fill(row, 0);
         }
@@ -117,6 +120,11 @@ final class Network {
 
     void networkConditions(NetworkConditions now) {
         networkConditions = now;
+        simulation.disturbances().disturbCluster();
+    }
+
+    NetworkConditions networkConditions() {
+        return networkConditions;
     }
 
     void judge(DeliveryPolicy now) {

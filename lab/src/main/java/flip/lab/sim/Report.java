@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import flip.lab.check.Availability;
 import flip.lab.check.Violation;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * @param scripts script runs
  * @param leaders leaders of elections
  * @param checks events that were shown to invariants
- * @param boundUsed largest share of the bound of I6 that a convergence took
+ * @param availability outages, and how much of the run was judged (I21)
  * @param faults faults that the run could have
  * @param counts how often each of them happened
  */
@@ -38,6 +39,6 @@ public record Report(
         long scripts,
         long leaders,
         long checks,
-        double boundUsed,
+        Availability.Summary availability,
         ImmutableSet<Fault> faults,
         ImmutableMap<Fault, Long> counts) {}

@@ -14,13 +14,19 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /** Scripts of one host. They take time, fail or hang, and decide what is really held. */
 final class Scripts {
+    // The documented pauses after a failed down.
+    private static final long FIRST_RETRY_NANOS = 1_000_000_000;
+    private static final long MAX_RETRY_NANOS = 30_000_000_000L;
+
     private enum End {
         SUCCESS,
         FAILURE,
@@ -33,6 +39,9 @@ final class Scripts {
         private final long sinceNanos;
         private long endsNanos;
         private End end;
+
+        /** Whether the simulator has made this run slow. */
+        private boolean isSlow;
 
         Work(Run run, long sinceNanos, long endsNanos, End end) {
             this.run = run;
@@ -62,7 +71,14 @@ final class Scripts {
     /** Data whose {@code down} always fails, and whether it hangs first. */
     private final TreeMap<DatumStep, Boolean> broken = new TreeMap<>();
 
+    /** For each thing whose last {@code down} failed: the latest moment for the next try. */
+    private final TreeMap<DatumStep, Long> retryDue = new TreeMap<>();
+
+    /** Moment of the last failure of each datum under this agent, in its {@code alive} or while it was held. */
+    private final TreeMap<DatumName, Long> failedAt = new TreeMap<>();
+
     private ScriptBehavior scriptBehavior;
+    private long acquiredAtNanos = Disturbances.NEVER;
     private int boot;
     private long count;
 
@@ -112,6 +128,7 @@ final class Scripts {
         }
         count++;
         boolean alive = run.verb() == Verb.ALIVE;
+        acquiredAtNanos = alive ? simulation.nowNanos() : acquiredAtNanos;
         long limit = run.limit().toNanos();
         long takes = Math.round(
                 (0.2 + 0.8 * random.nextDouble()) * (alive ? scriptBehavior.aliveNanos() : scriptBehavior.downNanos()));
@@ -132,12 +149,14 @@ final class Scripts {
             isLowered(step, at, end != End.SUCCESS || takes > scriptBehavior.latestDownNanos());
         }
         Work work = new Work(run, simulation.nowNanos(), at, end);
+        work.isSlow = takes > Math.max(scriptBehavior.aliveNanos(), scriptBehavior.downNanos());
         works.put(run.id(), work);
         endAt(work, at);
     }
 
     /** A {@code down} of that thing has begun, and ends then. The thing may be left from a killed agent. */
     private void isLowered(DatumStep step, long untilNanos, boolean badly) {
+        holds.of(server, step).ifPresent(it -> it.setServing(false));
         holds.free(server, step, ReleaseBlocker.KILL, Duration.ofNanos(simulation.nowNanos()));
         if (badly) {
             holds.failsAt(server, step, Duration.ofNanos(untilNanos));
@@ -162,13 +181,21 @@ final class Scripts {
             if (work.end == End.SUCCESS) {
                 holds.end(server, work.step());
                 failingSince.remove(work.step());
+                retryDue.remove(work.step());
             } else {
                 failingSince.putIfAbsent(work.step(), simulation.nowNanos());
+                // The pause doubles, so it is no longer than all tries so far, and the first pause.
+                long tried = simulation.nowNanos() - failingSince.getOrDefault(work.step(), 0L);
+                retryDue.put(work.step(), simulation.nowNanos() + Math.min(MAX_RETRY_NANOS, tried + FIRST_RETRY_NANOS));
                 holds.failsAt(server, work.step(), Duration.ofNanos(simulation.nowNanos()));
             }
         }
         if (work.end == End.SUCCESS && work.run.verb() == Verb.ALIVE) {
+            holds.of(server, work.step()).ifPresent(it -> it.setServing(true));
             raised.accept(work.step().datum());
+        }
+        if (work.end == End.FAILURE && work.run.verb() == Verb.ALIVE) {
+            noteFailure(work.step().datum());
         }
         RunOutcome runOutcome = switch (work.end) {
             case SUCCESS -> new RunOutcome.Succeeded(took);
@@ -232,6 +259,8 @@ final class Scripts {
         boot++;
         works.clear();
         failingSince.clear();
+        retryDue.clear();
+        failedAt.clear();
     }
 
     /** The faults are over, so everything that hangs is ended. */
@@ -265,5 +294,40 @@ final class Scripts {
     /** Whether one of these runs has not ended. */
     boolean isRunning(Predicate<Run> which) {
         return works.values().stream().anyMatch(work -> which.test(work.run));
+    }
+
+    /** Notes that a datum has failed, in its {@code alive} or while it was held. */
+    void noteFailure(DatumName datum) {
+        failedAt.put(datum, simulation.nowNanos());
+    }
+
+    /** Moment of the last such failure under this agent; {@link Disturbances#NEVER} if there was none. */
+    long failedAtNanos(DatumName datum) {
+        return failedAt.getOrDefault(datum, Disturbances.NEVER);
+    }
+
+    /** Data with a run that the simulator has made slow. */
+    Set<DatumName> slowData() {
+        Set<DatumName> slow = new TreeSet<>();
+        works.values().stream()
+                .filter(it -> it.isSlow)
+                .forEach(it -> slow.add(it.step().datum()));
+        return slow;
+    }
+
+    /** Data whose {@code down} has failed, and whose next try is not overdue. */
+    Set<DatumName> stuckData() {
+        Set<DatumName> stuck = new TreeSet<>();
+        retryDue.forEach((step, due) -> {
+            if (simulation.nowNanos() <= due) {
+                stuck.add(step.datum());
+            }
+        });
+        return stuck;
+    }
+
+    /** Moment at which the last {@code alive} began. */
+    long acquiredAtNanos() {
+        return acquiredAtNanos;
     }
 }

@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
@@ -62,6 +63,11 @@ final class SimElections implements SimHost.Listener {
     /** The newest token of each path beside which an older one was resumed. */
     private final Map<String, Long> staleResumes = new TreeMap<>();
 
+    /** Moment of the last fault of a candidate of each path. */
+    private final Map<String, Long> disturbedAt = new TreeMap<>();
+
+    private Duration longestTtl = Duration.ZERO;
+    private boolean hasLostFile;
     private boolean hasEarlyStart;
     private boolean stallsSaves;
     private Predicate<Packet> dropped = packet -> false;
@@ -80,6 +86,37 @@ final class SimElections implements SimHost.Listener {
         SimProgram program = new SimProgram(host.id() + "." + (programs.size() + 1), host, this, cluster);
         programs.add(program);
         return program;
+    }
+
+    /** The candidates of all programs. */
+    List<SimProgram.Entry> candidates() {
+        return programs.stream()
+                .filter(it -> !it.hasExited())
+                .flatMap(it -> it.entries().stream())
+                .filter(SimProgram.Entry::isCandidate)
+                .toList();
+    }
+
+    void joined(Duration ttl) {
+        longestTtl = Comparators.max(longestTtl, ttl);
+    }
+
+    /** Longest ttl that a program has asked for. */
+    Duration longestTtl() {
+        return longestTtl;
+    }
+
+    void disturb(String path) {
+        disturbedAt.put(path, simulation.nowNanos());
+    }
+
+    long disturbedAtNanos(String path) {
+        return disturbedAt.getOrDefault(path, Disturbances.NEVER);
+    }
+
+    /** Whether a disk was emptied, or the file of an elector was damaged. */
+    boolean hasLostFile() {
+        return hasLostFile;
     }
 
     /** Elector of that host; empty while no agent runs. */
@@ -107,6 +144,7 @@ final class SimElections implements SimHost.Listener {
     @Override
     public void lostDisk(SimHost host) {
         savedTtls.remove(host.id());
+        hasLostFile = true;
     }
 
     Optional<SavedTtl> savedTtl(SimHost host) {
@@ -138,7 +176,9 @@ final class SimElections implements SimHost.Listener {
     /** Leaves the former content, the new one, or a damaged file. A sector is torn only by faults. */
     void interruptSave(SimHost host, SavedTtl ttl) {
         if (random.nextBoolean() && !stallsSaves) {
-            savedTtls.put(host.id(), random.nextDouble() < slowShare ? SavedTtl.UNKNOWN : ttl);
+            boolean isTorn = random.nextDouble() < slowShare;
+            hasLostFile |= isTorn;
+            savedTtls.put(host.id(), isTorn ? SavedTtl.UNKNOWN : ttl);
         }
     }
 
@@ -214,6 +254,10 @@ final class SimElections implements SimHost.Listener {
 
     /** First thing that is still wrong among these servers, which have converged; empty when all is well. */
     Optional<String> missing(Collection<ServerId> connected) {
+        return missing(connected, entries -> true);
+    }
+
+    private Optional<String> missing(Collection<ServerId> connected, Predicate<List<SimProgram.Entry>> paths) {
         for (ServerId server : connected) {
             if (cluster.elapsed().compareTo(requestsViewsUntil.getOrDefault(server, Duration.ZERO)) < 0) {
                 return Optional.of(server + " still asks for views");
@@ -226,6 +270,7 @@ final class SimElections implements SimHost.Listener {
                 .forEach(it -> byPath.computeIfAbsent(it.path(), path -> new ArrayList<>())
                         .add(it));
         return byPath.values().stream()
+                .filter(paths)
                 .flatMap(it -> missingAmong(it).stream())
                 .findFirst()
                 .or(() -> misplacedFollower(byPath));
@@ -325,7 +370,12 @@ final class SimElections implements SimHost.Listener {
 
     /** Throws unless each path with an eligible candidate has a leader, whom all its participants know. */
     void requireLeaders(Collection<ServerId> connected) {
-        Optional<String> missing = missing(connected);
+        requireLeaders(connected, entries -> true);
+    }
+
+    /** Does that for the paths whose candidates and watchers pass a test. */
+    void requireLeaders(Collection<ServerId> connected, Predicate<List<SimProgram.Entry>> paths) {
+        Optional<String> missing = missing(connected, paths);
         if (missing.isPresent()) {
             throw new Violation("liveness", missing.get() + ", with " + connected + " connected");
         }

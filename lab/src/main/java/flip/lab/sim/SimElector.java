@@ -140,6 +140,10 @@ final class SimElector implements ElectionWorld {
         paused = now;
     }
 
+    boolean isPausedAlone() {
+        return paused;
+    }
+
     /** Sets whether a pause of the node is one of the whole process. */
     void pausesWithNode(boolean now) {
         pausesWithNode = now;

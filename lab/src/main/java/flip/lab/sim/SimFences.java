@@ -3,6 +3,7 @@ package flip.lab.sim;
 import flip.membership.protocol.Fence;
 import flip.systems.Event;
 import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,7 @@ final class SimFences {
     private final Map<Fence, Long> running = new TreeMap<>();
 
     private long runs;
+    private long delayedUntilNanos;
     private double failureRate;
     private double slowRate;
 
@@ -49,6 +51,11 @@ final class SimFences {
         }
     }
 
+    /** Whether the simulator has made a run slow, or has let it fail and the retry is not due yet. */
+    boolean isDelayed() {
+        return simulation.nowNanos() < delayedUntilNanos;
+    }
+
     void stop() {
         running.clear();
     }
@@ -57,7 +64,13 @@ final class SimFences {
         long run = ++runs;
         boolean succeeds = random.nextDouble() >= failureRate;
         long longest = random.nextDouble() < slowRate ? spec.timeout().toNanos() : USUAL_NANOS;
-        simulation.after(1 + random.nextLong(longest), () -> host.clock().whenAwake(() -> end(fence, run, succeeds)));
+        long takes = 1 + random.nextLong(longest);
+        if (!succeeds || takes > USUAL_NANOS) {
+            Duration delay = (succeeds ? Duration.ZERO : spec.retryDelay()).plusNanos(takes);
+            simulation.disturbances().disturb(spec.name(), delay);
+            delayedUntilNanos = Math.max(delayedUntilNanos, simulation.nowNanos() + delay.toNanos());
+        }
+        simulation.after(takes, () -> host.clock().whenAwake(() -> end(fence, run, succeeds)));
         return run;
     }
 

@@ -1,7 +1,10 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -28,6 +31,14 @@ final class SimHealthChecks {
     /** Interval of all simulated checks. */
     static final Duration INTERVAL = Duration.ofMillis(400);
 
+    /** True state of a service, the best first. */
+    enum Grade {
+        OK,
+        /** Only a minor check fails, or one with a penalty. */
+        DEGRADED,
+        FAILED
+    }
+
     private record Target(String system, HealthCheck check) {}
 
     private final SimHost host;
@@ -39,6 +50,7 @@ final class SimHealthChecks {
     /** Verdicts of the monitor that are not fit. They hide the findings that are made up. */
     private final Map<String, HealthCondition> verdicts = new TreeMap<>();
 
+    private final Multiset<String> faults = TreeMultiset.create();
     private boolean hasHadVerdict;
 
     private final Map<String, Integer> failures = new TreeMap<>();
@@ -87,8 +99,7 @@ final class SimHealthChecks {
             return;
         }
         if (!host.isPaused()) {
-            Optional<String> failure =
-                    failing.contains(target) != failsWhenCalm(target) ? Optional.of("by chance") : Optional.empty();
+            Optional<String> failure = fails(target) ? Optional.of("by chance") : Optional.empty();
             report(List.of(new Event.Probed(target.system(), id, failure)));
         }
         simulation.after(target.check().interval().toNanos(), () -> probe(target, id, mine));
@@ -126,18 +137,58 @@ final class SimHealthChecks {
     /** Lets each try of a check fail. A check that fails in calm times passes instead. */
     void fail(String system, HealthCheck check) {
         failing.add(new Target(system, check));
+        changed(system, check);
 
         failures.merge(system, 1, Integer::sum);
+        faults.add(system);
     }
 
     void recover(String system, HealthCheck check) {
-        failing.remove(new Target(system, check));
+        if (failing.remove(new Target(system, check))) {
+            changed(system, check);
+        }
+    }
+
+    private void changed(String system, HealthCheck check) {
+        simulation.disturbances().disturb(system, check.interval().multipliedBy(Math.max(check.rise(), check.fall())));
+    }
+
+    private boolean fails(Target target) {
+        return failing.contains(target) != failsWhenCalm(target);
+    }
+
+    /** Returns how well this host could serve a system. A standby by role cannot. */
+    Grade grade(SystemSpec spec) {
+        Fitness madeUp = madeUpFitness(spec.name());
+        if (madeUp == Fitness.UNFIT || !monitor.hasCarrier(spec.name())) {
+            return Grade.FAILED;
+        }
+        Grade grade = madeUp == Fitness.AVOIDED || !monitor.hasRoute(spec.name()) ? Grade.DEGRADED : Grade.OK;
+        for (HealthCheck check : spec.supervision().health()) {
+            if (fails(new Target(spec.name(), check))) {
+                grade = Comparators.max(grade, check.failure() == Fitness.UNFIT ? Grade.FAILED : Grade.DEGRADED);
+            }
+        }
+        return grade;
+    }
+
+    /** Returns whether the simulator withholds the result of a scan. flip moves nothing to or from such a host. */
+    boolean isUndecided(String system) {
+        return !madeUpFitness(system).isDecided();
+    }
+
+    private Fitness madeUpFitness(String system) {
+        Event.Checked finding = hostFindings.get(system);
+        // A verdict of the monitor hides the finding from flip.
+        return finding == null || !monitor.hasRoute(system) ? Fitness.FIT : finding.fitness();
     }
 
     /** The interfaces of the host give a system another fitness. */
     void hostBecomes(String system, Fitness fitness) {
         Event.Checked finding = new Event.Checked(system, fitness, "by chance");
         hostFindings.put(system, finding);
+        faults.add(system, fitness == Fitness.FIT ? 0 : 1);
+        simulation.disturbances().disturb(system, Duration.ZERO);
         failures.merge(system, fitness == Fitness.FIT ? 0 : 1, Integer::sum);
         if (!verdicts.containsKey(system)) {
             report(List.of(finding));
@@ -161,7 +212,7 @@ final class SimHealthChecks {
     }
 
     void recoverAll() {
-        failing.clear();
+        List.copyOf(failing).forEach(it -> recover(it.system(), it.check()));
         monitor.recoverAll();
         List.copyOf(hostFindings.keySet()).forEach(system -> hostBecomes(system, Fitness.FIT));
     }
@@ -169,10 +220,11 @@ final class SimHealthChecks {
     /** Longest time until the host is fit again: {@code rise}, a scan, the wait for an owner, and flap damping. */
     Duration longestRecovery() {
         int most = failures.values().stream().reduce(0, Math::max) + (lasting.containsValue(true) ? 1 : 0);
-        long pauseSeconds = most < 2 ? 0 : Math.min(600, 5L << Math.min(most - 2, 7));
+
         Duration scans = hasHadVerdict ? SimHostMonitor.PERIOD : Duration.ZERO;
         return INTERVAL.multipliedBy(most == 0 ? 0 : 3)
-                .plusSeconds(pauseSeconds + (most == 0 ? 0 : 2))
+                .plus(flapPause(most))
+                .plusSeconds(most == 0 ? 0 : 2)
                 .plus(scans);
     }
 
@@ -180,5 +232,26 @@ final class SimHealthChecks {
         if (!reports.isEmpty()) {
             host.deliver(new Event.Reported(ImmutableList.copyOf(reports)));
         }
+    }
+
+    boolean failsCheck(SystemSpec spec) {
+        return spec.supervision().health().stream().anyMatch(it -> fails(new Target(spec.name(), it)));
+    }
+
+    /** Returns whether a check fails, or has ever been made to. */
+    boolean hasFailedCheck(SystemSpec spec) {
+        return faults.contains(spec.name()) || failsCheck(spec);
+    }
+
+    /** Returns whether the service or the interface has failed so often, and so lately, that flip avoids this host. */
+    boolean hasFlapped(String system) {
+        int count = faults.count(system) + monitor.faultCount(system);
+        return simulation.nowNanos()
+                < simulation.disturbances().of(system) + flapPause(count).toNanos();
+    }
+
+    /** The documented pause after so many failures. */
+    private static Duration flapPause(int count) {
+        return Duration.ofSeconds(count < 2 ? 0 : Math.min(600, 5L << Math.min(count - 2, 7)));
     }
 }

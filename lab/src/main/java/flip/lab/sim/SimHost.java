@@ -69,6 +69,12 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private boolean paused;
     private Sleep sleep = Sleep.SUSPENDED;
     private int life;
+    private long startedAtNanos;
+    private long disturbedAtNanos;
+    private long resumedAtNanos = Disturbances.NEVER;
+
+    /** Whether the present process, or else the last one, was told to stop and was not cut short. */
+    private boolean isShutDown;
 
     SimHost(
             ServerId id,
@@ -119,6 +125,9 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         }
         life++;
         log("starts" + (disk.persistentState().isEmpty() ? " with an empty disk" : ""));
+        startedAtNanos = simulation.nowNanos();
+        isShutDown = false;
+        disturb();
         checks.started(id);
         RandomGenerator chance = simulation.random("node " + id + " " + life);
         AddressBook book = new AddressBook(simEnvironment.reader(), file);
@@ -135,6 +144,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** The host crashes. What it held is gone, and what was durable stays. */
     void crash() {
         log("crashes");
+        isShutDown &= !isRunning();
+        disturb();
         drivers.crash();
         clock.boot(simulation.nowNanos(), random);
         stop();
@@ -146,6 +157,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** The process is killed. The host still holds what it held. */
     void kill() {
         log("is killed");
+        isShutDown &= !isRunning();
+        disturb();
         scripts.kill();
         stop();
         exemptions.beginsOfScripts(ReleaseBlocker.KILL);
@@ -190,6 +203,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** The process pauses. Its clock goes on. */
     void pause(boolean counts) {
         paused = true;
+        disturb();
         if (counts) {
             exemptions.beginsOfScripts(ReleaseBlocker.AGENT);
         }
@@ -219,6 +233,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         clock.doWhatWaits();
         drivers.agentResumes(); // What they say waits behind what they said before.
         paused = false;
+        resumedAtNanos = simulation.nowNanos();
+        disturb();
         List<Event> waited = inbox.taken();
         log("goes on, " + waited.size() + " events queued");
         int mine = life;
@@ -240,6 +256,12 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     public void deliver(Event event) {
         if (core.isEmpty() || (event instanceof Event.Received && processor.isFull())) {
             return;
+        }
+        if (event instanceof Event.Leave) {
+            isShutDown = true;
+            disturb();
+        } else if (event instanceof Event.Failed failed) {
+            scripts.noteFailure(new DatumName(failed.system(), failed.datum()));
         }
         int mine = life;
         processor.run(() -> {
@@ -362,6 +384,41 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     private void log(String words) {
         simulation.trace().log(simulation.nowNanos(), id, () -> words);
+    }
+
+    /** Notes a fault of this host, or its end. */
+    @Override
+    public void disturb() {
+        disturbedAtNanos = simulation.nowNanos();
+        simulation.disturbances().disturbCluster();
+    }
+
+    /** Whether the agent has acquired nothing since its last fault. It may first have to release everything. */
+    boolean isStarting() {
+        return isRunning() && scripts.acquiredAtNanos() <= disturbedAtNanos;
+    }
+
+    long disturbedAtNanos() {
+        return disturbedAtNanos;
+    }
+
+    long startedAtNanos() {
+        return startedAtNanos;
+    }
+
+    /** End of the last pause or sleep. */
+    long resumedAtNanos() {
+        return resumedAtNanos;
+    }
+
+    /** Whether the agent is stopping on request, or has done so. */
+    boolean isShutDown() {
+        return isShutDown;
+    }
+
+    /** Whether the agent runs, is to go on, and can write. */
+    boolean works() {
+        return isRunning() && !paused && !isShutDown && !disk.isStalled();
     }
 
     ServerId id() {

@@ -1,6 +1,8 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.SystemSpec;
@@ -27,11 +29,15 @@ final class SimHostMonitor {
     /** Time until the address watch reports a carrier. */
     private static final long NOTICE_NANOS = 1_000_000;
 
+    /** Time for which a change of an interface must last until it counts. */
+    private static final Duration CONFIRM_DELAY = Duration.ofSeconds(1);
+
     private final SimHost host;
     private final Simulation simulation;
     private final BiConsumer<String, HealthCondition> verdicts;
     private final Set<String> withoutCarrier = new TreeSet<>();
     private final Set<String> withoutRoute = new TreeSet<>();
+    private final Multiset<String> faults = TreeMultiset.create();
     private HostFitness fitness = new HostFitness();
 
     /** Plan of the process; empty while none runs. */
@@ -63,6 +69,8 @@ final class SimHostMonitor {
 
     void setCarrier(String system, boolean present) {
         if (present ? withoutCarrier.remove(system) : withoutCarrier.add(system)) {
+            faults.add(system, present ? 0 : 1);
+            simulation.disturbances().disturb(system, CONFIRM_DELAY);
             scanWithin(NOTICE_NANOS);
         }
     }
@@ -70,8 +78,23 @@ final class SimHostMonitor {
     /** Takes the interface's own address away, with its route, or gives it back. Only a regular scan sees that. */
     void setRoute(String system, boolean present) {
         if (present ? withoutRoute.remove(system) : withoutRoute.add(system)) {
+            faults.add(system, present ? 0 : 1);
+            simulation.disturbances().disturb(system, PERIOD.plus(CONFIRM_DELAY));
             scanWithin(PERIOD.toNanos() - simulation.nowNanos() % PERIOD.toNanos());
         }
+    }
+
+    boolean hasCarrier(String system) {
+        return !withoutCarrier.contains(system);
+    }
+
+    boolean hasRoute(String system) {
+        return !withoutRoute.contains(system);
+    }
+
+    /** Number of times that the interface of a system has lost its carrier or route. */
+    int faultCount(String system) {
+        return faults.count(system);
     }
 
     void recoverAll() {

@@ -43,6 +43,7 @@ final class SimProgram {
         private long ref;
         private long token;
         private boolean leads;
+        private long leadsSinceNanos;
 
         /** Set while its lock is from an earlier connection. */
         private boolean resumes;
@@ -121,6 +122,10 @@ final class SimProgram {
             return new Leader(ID, name, host.id(), token);
         }
 
+        boolean hasLedFor(Duration time) {
+            return isSelected() && simulation.nowNanos() - leadsSinceNanos >= time.toNanos();
+        }
+
         boolean isCandidate() {
             return !ttl.isZero();
         }
@@ -194,6 +199,7 @@ final class SimProgram {
     Entry join(String path, Duration ttl, Duration grace) {
         Entry entry = new Entry(path, ttl, grace);
         log(() -> entry + " joins");
+        elections.joined(ttl);
         entries.add(entry);
         entry.enter();
         return entry;
@@ -223,10 +229,12 @@ final class SimProgram {
         if (paused != now) {
             log(() -> name + (now ? " pauses" : " goes on"));
             paused = now;
+            disturb();
         }
     }
 
     void kill() {
+        disturb();
         disconnect("it is killed");
         if (!forks) {
             entries.forEach(Entry::forgetLock);
@@ -234,6 +242,11 @@ final class SimProgram {
         entries.clear();
         paused = false;
         killed = true;
+    }
+
+    /** Notes a fault of this program, which may have been given any lock that it waits for. */
+    void disturb() {
+        entries.stream().filter(Entry::isCandidate).forEach(it -> elections.disturb(it.path));
     }
 
     /** The host has crashed. The program starts anew, and knows of no lock. */
@@ -325,6 +338,7 @@ final class SimProgram {
                 oneLeader.renewed(entry.path, entry, entry.token);
             } else {
                 entry.leads = true;
+                entry.leadsSinceNanos = simulation.nowNanos();
                 log(() -> entry + " leads, with token " + entry.token);
                 oneLeader.selected(entry.path, entry, entry.token);
             }

@@ -1,11 +1,13 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,12 +25,18 @@ final class SimWitness {
     /** Most time by which a claim lands late. That is longer than a server waits for the answer. */
     private static final long LATEST_NANOS = 8_000_000_000L;
 
+    /** Time after a pause for which a host counts as failing. */
+    private static final long AFTER_PAUSE_NANOS = 10_000_000_000L;
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Map<String, String> stored = new TreeMap<>();
     private final Set<String> claimed = new TreeSet<>();
     private final Set<ServerId> cutOff = new TreeSet<>();
+    private final Map<String, ServerId> winners = new TreeMap<>();
+    private final Set<String> wonByFailingServer = new TreeSet<>();
+    private final Map<ServerId, Long> delayedUntil = new TreeMap<>();
     private double faultRate;
     private boolean overwrites;
     private boolean losesAnswers;
@@ -57,10 +65,8 @@ final class SimWitness {
 
     /** Cuts or mends the way from a server to the witness. */
     void cut(ServerId server, boolean cut) {
-        if (cut) {
-            cutOff.add(server);
-        } else {
-            cutOff.remove(server);
+        if (cut ? cutOff.add(server) : cutOff.remove(server)) {
+            simulation.disturbances().disturbCluster();
         }
     }
 
@@ -79,7 +85,37 @@ final class SimWitness {
 
     /** Returns whether any server has begun a claim in the generation of that view. */
     boolean isClaimed(View view) {
-        return claimed.contains("flip-%016x-%d".formatted(view.clusterId(), view.generation()));
+        return claimed.contains(nameOf(view));
+    }
+
+    /** Returns whether the store has that server's claim for the generation of that view. */
+    boolean hasWon(ServerId server, View view) {
+        return server.equals(winners.get(nameOf(view)));
+    }
+
+    /** Returns whether that claim came from a server that was failing, while another one was healthy. */
+    boolean wasWonByFailingServer(View view) {
+        return wonByFailingServer.contains(nameOf(view));
+    }
+
+    private boolean isFailing(SimHost host) {
+        return simulation.nowNanos() - host.resumedAtNanos() < AFTER_PAUSE_NANOS
+                || cluster.simConfig().systems().stream()
+                        .anyMatch(it -> !host.health().monitor().hasCarrier(it.name()));
+    }
+
+    private static String nameOf(View view) {
+        return "flip-%016x-%d".formatted(view.clusterId(), view.generation());
+    }
+
+    /** Moment until which a server that reaches the witness still waits for a request that the simulator has spoilt. */
+    long delayedUntilNanos() {
+        return Maps.filterKeys(delayedUntil, this::isReachedBy).values().stream()
+                .reduce(0L, Math::max);
+    }
+
+    private void noteDelay(ServerId server, Duration timeout) {
+        delayedUntil.put(server, simulation.nowNanos() + timeout.toNanos());
     }
 
     void ask(ServerId server, WitnessRequest request, Consumer<WitnessAnswer> answers) {
@@ -92,29 +128,39 @@ final class SimWitness {
 
     private void claim(ServerId server, WitnessRequest.Claim claim, Consumer<WitnessAnswer> answers) {
         claimed.add(claim.name());
+        if (!isReachedBy(server)) {
+            noteDelay(server, claim.timeout());
+        }
         WitnessAnswer failure = new WitnessAnswer.Unknown(claim.id(), "no route");
-        if (!isReachedBy(server) || isFault()) {
+        if (!isReachedBy(server) || isFault(server, claim.timeout())) {
             simulation.after(
                     random.nextBoolean() ? USUAL_NANOS : claim.timeout().toNanos(), () -> answers.accept(failure));
             return;
         }
-        long delay = delay();
-        boolean failsEarly = isFault();
+        long delay = delay(server, claim.timeout());
+        boolean failsEarly = isFault(server, claim.timeout());
         if (failsEarly) {
             simulation.after(random.nextLong(delay), () -> answers.accept(failure));
         }
         simulation.after(delay, () -> {
+            if (winners.putIfAbsent(claim.name(), server) == null
+                    && isFailing(cluster.host(server))
+                    && cluster.hosts().stream().anyMatch(it -> it.works() && !isFailing(it))) {
+                wonByFailingServer.add(claim.name());
+            }
             String value = stored.merge(claim.name(), claim.value(), (first, next) -> overwrites ? next : first);
             simulation.trace().log(simulation.nowNanos(), server, () -> "claims " + claim.name() + ": " + value);
-            if (!failsEarly && !isFault() && !losesAnswers) {
-                String printed = isFault() ? "<html>" : value;
-                simulation.after(delay(), () -> answers.accept(new WitnessAnswer.Stored(claim.id(), printed)));
+            if (!failsEarly && !isFault(server, claim.timeout()) && !losesAnswers) {
+                String printed = isFault(server, claim.timeout()) ? "<html>" : value;
+                simulation.after(
+                        delay(server, claim.timeout()),
+                        () -> answers.accept(new WitnessAnswer.Stored(claim.id(), printed)));
             }
         });
     }
 
     private void probe(ServerId server, WitnessRequest.Probe probe, Consumer<WitnessAnswer> answers) {
-        boolean gatewayAnswers = isReachedBy(server) && !isFault();
+        boolean gatewayAnswers = isReachedBy(server) && !isFault(server, probe.timeout());
         boolean isAddressInUse = probe.checksAddresses()
                 && arpPasses
                 && cluster.holds().all().stream().anyMatch(it -> !it.server().equals(server));
@@ -124,11 +170,16 @@ final class SimWitness {
                 () -> answers.accept(new WitnessAnswer.Probed(probe.id(), gatewayAnswers, isAddressInUse)));
     }
 
-    private long delay() {
-        return 1 + random.nextLong(isFault() ? LATEST_NANOS : USUAL_NANOS);
+    private long delay(ServerId server, Duration timeout) {
+        return 1 + random.nextLong(isFault(server, timeout) ? LATEST_NANOS : USUAL_NANOS);
     }
 
-    private boolean isFault() {
-        return random.nextDouble() < faultRate;
+    /** Draws whether to spoil a request with that timeout. */
+    private boolean isFault(ServerId server, Duration timeout) {
+        boolean isFault = random.nextDouble() < faultRate;
+        if (isFault) {
+            noteDelay(server, timeout);
+        }
+        return isFault;
     }
 }

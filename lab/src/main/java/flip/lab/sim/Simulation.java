@@ -16,6 +16,7 @@ final class Simulation {
 
     private final PriorityQueue<Entry> queue = new PriorityQueue<>();
     private final Trace trace;
+    private final Disturbances disturbances = new Disturbances(this);
     private final long seed;
     private long nowNanos;
     private long orders;
@@ -67,5 +68,9 @@ final class Simulation {
 
     Trace trace() {
         return trace;
+    }
+
+    Disturbances disturbances() {
+        return disturbances;
     }
 }

@@ -18,6 +18,8 @@ import java.util.random.RandomGenerator;
 /** Run of one seed. Each round has faults, then calm, then a time without any fault or a total partition. */
 final class Trial {
     private static final int QUIET_SPANS = 30;
+    private static final int STANDSTILLS = 5;
+    private static final int STANDSTILL_SPANS = 10;
 
     /** Time for elections that cause views: the longest permit, a request to resign, and a few requests for a view. */
     private static final Duration ELECTION_TIME = Duration.ofSeconds(123 + 60 + 20);
@@ -35,7 +37,7 @@ final class Trial {
     /** Stream of its own, because it was added later. So older seeds still give the same runs. */
     private final RandomGenerator links;
 
-    private double boundUsed;
+    private final AvailabilityMonitor availability;
 
     Trial(long seed, Swarm swarm, Rules rules, CoreFactory maker, Trace trace) {
         simulation = new Simulation(seed, trace);
@@ -50,6 +52,7 @@ final class Trial {
         cluster.segment().drawWhetherShared();
         chaos = new Chaos(cluster, plan);
         elections = swarm.hasElections() ? Optional.of(new ElectionChaos(cluster)) : Optional.empty();
+        availability = new AvailabilityMonitor(cluster, elections.map(ElectionChaos::elections));
     }
 
     /** For a control that needs more lost disks than a quorum can survive. */
@@ -101,7 +104,12 @@ final class Trial {
         for (int round = 0; round < plan.rounds(); round++) {
             chaos.begin();
             elections.ifPresent(ElectionChaos::begin);
-            cluster.run(cluster.longestBinding().multipliedBy(plan.chaosSpans()));
+            Duration length = cluster.longestBinding().multipliedBy(plan.chaosSpans());
+            if (round == 0) {
+                cluster.run(length);
+            } else {
+                runWithLastingFaults(length);
+            }
             chaos.end();
             elections.ifPresent(ElectionChaos::end);
             recover();
@@ -124,6 +132,15 @@ final class Trial {
             } else {
                 stayQuiet(UnreachableServers.nobody(cluster));
             }
+        }
+    }
+
+    /** Lets the faults stand still now and then. Most of them would end before the bound of I21 does. */
+    private void runWithLastingFaults(Duration length) {
+        chaos.keepStoppedServersOff();
+        for (int left = STANDSTILLS; left > 0; left--) {
+            cluster.run(length.dividedBy(STANDSTILLS));
+            chaos.standStill(cluster.longestBinding().multipliedBy(STANDSTILL_SPANS));
         }
     }
 
@@ -236,7 +253,7 @@ final class Trial {
         left.connected().stream()
                 .filter(view::isUp)
                 .forEach(it -> cluster.host(it).health().requireReported(view, document));
-        boundUsed = Math.max(boundUsed, (double) waited.toNanos() / bound.toNanos());
+
         String words = "converged after " + waited.toMillis() + " of " + bound.toMillis() + " ms";
         simulation.trace().log(simulation.nowNanos(), "!", () -> words);
     }
@@ -304,7 +321,7 @@ final class Trial {
                         .sum(),
                 cluster.checks().oneLeader().count(),
                 cluster.checks().count(),
-                boundUsed,
+                availability.summary(),
                 chaos.faults(),
                 ImmutableMap.copyOf(chaos.counts()));
     }

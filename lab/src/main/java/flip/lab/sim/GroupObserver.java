@@ -1,0 +1,286 @@
+package flip.lab.sim;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
+import flip.lab.check.Availability;
+import flip.lab.check.DatumStep;
+import flip.lab.check.Hold;
+import flip.lab.check.KnownOutage;
+import flip.lab.sim.SimHealthChecks.Grade;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HoldDown;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds out for each group whether it is served, whether it could be, and what the simulator has done to it (I21). */
+final class GroupObserver {
+    /** Least time between two moves to one server of data that follow a leader. */
+    private static final Duration FOLLOW_INTERVAL = Duration.ofSeconds(2);
+
+    /** Time after which a server gives way if it cannot write a view down (R20). */
+    private static final Duration DISK_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Cluster cluster;
+    private final Simulation simulation;
+    private final QuorumObserver quorum;
+    private final PathObserver paths;
+    private final Map<DatumName, ServerId> owners = new TreeMap<>();
+    private final Multiset<DatumName> moves = TreeMultiset.create();
+    private final Map<String, Long> heldDownUntil = new TreeMap<>();
+
+    /** The steps that each system has ever had. An owner may go on with former ones. */
+    private final Map<String, Set<List<ResourceAgent>>> stepVersions = new TreeMap<>();
+
+    GroupObserver(Cluster cluster, QuorumObserver quorum, PathObserver paths) {
+        this.cluster = cluster;
+        this.quorum = quorum;
+        this.paths = paths;
+        simulation = cluster.simulation();
+    }
+
+    /** Returns the state of each group, by its name. */
+    Map<String, Availability.Observation> observe(long disturbedUntil, Duration bound) {
+        Map<String, Availability.Observation> observations = new TreeMap<>();
+        Set<DatumName> stuck = new TreeSet<>();
+        for (SimHost host : cluster.hosts()) {
+            if (quorum.isReachable(host)) {
+                stuck.addAll(host.scripts().stuckData());
+                host.scripts()
+                        .slowData()
+                        .forEach(it -> simulation.disturbances().disturb(it, Duration.ZERO));
+            }
+        }
+        for (SystemSpec spec : quorum.document().systems().values()) {
+            stepVersions
+                    .computeIfAbsent(spec.name(), it -> new LinkedHashSet<>())
+                    .add(spec.steps());
+            Map<SimHost, Grade> grades = Maps.toMap(cluster.hosts(), it -> grade(it, spec));
+            // Twice the promise: the scripts of the new owner, and those of the former one.
+            Duration scripts =
+                    cluster.scriptTime().multipliedBy(2L * spec.steps().size());
+            for (DataGroup group : spec.groups()) {
+                observations.put(
+                        spec.name() + "/" + group.name(),
+                        new Group(spec, group, grades, stuck).observe(disturbedUntil, bound.plus(scripts)));
+            }
+        }
+        return observations;
+    }
+
+    /** Only the leader's server has the service of data that follow it. */
+    private Grade grade(SimHost host, SystemSpec spec) {
+        return spec.isFollower()
+                        && paths.leaderOf(spec)
+                                .filter(it -> it.program().host().equals(host))
+                                .isEmpty()
+                ? Grade.FAILED
+                : host.health().grade(spec);
+    }
+
+    /** One group at this moment. */
+    private final class Group {
+        private final SystemSpec spec;
+        private final DataGroup group;
+        private final Map<SimHost, Grade> grades;
+        private final Set<DatumName> stuck;
+        private final List<DatumName> data;
+        private final List<SimHost> holders;
+
+        /** Servers that could serve, if they had a quorum. */
+        private final List<SimHost> able;
+
+        /** The best of those that have one. */
+        private final List<SimHost> best;
+
+        private final Grade bestGrade;
+
+        Group(SystemSpec spec, DataGroup group, Map<SimHost, Grade> grades, Set<DatumName> stuck) {
+            this.spec = spec;
+            this.group = group;
+            this.grades = grades;
+            this.stuck = stuck;
+            data = group.data().stream()
+                    .map(it -> new DatumName(spec.name(), it.id()))
+                    .toList();
+            holders = cluster.holds().of(data.get(0)).stream()
+                    .map(Hold::server)
+                    .distinct()
+                    .map(cluster::host)
+                    .filter(this::holdsAll)
+                    .toList();
+            able = spec.servers().stream()
+                    .map(cluster::host)
+                    .filter(this::couldServe)
+                    .toList();
+            List<SimHost> quorate =
+                    able.stream().filter(it -> quorum.excuse(it).isEmpty()).toList();
+            bestGrade = quorate.stream().map(this::gradeOf).reduce(Grade.DEGRADED, Comparators::min);
+            best = quorate.stream().filter(it -> gradeOf(it) == bestGrade).toList();
+        }
+
+        Availability.Observation observe(long disturbedUntil, Duration bound) {
+            trackMoves();
+
+            return new Availability.Observation(
+                    isServed(),
+                    !able.isEmpty(),
+                    Duration.ofNanos(Math.max(disturbedUntil, delayedUntil())),
+                    bound,
+                    quorum.excuse(able).or(this::excuse).or(quorum::blockage));
+        }
+
+        private Grade gradeOf(SimHost host) {
+            return Objects.requireNonNull(grades.get(host));
+        }
+
+        /** A drain asks a leader to leave. Until it has left, only its server can serve the data that follow it. */
+        private boolean couldServe(SimHost host) {
+            return host.works()
+                    && gradeOf(host) != Grade.FAILED
+                    && !quorum.document().revision().isPaused()
+                    && group.constraints().stream()
+                            .noneMatch(it -> !it.isMove()
+                                    && it.server().equals(host.id().value())
+                                    && !(spec.isFollower() && it.kind() == Constraint.Kind.DRAIN));
+        }
+
+        private boolean holdsAll(SimHost host) {
+            return quorum.isReachable(host)
+                    && !host.clock().isAsleep()
+                    && data.stream()
+                            .allMatch(datum -> Objects.requireNonNull(stepVersions.get(spec.name())).stream()
+                                    .anyMatch(steps -> steps.stream().allMatch(it -> holds(host, datum, it.step()))));
+        }
+
+        /** A group has one job for all its data. */
+        private boolean holds(SimHost host, DatumName datum, Step step) {
+            return (step == Step.JOB ? data : List.of(datum))
+                    .stream()
+                            .anyMatch(it -> cluster.holds()
+                                    .of(host.id(), new DatumStep(it, step))
+                                    .filter(Hold::isServing)
+                                    .isPresent());
+        }
+
+        /** End of the delays that were injected, and of the waits that are configured for them. */
+        private long delayedUntil() {
+            long now = simulation.nowNanos();
+            long until = simulation.disturbances().of(spec.name());
+            for (DatumName datum : data) {
+                until = Math.max(until, simulation.disturbances().of(datum));
+                for (SimHost host : cluster.hosts()) {
+                    until = Math.max(
+                            until,
+                            host.scripts().failedAtNanos(datum)
+                                    + spec.failureTimeout().toNanos());
+                }
+            }
+            if (holders.stream().anyMatch(it -> it.health().isUndecided(spec.name()))) {
+                until = Math.max(until, now);
+            }
+            return Math.max(until, best.stream().mapToLong(this::readyAt).min().orElse(Disturbances.NEVER));
+        }
+
+        private long readyAt(SimHost host) {
+            if (host.health().isUndecided(spec.name())
+                    || paths.leaderOf(spec)
+                            .filter(it -> !it.hasLedFor(FOLLOW_INTERVAL))
+                            .isPresent()) {
+                return simulation.nowNanos();
+            }
+            if (host.isStarting() && !host.scripts().slowData().isEmpty()) {
+                return simulation.nowNanos();
+            }
+            // A server that cannot release a datum stays down until it is fenced, for whichever system.
+            if (host.isStarting()
+                    && !host.scripts().stuckData().isEmpty()
+                    && cluster.hosts().stream().anyMatch(it -> it.fences().isDelayed())) {
+                return simulation.nowNanos();
+            }
+            // A server that starts waits for `mature` only while another one has the data.
+            Duration mature = holders.isEmpty() && quorum.isFormed()
+                    ? Duration.ZERO
+                    : quorum.document().configuration().timing().mature();
+            return host.startedAtNanos() + mature.toNanos();
+        }
+
+        private boolean isServed() {
+            return holders.stream().anyMatch(it -> gradeOf(it).compareTo(bestGrade) <= 0);
+        }
+
+        private boolean isAwaitedForItsDisk(SimHost host) {
+            long since = Math.max(simulation.disturbances().ofCluster(), delayedUntil());
+            return host.isRunning()
+                    && host.disk().isStalled()
+                    && quorum.isReachable(host)
+                    && simulation.nowNanos() - since
+                            < DISK_TIMEOUT
+                                    .plus(cluster.longestBinding().multipliedBy(2))
+                                    .toNanos();
+        }
+
+        /** The two limits of docs/guides/health.md: the better servers are held back, or the data are held down. */
+        private boolean keepsAfterFlapping(SimHost holder) {
+            return (gradeOf(holder) == Grade.DEGRADED
+                            && best.stream().allMatch(it -> it.health().hasFlapped(spec.name())))
+                    || (holder.health().failsCheck(spec)
+                            && simulation.nowNanos() < heldDownUntil.getOrDefault(spec.name(), Disturbances.NEVER));
+        }
+
+        /** Counts the moves away from a server with a failed check. */
+        private void trackMoves() {
+            DatumName datum = data.get(0);
+            cluster.holds().lastOwner(datum).ifPresent(owner -> {
+                ServerId former = owners.put(datum, owner);
+                if (former != null
+                        && !former.equals(owner)
+                        && cluster.host(former).health().hasFailedCheck(spec)) {
+                    moves.add(datum);
+                    if (moves.count(datum) >= HoldDown.MAX_MOVES) {
+                        heldDownUntil.put(spec.name(), simulation.nowNanos() + HoldDown.LENGTH.toNanos());
+                    }
+                }
+            });
+        }
+
+        private Optional<KnownOutage> excuse() {
+            if (!Collections.disjoint(stuck, data)) {
+                return Optional.of(KnownOutage.RELEASE_FAILS);
+            }
+            if (spec.isFollower()
+                    && best.stream()
+                            .anyMatch(it -> group.blockingConstraint(it.id()).isPresent())) {
+                return Optional.of(KnownOutage.LEADER_IS_DRAINED);
+            }
+            if (spec.servers().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
+                return Optional.of(KnownOutage.DISK_HANGS);
+            }
+            if (data.stream()
+                    .anyMatch(datum -> able.stream()
+                            .anyMatch(it -> cluster.hasFailedSinceChange(it.id(), datum)
+                                    && cluster.holds().of(datum).isEmpty()))) {
+                return Optional.of(KnownOutage.NEW_ADDRESS_FAILS);
+            }
+            if (!isServed() && holders.stream().anyMatch(this::keepsAfterFlapping)) {
+                return Optional.of(KnownOutage.SERVICE_HAS_FLAPPED);
+            }
+            return Optional.empty();
+        }
+    }
+}

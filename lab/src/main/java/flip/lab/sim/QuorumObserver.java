@@ -1,0 +1,277 @@
+package flip.lab.sim;
+
+import flip.lab.check.KnownOutage;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
+import flip.membership.protocol.WitnessState;
+import flip.systems.catalog.ClusterSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Finds the servers that reach a quorum which can talk and write (I21). It reads hosts, links, disks and the witness.
+ * Of a view on the disks it takes only the voters and the document, never who is up.
+ */
+final class QuorumObserver {
+    private final Cluster cluster;
+    private final Simulation simulation;
+    private View view = View.NONE;
+    private ClusterSpec document;
+    private List<SimHost> working = List.of();
+    private List<SimHost> workingVoters = List.of();
+    private List<SimHost> quorate = List.of();
+    private List<SimHost> reachable = List.of();
+    private Optional<KnownOutage> blockage = Optional.empty();
+
+    /** Since when the voters of a pair have worked and talked without a fault. */
+    private long togetherSinceNanos;
+
+    /** Voters of a pair that have run without the other one, since the two last had time for a new generation. */
+    private final Set<ServerId> wereAlone = new TreeSet<>();
+
+    QuorumObserver(Cluster cluster) {
+        this.cluster = cluster;
+        simulation = cluster.simulation();
+        document = cluster.reader().read(SimConfigCodec.write(cluster.simConfig()));
+    }
+
+    /** Reads the world again. The bound is the time that a pair has for a new generation. */
+    void update(Duration bound) {
+        // No views are tracked for a pair with the gateway, where both servers may choose some.
+        View latest = cluster.checks().chosenViews().highest().orElseGet(() -> newestView(cluster.hosts()));
+        List<SimHost> works = cluster.hosts().stream().filter(SimHost::works).toList();
+        boolean isOtherDocument = latest.isFormed() && !latest.configVersion().equals(view.configVersion());
+        if (isOtherDocument) {
+            document = cluster.document(latest.configVersion());
+        }
+        if (isOtherDocument || !working.containsAll(works)) {
+            simulation.disturbances().disturbCluster();
+        }
+        view = latest;
+        working = works;
+        workingVoters = working.stream().filter(this::votes).toList();
+        quorate = working.stream()
+                .filter(host -> isListed(host) && extendsToQuorum(List.of(), linkedTo(host, workingVoters)))
+                .toList();
+        reachable = cluster.hosts().stream()
+                .filter(host ->
+                        quorate.isEmpty() || quorate.stream().anyMatch(it -> hasRoute(host, it) && hasRoute(it, host)))
+                .toList();
+        blockage = reachable.stream().flatMap(it -> findBlockage(it).stream()).findFirst();
+        if (view.hasWitness()) {
+            updatePair(bound);
+        }
+    }
+
+    private void updatePair(Duration bound) {
+        long now = simulation.nowNanos();
+        togetherSinceNanos =
+                Math.max(togetherSinceNanos, simulation.disturbances().ofCluster());
+        if (needsWitness() || cluster.network().networkConditions().deliveryRate() < 1) {
+            togetherSinceNanos = now;
+        }
+        if (now - togetherSinceNanos > bound.toNanos()) {
+            wereAlone.clear();
+        } else {
+            view.voters().stream().filter(it -> cluster.host(it).isRunning()).forEach(wereAlone::add);
+        }
+    }
+
+    private boolean votes(SimHost host) {
+        return view.isFormed()
+                ? host.disk()
+                        .persistentState()
+                        .filter(it -> view.isVoter(host.id(), it.identity()))
+                        .isPresent()
+                : document.configuration().roster().voters().contains(host.id());
+    }
+
+    /** Returns whether some of the others complete these voters to a quorum in which all reach each other. */
+    private boolean extendsToQuorum(List<SimHost> chosen, List<SimHost> others) {
+        if (isQuorum(chosen)) {
+            return true;
+        }
+        for (int at = 0; at < others.size(); at++) {
+            List<SimHost> more = new ArrayList<>(chosen);
+            more.add(others.get(at));
+            if (extendsToQuorum(more, linkedTo(others.get(at), others.subList(at + 1, others.size())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isQuorum(List<SimHost> voters) {
+        if (!view.isFormed()) {
+            return voters.size() == document.configuration().roster().voters().size();
+        }
+        if (view.hasWitness() && voters.size() == 1) {
+            SimHost alone = voters.get(0);
+            return knowsVoters(voters)
+                    && (cluster.witness().isReachedBy(alone.id())
+                            || (!hasGateway() && hasOutcome(alone, WitnessState.Outcome.WON)));
+        }
+        return voters.size() >= view.quorum() && knowsVoters(voters);
+    }
+
+    /** Returns whether these voters know that they are the voters, or can find that out from their disks. */
+    private boolean knowsVoters(List<SimHost> voters) {
+        View known = newestView(voters);
+        if (known.clusterId() != view.clusterId()) {
+            return voters.size() == view.countVoters();
+        }
+        Map<ServerId, Long> identities = new TreeMap<>();
+        voters.forEach(it -> identities.put(it.id(), it.identity()));
+        return known.generation() == view.generation()
+                || cluster.checks().chosenViews().canGoOn(identities, view.clusterId(), known.generation());
+    }
+
+    private static View newestView(List<SimHost> hosts) {
+        return hosts.stream()
+                .flatMap(it -> it.disk().persistentState().stream())
+                .map(PersistentState::knownView)
+                .max(Comparator.comparingLong(View::epoch))
+                .orElse(View.NONE);
+    }
+
+    private boolean hasOutcome(SimHost host, WitnessState.Outcome outcome) {
+        return host.disk()
+                .persistentState()
+                .filter(it -> it.knownView().generation() == view.generation()
+                        && it.witness().outcome() == outcome)
+                .isPresent();
+    }
+
+    private boolean hasGateway() {
+        return document.configuration().witness() instanceof Witness.Gateway;
+    }
+
+    private List<SimHost> linkedTo(SimHost host, List<SimHost> others) {
+        return others.stream().filter(it -> isLinked(host, it)).toList();
+    }
+
+    private boolean isLinked(SimHost one, SimHost other) {
+        return isOpen(one, other) && isOpen(other, one);
+    }
+
+    private boolean hasRoute(SimHost from, SimHost to) {
+        return isOpen(from, to)
+                || cluster.hosts().stream().anyMatch(it -> it.isRunning() && isOpen(from, it) && isOpen(it, to));
+    }
+
+    private boolean isOpen(SimHost from, SimHost to) {
+        return !cluster.network().isCut(from.id(), to.id());
+    }
+
+    /** Returns why a server that works may not serve, as far as votes go. */
+    Optional<KnownOutage> excuse(SimHost host) {
+        if (!quorate.contains(host)) {
+            return Optional.of(view.isFormed() ? KnownOutage.NO_QUORUM : KnownOutage.FIRST_START);
+        }
+        if (!view.hasWitness() || hasGateway()) {
+            return Optional.empty();
+        }
+        List<SimHost> pair = view.voters().stream().map(cluster::host).toList();
+        for (int at = 0; at < 2; at++) {
+            SimHost missing = pair.get(at);
+            SimHost present = pair.get(1 - at);
+            if (missing.works() && votes(missing) && isLinked(host, missing)) {
+                continue;
+            }
+            if (missing.isRunning()
+                    && missing.disk().isStalled()
+                    && hasRoute(missing, present)
+                    && hasRoute(present, missing)) {
+                return Optional.of(KnownOutage.DISK_HANGS);
+            }
+            if (wereAlone.contains(missing.id())
+                    && (cluster.witness().hasWon(missing.id(), view)
+                            || hasOutcome(present, WitnessState.Outcome.YIELDED))) {
+                if (missing.isShutDown()) {
+                    return Optional.of(KnownOutage.FIRST_TO_STOP_RETURNS);
+                }
+                return Optional.of(
+                        cluster.witness().wasWonByFailingServer(view)
+                                ? KnownOutage.FAILING_SERVER_WINS
+                                : KnownOutage.WINNER_LOST);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns an excuse if each of these servers has one. A fault outweighs a price. */
+    Optional<KnownOutage> excuse(List<SimHost> hosts) {
+        List<KnownOutage> excuses =
+                hosts.stream().flatMap(it -> excuse(it).stream()).toList();
+        return excuses.size() == hosts.size()
+                ? excuses.stream().max(Comparator.comparing(KnownOutage::kind))
+                : Optional.empty();
+    }
+
+    /** Returns the listed situation in which a server can neither serve nor be voted down. */
+    Optional<KnownOutage> blockage() {
+        return blockage;
+    }
+
+    private Optional<KnownOutage> findBlockage(SimHost host) {
+        if (hasOneWayLinks(host)) {
+            return Optional.of(KnownOutage.ONE_WAY_LINKS);
+        }
+        if (host.isStarting()
+                && !(host.scripts().stuckData().isEmpty()
+                        && host.scripts().slowData().isEmpty())
+                && needsVoteOf(host)) {
+            return Optional.of(KnownOutage.RELEASE_FAILS_AT_START);
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a quorum needs the witness, because the voters of a pair do not both work and talk. */
+    boolean needsWitness() {
+        return view.hasWitness() && (workingVoters.size() < 2 || !isLinked(workingVoters.get(0), workingVoters.get(1)));
+    }
+
+    /** Returns whether every quorum needs that server's vote. */
+    private boolean needsVoteOf(SimHost host) {
+        return !extendsToQuorum(
+                List.of(), workingVoters.stream().filter(it -> !it.equals(host)).toList());
+    }
+
+    /** Returns whether a server hears a quorum and is heard by it, but only over links that each pass one direction. */
+    private boolean hasOneWayLinks(SimHost host) {
+        return host.isRunning()
+                && !extendsToQuorum(List.of(), linkedTo(host, workingVoters))
+                && working.stream().anyMatch(it -> isOpen(host, it) != isOpen(it, host));
+    }
+
+    boolean hasQuorum() {
+        return !quorate.isEmpty();
+    }
+
+    boolean isFormed() {
+        return view.isFormed();
+    }
+
+    /** Returns whether clients reach that host. They are on the side of the quorum. */
+    boolean isReachable(SimHost host) {
+        return reachable.contains(host);
+    }
+
+    boolean isListed(SimHost host) {
+        return document.configuration().roster().find(host.id()).isPresent();
+    }
+
+    /** The configuration and the orders in force. */
+    ClusterSpec document() {
+        return document;
+    }
+}

@@ -1,0 +1,363 @@
+package flip.lab.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableList;
+import flip.lab.check.Availability;
+import flip.lab.check.KnownOutage;
+import flip.lab.check.Violation;
+import flip.membership.Rules;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Timing;
+import flip.systems.Event;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.election.ElectionLimits;
+import flip.systems.health.HoldDown;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** I21 in scenarios made by hand, with the default timings. The servers a and b carry one address, and a holds it. */
+class SimAvailabilityTest {
+    private static final Timing TIMING = Swarm.timing(250, 1000, 375, 5000, 3);
+    private static final SimConfig WITH_ARBITER = SimFixture.driven(SimFixture.simConfig(3, 2, TIMING, "x"));
+    private static final SimConfig PAIR = SimFixture.driven(SimFixture.simConfig(2, 2, TIMING, "x"));
+    private static final SimConfig WITH_STORE = PAIR.witnessedBy(SimWitness.STORE);
+    private static final String SYSTEM = "lock";
+    private static final String PATH = "/db";
+
+    enum ThirdVote {
+        ARBITER,
+        STORE,
+        GATEWAY
+    }
+
+    /** Calm cluster that the checker watches. */
+    private static final class Stage {
+        final SimFixture sim;
+        final Cluster cluster;
+        final SimElections elections;
+        final AvailabilityMonitor monitor;
+        final SimHost a;
+        final SimHost b;
+
+        Stage(SimConfig config) {
+            sim = SimFixture.with(config, Rules.ALL);
+            cluster = sim.cluster();
+            cluster.servesLeavers(false);
+            elections = new SimElections(cluster, SimElections.MAX_GRANTS);
+            monitor = new AvailabilityMonitor(cluster, Optional.of(elections));
+            a = sim.host("a");
+            b = sim.host("b");
+            sim.run(10_000);
+        }
+
+        /** Does something, and then lets so many seconds pass. */
+        Stage then(int seconds, Consumer<Stage> action) {
+            action.accept(this);
+            sim.run(seconds * 1000L);
+            return this;
+        }
+
+        void stop(SimHost host) {
+            host.deliver(new Event.Leave());
+        }
+
+        void isolate(SimHost host) {
+            cluster.part(List.of(host.id()), cluster.servers(), true);
+            cluster.witness().cut(host.id(), true);
+        }
+
+        void drain(SimHost host) {
+            new DegradedPhase(cluster).drain(host);
+        }
+
+        SimProgram compete(SimHost host) {
+            return elections
+                    .startProgram(host)
+                    .join(PATH, ElectionLimits.DEFAULT_TTL)
+                    .program();
+        }
+
+        void setCheck(SimHost host, boolean passes) {
+            HealthCheck check =
+                    cluster.simConfig().systems().get(0).supervision().health().get(0);
+            if (passes) {
+                host.health().recover(SYSTEM, check);
+            } else {
+                host.health().fail(SYSTEM, check);
+            }
+        }
+
+        void breakScripts(SimHost host) {
+            host.scripts()
+                    .scriptBehavior(
+                            ScriptBehavior.good(TIMING.guard().toNanos()).withFaults(1, 0, 0));
+        }
+    }
+
+    private static SimConfig changed(SimConfig config, UnaryOperator<SystemSpec> change) {
+        return config.with(ImmutableList.of(change.apply(config.systems().get(0))));
+    }
+
+    /** One check, whose failure gives that fitness. */
+    private static SimConfig withCheck(Fitness failure) {
+        Supervision both = SimConfigs.health(false, Duration.ZERO);
+        return changed(
+                WITH_ARBITER,
+                spec -> spec.with(both.withHealth(both.health().stream()
+                        .filter(it -> it.failure() == failure)
+                        .collect(ImmutableList.toImmutableList()))));
+    }
+
+    private static Stage plainFault(ThirdVote vote, DegradedPhase.Trigger trigger) {
+        return new Stage(
+                        switch (vote) {
+                            case ARBITER -> WITH_ARBITER;
+                            case STORE -> WITH_STORE;
+                            case GATEWAY -> PAIR.witnessedBy(SimWitness.GATEWAY);
+                        })
+                .then(10, it -> {
+                    switch (trigger) {
+                        case CRASH -> it.a.crash();
+                        case ISOLATION -> it.isolate(it.a);
+                        case STOP -> it.stop(it.a);
+                        case DRAIN -> it.drain(it.a);
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPlainFaultNeedsNoExcuseAndHasTwiceThePromisedTime(ThirdVote vote) {
+        Duration promised = TIMING.longestBinding().plusNanos(2 * NetworkConditions.HEALTHY.roundTripNanos());
+        for (DegradedPhase.Trigger trigger : DegradedPhase.Trigger.values()) {
+            Stage stage = plainFault(vote, trigger);
+
+            assertThat(stage.cluster.holds().byServer(stage.b.id())).hasSize(1);
+            assertThat(stage.monitor.bound()).as("after %s", trigger).isEqualTo(promised.multipliedBy(2));
+            assertThat(stage.monitor.summary().excused()).isEmpty();
+            assertThat(stage.monitor.summary().judgedShare()).isGreaterThan(0.9);
+        }
+    }
+
+    /** Scenario with an outage that only this entry of the list excuses. */
+    private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
+        @Override
+        public String toString() {
+            return excuse + " for " + outageSeconds + " s";
+        }
+    }
+
+    static Stream<StoredCase> storedCases() {
+        return Stream.of(
+                new StoredCase(
+                        KnownOutage.NO_QUORUM,
+                        15,
+                        () -> new Stage(WITH_ARBITER)
+                                .then(10, it -> it.sim.host("c").crash())
+                                .then(20, it -> it.b.crash())),
+                new StoredCase(
+                        KnownOutage.WINNER_LOST,
+                        15,
+                        () -> new Stage(WITH_STORE)
+                                .then(10, it -> it.b.crash())
+                                .then(10, it -> it.a.crash())
+                                .then(20, it -> it.b.start())),
+                new StoredCase(
+                        KnownOutage.RELEASE_FAILS,
+                        15,
+                        () -> new Stage(WITH_ARBITER)
+                                .then(0, it -> it.breakScripts(it.a))
+                                .then(20, it -> it.drain(it.a))),
+                new StoredCase(
+                        KnownOutage.FIRST_TO_STOP_RETURNS,
+                        25,
+                        () -> new Stage(WITH_STORE)
+                                .then(10, it -> it.stop(it.a))
+                                .then(10, it -> it.stop(it.b))
+                                .then(30, it -> it.a.start())),
+                new StoredCase(
+                        KnownOutage.FAILING_SERVER_WINS,
+                        25,
+                        () -> new Stage(WITH_STORE).then(30, SimAvailabilityTest::ownerStallsAndDies)),
+                new StoredCase(
+                        KnownOutage.LEADER_IS_DRAINED,
+                        7,
+                        () -> new Stage(SimConfigs.following(WITH_ARBITER, PATH))
+                                .then(5, it -> it.compete(it.a).stopTime(Duration.ofSeconds(8)))
+                                .then(5, it -> it.compete(it.b))
+                                .then(20, it -> it.drain(it.a))),
+                new StoredCase(
+                        KnownOutage.ALL_AGENTS_RESTART,
+                        120,
+                        () -> new Stage(WITH_ARBITER)
+                                .then(5, it -> it.compete(it.a))
+                                .then(1, it -> it.cluster.hosts().forEach(SimHost::crash))
+                                .then(150, it -> List.of(it.a, it.b).forEach(SimHost::start))),
+                new StoredCase(
+                        KnownOutage.DISK_HANGS,
+                        8,
+                        () -> new Stage(withCheck(Fitness.UNFIT))
+                                .then(
+                                        10,
+                                        it -> it.a.disk()
+                                                .stall(Duration.ofHours(1).toNanos()))
+                                .then(30, it -> it.setCheck(it.a, false))),
+                new StoredCase(
+                        KnownOutage.ONE_WAY_LINKS,
+                        25,
+                        () -> new Stage(WITH_ARBITER).then(30, it -> {
+                            it.cluster.cut(it.b.id(), it.a.id(), true);
+                            it.cluster.cut(it.a.id(), it.sim.host("c").id(), true);
+                        })),
+                new StoredCase(
+                        KnownOutage.RELEASE_FAILS_AT_START,
+                        25,
+                        () -> new Stage(SimFixture.simConfig(3, 1, TIMING, "x", "y"))
+                                .then(10, it -> it.sim.host("c").crash())
+                                .then(30, it -> {
+                                    it.a.scripts()
+                                            .breakDown(
+                                                    it.cluster
+                                                            .holds()
+                                                            .all()
+                                                            .get(0)
+                                                            .datumStep(),
+                                                    false);
+                                    it.a.kill();
+                                    it.a.start();
+                                })),
+                new StoredCase(
+                        KnownOutage.NEW_ADDRESS_FAILS,
+                        25,
+                        () -> new Stage(WITH_ARBITER).then(30, SimAvailabilityTest::addFailingAddress)),
+                new StoredCase(
+                        KnownOutage.SERVICE_HAS_FLAPPED,
+                        70,
+                        () -> flappedSixTimes().then(100, it -> it.setCheck(it.b, false))),
+                new StoredCase(KnownOutage.SERVICE_HAS_FLAPPED, 50, SimAvailabilityTest::checkFailsWhereTheAddressIs));
+    }
+
+    private static void ownerStallsAndDies(Stage stage) {
+        stage.a.pause(true);
+        stage.sim.run(700);
+        stage.a.resume();
+        stage.a.crash();
+    }
+
+    private static void addFailingAddress(Stage stage) {
+        stage.breakScripts(stage.a);
+        DataGroup grown = new DataGroup(
+                "x", ImmutableList.of(SimConfigCodec.datum("x"), SimConfigCodec.datum("y")), ImmutableList.of());
+        stage.cluster.offer(stage.a, changed(WITH_ARBITER, it -> it.with(ImmutableList.of(grown))));
+        stage.sim.until(() -> stage.cluster.holds().all().size() == 2);
+        stage.a.scripts().scriptBehavior(ScriptBehavior.good(TIMING.guard().toNanos()));
+    }
+
+    private static Stage flappedSixTimes() {
+        Stage stage = new Stage(withCheck(Fitness.AVOIDED));
+        for (int left = 6; left > 0; left--) {
+            stage.then(1, it -> it.setCheck(it.a, false)).then(1, it -> it.setCheck(it.a, true));
+        }
+        return stage;
+    }
+
+    private static Stage checkFailsWhereTheAddressIs() {
+        Stage stage = new Stage(withCheck(Fitness.UNFIT));
+        for (int move = 0; move <= HoldDown.MAX_MOVES; move++) {
+            stage.setCheck(stage.a, move % 2 == 1);
+            stage.setCheck(stage.b, move % 2 == 0);
+            stage.sim.run(move < HoldDown.MAX_MOVES ? 4_000 : 80_000);
+        }
+        return stage;
+    }
+
+    /** When the case of a fault fails because flip now serves, delete the entry, and keep the scenario as a test. */
+    @ParameterizedTest
+    @MethodSource("storedCases")
+    void aListedOutageStillHappens(StoredCase stored) {
+        Availability.Summary summary = stored.scenario().get().monitor.summary();
+
+        assertThat(summary.excused()).contains(stored.excuse());
+        assertThat(summary.longestOutage()).isGreaterThan(Duration.ofSeconds(stored.outageSeconds()));
+    }
+
+    /** A mistake that only delays or withholds service, and a run that returns the invariant which it breaks. */
+    private record Control(String mistake, Mutant mutant, Mutant.Code<String> run) {
+        @Override
+        public String toString() {
+            return mistake;
+        }
+    }
+
+    static Stream<Control> controls() {
+        return Stream.of(
+                new Control(
+                        "voters wait two seconds too long",
+                        Mutant.of(
+                                "flip.membership.LeaseGrantor",
+                                "Moment.NEVER).since(now);",
+                                "Moment.NEVER).since(now).plusSeconds(2);"),
+                        () -> brokenBy(() -> plainFault(ThirdVote.ARBITER, DegradedPhase.Trigger.CRASH))),
+                new Control(
+                        "the standby of a pair asks the witness late",
+                        Mutant.of(
+                                "flip.membership.CastingVote",
+                                "lease.dividedBy(2) : lease;",
+                                "lease.dividedBy(2) : lease.multipliedBy(4);"),
+                        () -> brokenBy(() -> plainFault(ThirdVote.GATEWAY, DegradedPhase.Trigger.CRASH))),
+                new Control(
+                        "a winner keeps the casting vote when its peer is back",
+                        Mutant.of(
+                                "flip.membership.CastingVote",
+                                "(mayHaveClaimed || outcome() != Outcome.OPEN || tester.hasWinnerChanged())",
+                                "false"),
+                        () -> brokenBy(() -> new Stage(WITH_STORE)
+                                .then(10, it -> it.b.crash())
+                                .then(20, it -> it.b.start())
+                                .then(10, it -> it.a.crash()))),
+                new Control(
+                        "the lock of a lost leader stays reserved for twice its ttl",
+                        Mutant.of(
+                                "flip.systems.election.ElectionLimits", "ttl.plus(ttl.dividedBy(50))", "ttl.plus(ttl)"),
+                        () -> brokenBy(() -> new Stage(WITH_ARBITER)
+                                .then(5, it -> it.compete(it.a))
+                                .then(5, it -> it.compete(it.b))
+                                .then(30, it -> it.a.crash()))),
+                new Control(
+                        "an address does not follow its leader",
+                        Mutant.of(
+                                "flip.systems.Acquirer", "&& hasRole(placed.spec())", "&& !placed.spec().isFollower()"),
+                        () -> brokenBy(() ->
+                                new Stage(SimConfigs.following(WITH_ARBITER, PATH)).then(10, it -> it.compete(it.a)))));
+    }
+
+    private static String brokenBy(Runnable scenario) {
+        try {
+            scenario.run();
+            return "";
+        } catch (Violation violation) {
+            return violation.invariant();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("controls")
+    @Tag("slow")
+    void aMistakeThatOnlyCostsTimeIsCaught(Control control) throws Exception {
+        assertThat(control.run().get()).isEmpty();
+        assertThat(control.mutant().run(control.run())).isEqualTo("I21");
+    }
+}
