@@ -42,7 +42,6 @@ public final class Checks {
                 new AliveIsEntitled(truth),
                 new StepsInOrder(truth),
                 new OneJob(truth),
-                noLoss,
                 quorum,
                 partition,
                 stability,

@@ -2,9 +2,6 @@ package flip.lab.check;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
-import com.google.common.collect.SetMultimap;
-import com.google.common.collect.TreeMultimap;
-import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
@@ -12,22 +9,17 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.NodeStatus.HoldingState;
-import flip.systems.Run;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.catalog.Verb;
-import flip.systems.health.HoldDown;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -45,49 +37,27 @@ import java.util.stream.Stream;
  *   <li>Whoever is excluded from a group is up, and another server has it.
  * </ul>
  */
-public final class NoLoss implements Invariant {
+public final class NoLoss {
     private static final ImmutableSet<HoldingState> TO_BE_RELEASED =
             ImmutableSet.of(HoldingState.RELEASING, HoldingState.UNKNOWN);
 
     private final GroundTruth truth;
     private final ChosenViews chosenViews;
-    private boolean hasHeldDown;
-
-    /** New data that have failed on a server. Their group goes on without them, until an operator acts. */
-    private final SetMultimap<DatumName, ServerId> skipped = TreeMultimap.create();
 
     NoLoss(GroundTruth truth, ChosenViews chosenViews) {
         this.truth = truth;
         this.chosenViews = chosenViews;
     }
 
-    @Override
-    public void onNotice(ServerId server, Notice notice) {
-        hasHeldDown |= notice instanceof Notice.Told told && told.code() == Notice.Code.HELD_DOWN;
-        if (notice instanceof Notice.Told told && told.sentence().contains("goes on without the new")) {
-            skipped.put(
-                    new DatumName(
-                            Objects.requireNonNull(told.fields().get("system")),
-                            Objects.requireNonNull(told.fields().get("datum"))),
-                    server);
-        }
-    }
-
-    @Override
-    public void requested(ServerId server, Run run, NodeStatus status) {
-        if (run.verb() == Verb.ALIVE) {
-            skipped.remove(DatumStep.of(run).datum(), server);
-        }
-    }
-
-    /** Data that a server has reported to skip. */
-    public Set<DatumName> skipped() {
-        return ImmutableSet.copyOf(skipped.keySet());
-    }
-
-    /** Returns those owners that must hold the datum, because they have not reported that they skip it. */
+    /**
+     * Returns the owners that must hold the datum. Its group may go on without it: see
+     * {@link KnownOutage#NEW_ADDRESS_FAILS}.
+     */
     public List<ServerId> withoutSkipping(DatumName datum, List<ServerId> owners) {
-        return owners.stream().filter(it -> !skipped.containsEntry(datum, it)).toList();
+        return owners.stream()
+                .filter(it -> !truth.hasFailedSinceChange(it, datum)
+                        || truth.holds().of(datum).stream().map(Hold::server).anyMatch(it::equals))
+                .toList();
     }
 
     /** First thing that is still wrong, if these servers reach each other both ways; empty when all is well. */
@@ -276,7 +246,7 @@ public final class NoLoss implements Invariant {
         if (alive.isEmpty()) {
             return Optional.of("is not alive yet");
         }
-        if (alive.get().outdated()) {
+        if (alive.get().outdated() && truth.hasFailedSinceChange(server, datum)) {
             return Optional.empty(); // It was rolled back to former steps.
         }
         SystemSpec spec = Objects.requireNonNull(
@@ -314,10 +284,5 @@ public final class NoLoss implements Invariant {
             }
         }
         return Optional.empty();
-    }
-
-    /** Time that a hold-down may add to the bound; zero unless there has been one. */
-    public Duration holdDown() {
-        return hasHeldDown ? HoldDown.LENGTH : Duration.ZERO;
     }
 }

@@ -38,8 +38,12 @@ public final class Progress {
 
     /** Returns a datum that another server could hold, and none does. */
     public Optional<DatumName> findUnowned() {
+        // There may be no further leader or primary. I21 judges those systems.
         return spec.systems().values().stream()
+                .filter(system -> !system.isFollower() && !system.hasRoleCheck())
                 .flatMap(system -> system.groups().stream().flatMap(group -> movableData(system, group)))
+                .filter(datum -> truth.servers().stream()
+                        .noneMatch(it -> !it.equals(former) && truth.hasFailedSinceChange(it, datum)))
                 .filter(datum ->
                         truth.holds().of(datum).stream().map(Hold::server).allMatch(former::equals))
                 .findFirst();

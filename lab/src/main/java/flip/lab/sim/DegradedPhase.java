@@ -83,6 +83,9 @@ final class DegradedPhase {
             cluster.run(Duration.ofMillis(random.nextLong(15_000))); // Otherwise nobody has noticed the trouble yet.
         }
         requireProgress(cluster.host(hold.server()), trigger);
+        if (spec.systems().values().stream().anyMatch(it -> it.isFollower() || it.hasRoleCheck())) {
+            cluster.run(bound()); // For I21.
+        }
     }
 
     /** Lets each write of a host take up to that time. */
@@ -120,7 +123,7 @@ final class DegradedPhase {
             case STOP -> host.deliver(new Event.Leave());
             case DRAIN -> drain(host);
         }
-        stuck.addAll(cluster.checks().noLoss().skipped());
+
         Progress progress = new Progress(cluster, host.id(), spec, stuck);
         Duration deadline = start.plus(bound());
         while (progress.findUnowned().isPresent()) {
@@ -145,11 +148,11 @@ final class DegradedPhase {
         cluster.proposer().propose(host, draft -> draft.add(drain));
     }
 
-    /** A drain is refused if it would leave a group without a server. */
+    /** A drain is refused if it would leave a group without a server, or without a primary. */
     private boolean canDrain(ServerId server) {
         return spec.systems().values().stream()
-                .allMatch(system ->
-                        system.groups().stream().allMatch(group -> Progress.hasSuccessor(system, group, server)));
+                .allMatch(system -> !system.hasRoleCheck()
+                        && system.groups().stream().allMatch(group -> Progress.hasSuccessor(system, group, server)));
     }
 
     /** The time for detection and scripts, and for the rounds. Each write may wait for one before it. */

@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import flip.systems.election.ElectionLimits;
@@ -54,7 +55,6 @@ final class ElectionChaos {
     private int era;
 
     private boolean isFaulty;
-    private Duration awaitedPermitAt = Duration.ZERO;
 
     ElectionChaos(Cluster cluster) {
         this.cluster = cluster;
@@ -206,30 +206,33 @@ final class ElectionChaos {
 
     /** Whether another view may come because of the elections among these servers. */
     boolean mayCauseView(List<ServerId> connected) {
-        noteWaits(connected);
+
         return leadersCauseViews() && elections.missing(connected).isPresent();
     }
 
     /**
-     * Checks liveness among servers that have been converged for that time. A time that is too short proves nothing,
-     * and a longer wait would change the run of the nodes.
+     * Checks that the programs know their leaders, among servers that have been converged for that time. A longer wait
+     * would change the run of the nodes. So this leaves out the paths whose leader is just changing, or missing: I21
+     * judges those.
+     *
+     * @param sinceRestart see {@link PathObserver#sinceRestart}. Until then, nobody knows that a path is vacant
      */
-    void requireLeaders(List<ServerId> connected, Duration converged) {
-        if (leadersCauseViews() || (converged.compareTo(SETTLE_TIME) >= 0 && isSettled(connected))) {
+    void requireLeaders(List<ServerId> connected, Duration converged, Duration sinceRestart) {
+        if (leadersCauseViews()) {
             elections.requireLeaders(connected);
+        } else if (converged.compareTo(SETTLE_TIME) >= 0) {
+            elections.requireLeaders(
+                    connected, entries -> isSettled(entries, Comparators.min(converged, sinceRestart)));
         }
     }
 
-    /** Returns whether no permit has been awaited lately. Seeds that cause views wait for those, and check them. */
-    private boolean isSettled(List<ServerId> connected) {
-        noteWaits(connected);
-        return cluster.elapsed().minus(awaitedPermitAt).compareTo(SETTLE_TIME) >= 0;
-    }
-
-    private void noteWaits(List<ServerId> connected) {
-        if (elections.awaitsPermit(connected)) {
-            awaitedPermitAt = cluster.elapsed();
+    private boolean isSettled(List<SimProgram.Entry> entries, Duration converged) {
+        if (entries.stream().noneMatch(SimProgram.Entry::isCandidate)) {
+            return converged.compareTo(
+                            PathObserver.successorDelay(elections.longestTtl()).plus(SETTLE_TIME))
+                    >= 0;
         }
+        return entries.stream().anyMatch(it -> it.hasLedFor(SETTLE_TIME) && !it.isAskedToResign());
     }
 
     private <T> T any(List<T> some) {

@@ -9,7 +9,7 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HoldDown;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -73,11 +73,7 @@ final class Trial {
         try {
             tellPlan();
             phases();
-            // I15 wants a new owner for all data, but there may be no further leader or primary.
-            if (!cluster.simConfig().hasFollower()
-                    && cluster.simConfig().systems().stream().noneMatch(SystemSpec::hasRoleCheck)) {
-                new DegradedPhase(cluster).run(simulation.random("degraded"));
-            }
+            new DegradedPhase(cluster).run(simulation.random("degraded"));
         } catch (Violation found) {
             violation = Optional.of(found);
             simulation.trace().log(simulation.nowNanos(), "!!!", () -> String.valueOf(found.getMessage()));
@@ -202,10 +198,18 @@ final class Trial {
         return ConvergenceDeadline.of(cluster.simConfig(), cluster.longestBinding(), letIn, left)
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(recovery)
+                .plus(mayBeHeldDown() ? HoldDown.LENGTH : Duration.ZERO)
                 .plus(longestExpiry())
                 .plus(hasWitness() ? WITNESS_TIME : Duration.ZERO)
                 .plus(electionsCauseViews() ? ELECTION_TIME : Duration.ZERO)
                 .plus(longestProposal());
+    }
+
+    /** A hold-down may begin with the last move. I21 judges whether data wait for it. */
+    private boolean mayBeHeldDown() {
+        return cluster.simConfig().systems().stream()
+                .anyMatch(spec ->
+                        cluster.hosts().stream().anyMatch(it -> it.health().hasFailedCheck(spec)));
     }
 
     /** Life of a constraint with {@code --for}, and a turn of a second for each server. */
@@ -233,8 +237,8 @@ final class Trial {
         // that too few agreed to is proposed again after up to 2 (L + g). So the cluster has
         // converged only if it stays well for longer.
         Duration enough = Comparators.max(cluster.longestBinding().multipliedBy(3), longestProposal());
-        // A hold-down may begin with the last move.
-        while (waited.compareTo(bound.plus(cluster.checks().noLoss().holdDown())) < 0 && well.compareTo(enough) < 0) {
+
+        while (waited.compareTo(bound) < 0 && well.compareTo(enough) < 0) {
             cluster.run(look);
             waited = waited.plus(look);
             boolean isWell = cluster.checks().noLoss().missing(left.connected()).isEmpty()
@@ -242,7 +246,7 @@ final class Trial {
                     && elections.filter(it -> it.mayCauseView(left.connected())).isEmpty();
             well = isWell ? well.plus(look) : Duration.ZERO;
         }
-        bound = bound.plus(cluster.checks().noLoss().holdDown());
+
         cluster.checks().noLoss().require(left.connected(), bound.toMillis() + " ms");
         unreadyWitness(left).ifPresent(what -> {
             throw new Violation("I6", what);
@@ -288,7 +292,8 @@ final class Trial {
     }
 
     private void requireLeaders(UnreachableServers left, Duration converged) {
-        elections.ifPresent(it -> it.requireLeaders(left.connected(), converged));
+        elections.ifPresent(it -> it.requireLeaders(
+                left.connected(), converged, availability.paths().sinceRestart()));
     }
 
     private void partAll() {
