@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.lab.check.Availability;
 import flip.lab.run.Search;
 import flip.membership.Rules;
 import java.time.Duration;
@@ -13,19 +14,22 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters of all sizes under all faults, with elections: no invariant is violated. */
 class SeedsTest {
     private static final Swarm SWARM = Swarm.ALL.withElections();
     private static final int SHORT_RUN_SECONDS = 1_500;
     private static final int FIXED_SEEDS = 20;
-    private static final int FRESH_SEEDS = 1_000;
+    private static final int FRESH_SEEDS = 700;
+    private static final int FRESH_PAIRS = 300;
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
         List<Report> reports = Search.run(1, SHORT_RUN_SECONDS, SWARM, Rules.ALL, false, SeedsTest::print);
 
-        assertNoViolation(reports);
+        assertNoViolation(reports, "");
         assertThat(reports).anyMatch(it -> it.leaders() > 1);
         assertThat(reports.stream().map(Report::elapsed).reduce(Duration.ZERO, Duration::plus))
                 .isGreaterThanOrEqualTo(Duration.ofSeconds(SHORT_RUN_SECONDS));
@@ -35,9 +39,9 @@ class SeedsTest {
     @Tag("slow")
     void fixedSeedsViolateNoInvariant() {
         // On one thread: other test classes use the other processors.
-        List<Report> reports = run(LongStream.rangeClosed(1, FIXED_SEEDS));
+        List<Report> reports = run(SWARM, LongStream.rangeClosed(1, FIXED_SEEDS));
 
-        assertNoViolation(reports);
+        assertNoViolation(reports, "");
         assertAllSizesAndFaults(reports);
     }
 
@@ -45,23 +49,48 @@ class SeedsTest {
     @Tag("long")
     @Timeout(value = 80, unit = TimeUnit.MINUTES)
     void freshSeedsViolateNoInvariant() {
-        long first = new SplittableRandom().nextLong(1L << 40);
-        List<Report> reports = run(LongStream.range(first, first + FRESH_SEEDS).parallel());
+        List<Report> reports = runFresh(SWARM, FRESH_SEEDS);
 
-        assertNoViolation(reports);
+        assertNoViolation(reports, "");
         assertAllSizesAndFaults(reports);
+        assertHalfIsJudged(reports);
     }
 
-    private static List<Report> run(LongStream seeds) {
-        return seeds.mapToObj(seed -> Seed.run(seed, SWARM))
+    @ParameterizedTest
+    @ValueSource(strings = {"store", "gateway"})
+    @Tag("long")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void freshSeedsOfPairsViolateNoInvariant(String witness) {
+        List<Report> reports = runFresh(witness.equals("store") ? SWARM.withStore() : SWARM.withGateway(), FRESH_PAIRS);
+
+        assertNoViolation(reports, " --witness " + witness);
+        assertHalfIsJudged(reports);
+    }
+
+    private static List<Report> runFresh(Swarm swarm, int count) {
+        long first = new SplittableRandom().nextLong(1L << 40);
+        return run(swarm, LongStream.range(first, first + count).parallel());
+    }
+
+    /** An excuse that is too wide would blind the checker of I21. */
+    private static void assertHalfIsJudged(List<Report> reports) {
+        assertThat(reports.stream()
+                        .map(Report::availability)
+                        .reduce(Availability.Summary.EMPTY, Availability.Summary::plus)
+                        .judgedShare())
+                .isGreaterThan(0.5);
+    }
+
+    private static List<Report> run(Swarm swarm, LongStream seeds) {
+        return seeds.mapToObj(seed -> Seed.run(seed, swarm))
                 .peek(SeedsTest::print)
                 .toList();
     }
 
-    private static void assertNoViolation(List<Report> reports) {
+    private static void assertNoViolation(List<Report> reports, String options) {
         assertThat(reports.stream().filter(report -> report.violation().isPresent()))
                 .extracting(
-                        report -> "bin/sim --seed " + report.seed(),
+                        report -> "bin/sim --seed " + report.seed() + options,
                         report -> report.violation().orElseThrow().getMessage())
                 .isEmpty();
     }
@@ -81,13 +110,14 @@ class SeedsTest {
 
     private static void print(Report report) {
         System.out.printf(
-                "seed %d: %d servers, %d s, %d steps, %d views, trace %016x%s%n",
+                "seed %d: %d servers, %d s, %d steps, %d views, trace %016x, %s%s%n",
                 report.seed(),
                 report.servers(),
                 report.elapsed().toSeconds(),
                 report.steps(),
                 report.views(),
                 report.hash(),
+                report.availability().words(),
                 report.violation().map(it -> " VIOLATED " + it.getMessage()).orElse(""));
     }
 }
