@@ -110,8 +110,8 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>${e2e.groups}</groups>
-              <!-- These tests mostly wait, so classes overlap. Those marked @Isolated run alone, at the end. -->
+              <groups>(${e2e.groups}) &amp; !alone</groups>
+              <!-- These tests mostly wait, so classes overlap. -->
               <systemPropertyVariables>
                 <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
                 <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
@@ -119,6 +119,18 @@
                 <junit.jupiter.execution.parallel.config.fixed.parallelism>${e2e.parallelism}</junit.jupiter.execution.parallel.config.fixed.parallelism>
                 <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${e2e.parallelism}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
               </systemPropertyVariables>
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>(${e2e.groups}) &amp; alone</groups>
+              <!-- The other tests of a class have written a report already. -->
+              <reportNameSuffix>alone</reportNameSuffix>
             </configuration>
           </execution>
         </executions>

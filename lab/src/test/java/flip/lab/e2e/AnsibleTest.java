@@ -15,7 +15,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Runs the example playbook with Debian's ansible-core, against hosts under systemd. An installation takes a minute, so
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @NeedsNamespaces
 @Tag("long")
-@Isolated
+@RunsAlone("Ansible and its hosts take all cores.")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 class AnsibleTest {
     private static final String ADDRESS = "192.168.0.50";

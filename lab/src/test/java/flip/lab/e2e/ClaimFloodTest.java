@@ -10,11 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A stranger who claims many addresses, each under many hardware addresses. */
 @NeedsNamespaces
-@Isolated("A flood needs a processor to reach its rate.")
+@RunsAlone("A flood needs a processor to reach its rate.")
 class ClaimFloodTest {
     private static final int ADDRESSES = 500;
 

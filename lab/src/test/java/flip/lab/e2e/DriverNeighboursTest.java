@@ -24,13 +24,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Effect on neighbours when ip_driver acquires and releases addresses. */
 @NeedsNamespaces
-@Isolated("The driver has only milliseconds to reset connections.")
 class DriverNeighboursTest {
     private static final int PORT = 7000;
 
@@ -41,6 +39,7 @@ class DriverNeighboursTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"192.168.0.1", "fd00:90::1"})
+    @RunsAlone("The test must act between two announcements.")
     void aNeighbourThatKnewAnAddressElsewhereIsToldAtOnceAndAgain(String address) {
         DriverSession driver = fixture.driver();
         clientKnowsElsewhere(address);
@@ -83,6 +82,7 @@ class DriverNeighboursTest {
     @ParameterizedTest
     @ValueSource(strings = {"192.168.0.1", "fd00:90::1"})
     @Timeout(60)
+    @RunsAlone("The driver has only milliseconds to reset connections.")
     void aClientIsResetWhenTheAgentDies(String address) throws IOException {
         DriverSession driver = fixture.driver();
         assertThat(driver.ask("alive ip %s %s".formatted(address, ON_ETH0))).isEqualTo("ok");
@@ -109,6 +109,7 @@ class DriverNeighboursTest {
     /** A connection of IPv6 goes on sending after its address is gone. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @RunsAlone("The driver has only milliseconds to reset connections.")
     void connectionsForWhichAReleaseHasNoTimeEndAfterIt(boolean byTheNextDriver) throws IOException {
         String address = "fd00:90::1";
         Netns host = fixture.host().namespace();
@@ -207,6 +208,7 @@ class DriverNeighboursTest {
     }
 
     @Test
+    @RunsAlone("The rule that the test reads lasts for 2 s.")
     void noClientConnectsBetweenTheResetAndTheEndOfAnAddress() {
         DriverSession driver = fixture.start(fixture.withFault("helper.driver.PacketFilterFaults$RulesAtRemoval"));
         assertThat(driver.next()).startsWith("hello ");

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code flip elect} and the Java client's example, with real agents. */
 @Tag("e2e")
 @Timeout(120)
-@Isolated("A leader with a ttl of 2 s stops when it gets no permit for 1.3 s.")
 class ElectCommandTest {
+    private static final String SHORT_TTL = "A leader with a ttl of 2 s stops when it gets no permit for 1.3 s.";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Starts two grandchildren that ignore TERM. One leaves the process group. */
@@ -77,6 +76,7 @@ class ElectCommandTest {
     /** A ttl of 120 s outlasts the test. So only the driver can have freed the lock of a killed leader. */
     @ParameterizedTest
     @CsvSource({"KILL, '', 120, 137", "KILL, -, 120, 137", "STOP, '', 2, 75", "STOP, -, 2, 75"})
+    @RunsAlone(SHORT_TTL)
     void grandchildrenDieBeforeTheSuccessorStarts(String signal, String group, int ttl, int exitCode) throws Exception {
         Program leader = elect("--ttl " + ttl + " --grace 600 -- " + STUBBORN);
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
@@ -91,6 +91,7 @@ class ElectCommandTest {
     }
 
     @Test
+    @RunsAlone(SHORT_TTL)
     void aKilledDriverTakesTheCommandWithIt() throws Exception {
         Program leader = elect("--ttl 2s -- " + STUBBORN);
         CompletableFuture<List<String>> survivors = survivorsAtSuccession(leader);
@@ -248,6 +249,7 @@ class ElectCommandTest {
 
     @Test
     @Tag("long")
+    @RunsAlone(SHORT_TTL)
     void ctrlZReturnsToTheShellAndGivesUpTheLead() throws Exception {
         Files.writeString(
                 folder.resolve("suspend"),
@@ -267,6 +269,7 @@ class ElectCommandTest {
     }
 
     @Test
+    @RunsAlone(SHORT_TTL)
     void aLeaderOutlastsARestartOfItsAgentUnlessItsTtlIsTooShort() throws Exception {
         String flip = "FLIP_ELECT_SOCKET=$PWD/other exec flip ";
         Program patient = start(flip + "elect /a --ttl 120 --wait 2m -- sh -c 'echo token $FLIP_TOKEN; exec cat'");

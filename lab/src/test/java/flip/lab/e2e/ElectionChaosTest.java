@@ -29,7 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Nine real programs on five servers compete for a path, and write to PostgreSQL. One fault after another hits the
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * overlap (E1), and that their tokens grow (E2).
  */
 @NeedsNamespaces
-@Isolated
+@RunsAlone("Five agents and nine programs must keep a ttl of 2 s.")
 class ElectionChaosTest {
     private static final int SERVERS = 5;
     private static final int PROGRAMS = 9;

@@ -20,11 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A leader whose agent is flooded at every bound of the election socket. */
 @NeedsNamespaces
-@Isolated("A flood needs a processor to reach its rate.")
+@RunsAlone("A flood needs a processor to reach its rate.")
 class ElectionFloodTest {
     private static final int FLOODERS = 255;
     private static final int ROUNDS = 30;

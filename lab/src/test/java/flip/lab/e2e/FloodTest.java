@@ -10,11 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** An agent under a flood of packets or signals. */
 @NeedsNamespaces
-@Isolated("A flood needs a processor to reach its rate.")
+@RunsAlone("A flood needs a processor to reach its rate.")
 class FloodTest {
 
     @RegisterExtension

@@ -7,11 +7,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** A configuration that does not fit into the heap of an owner, whose data are held by scripts. */
 @NeedsNamespaces
-@Isolated("If the agent ends before its down, flip release must start a JVM within the lease.")
+@RunsAlone("If the agent ends before its down, flip release must start a JVM within the lease.")
 class FullHeapTest {
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();

@@ -18,14 +18,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The kernel serves no address longer than its lease, whatever becomes of the driver. */
 @NeedsNamespaces
-@Isolated("Leases must end within milliseconds.")
 class KernelLeaseTest {
+    private static final String SHORT_LEASE = "Leases must end within milliseconds.";
     private static final Duration LEASE = Duration.ofMillis(800);
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ALIVE = "alive ip %s %s".formatted(ADDRESS, GUARDED);
@@ -36,6 +35,7 @@ class KernelLeaseTest {
     private final Path folder = fixture.folder();
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aKernelLeaseIsRenewedWithoutAGapAndLeavesNothingBehind() {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LEASE);
@@ -60,6 +60,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void anAliveForWhichTheLeaseIsTooShortHasNotFailedButFoundNone() {
         DriverSession driver = fixture.driver();
         double shows = Double.parseDouble(driver.ask("clock").substring("ok ".length()));
@@ -91,6 +92,7 @@ class KernelLeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @RunsAlone(SHORT_LEASE)
     void anInterfaceIsGuardedUnderAnotherName(boolean renamedMeanwhile) {
         Netns host = fixture.host().namespace();
         host.ip("link", "property", "add", "dev", Host.INTERFACE, "altname", "front0");
@@ -120,6 +122,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aDriverThatIsKilledServesNobodyLongerThanItsLease() {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
@@ -147,6 +150,7 @@ class KernelLeaseTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @RunsAlone(SHORT_LEASE)
     void aRenewalThatStoodStillOnItsWayComesIntoForceNowhere(int transaction) throws IOException {
         DriverSession driver = withFault("PausedRenewal", transaction);
 
@@ -158,6 +162,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void withoutTheLookAtTheClockItWouldComeIntoForce() throws IOException {
         DriverSession driver = withFault("UnnoticedPause", 1);
 
@@ -191,6 +196,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aLeaseThatIsOverIsNotHeldUpByAnotherSystemsLease() {
         DriverSession driver = fixture.driver();
         long end = driver.renew("ip", LEASE);
@@ -208,6 +214,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void theRenewalOfAnotherSystemDoesNotLengthenALease() {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
@@ -234,6 +241,7 @@ class KernelLeaseTest {
                 "nft insert rule $table incoming accept; nft insert rule $table outgoing accept",
                 "saved=$(nft --terse list ruleset); nft flush ruleset; echo \"$saved\" | nft -f -"
             })
+    @RunsAlone(SHORT_LEASE)
     void rulesThatSomebodyChangedAreThereAgainWithTheNextRenewal(String change) {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
@@ -252,6 +260,7 @@ class KernelLeaseTest {
 
     /** After a refusal the driver makes its tables anew, and the kernel refuses to fill those. */
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aKernelWithoutMemoryForARenewalStillEndsTheLease() throws IOException {
         Path full = folder.resolve("full");
         DriverSession driver = withFault("NoMemory", 0);
@@ -285,6 +294,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aReleaseAfterAFlushLeavesTheOtherAddressesGuarded() {
         DriverSession driver = fixture.driver();
         long unused = driver.renew("ip", LONG);
@@ -352,6 +362,7 @@ class KernelLeaseTest {
     }
 
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aStandbyWhoseRulesWereFlushedMakesAllOfThemAgain() {
         DriverSession driver = fixture.driver();
         fixture.host().namespace().run("nft", "flush", "ruleset");
@@ -403,6 +414,7 @@ class KernelLeaseTest {
 
     /** Meanwhile another address of the system has a lease. */
     @Test
+    @RunsAlone(SHORT_LEASE)
     void aSuspendedAddressIsSilentAndLosesItsConnectionsAfterTenSeconds() throws IOException {
         String address = "192.168.0.2";
         DriverSession driver = fixture.driver();
@@ -431,6 +443,7 @@ class KernelLeaseTest {
 
     /** After a flush of the packet filter, they would send from an address that another server has. */
     @Test
+    @RunsAlone(SHORT_LEASE)
     void connectionsOfIpv6DoNotOutliveTheLease() throws IOException {
         String address = "fd00:90::1";
         Netns outside = fixture.lab().hosts().client().namespace();

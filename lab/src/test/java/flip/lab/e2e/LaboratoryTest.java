@@ -13,11 +13,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Proves the laboratory itself, with addresses moved by hand. */
 @NeedsNamespaces
-@Isolated("Other tests would remove the leftover namespace.")
 class LaboratoryTest {
     private static final String ADDRESS = "192.168.0.1";
     private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
@@ -82,6 +80,7 @@ class LaboratoryTest {
     }
 
     @Test
+    @RunsAlone("An answer that the client reads 50 ms late would seem to have passed the cut.")
     void aCutOneWayLeavesTheOtherWayOpen() {
         Host one = lab.host("one");
         add("one", ADDRESS + "/32");
@@ -107,6 +106,7 @@ class LaboratoryTest {
     }
 
     @Test
+    @RunsAlone("An answer that the client reads 50 ms late would seem to have passed the cut.")
     void aCrashedHostIsSilentAndBareAndComesBackWithoutTheAddress() {
         Host one = lab.host("one");
         add("one", ADDRESS + "/32");
@@ -146,6 +146,7 @@ class LaboratoryTest {
     }
 
     @Test
+    @RunsAlone("Other tests would remove the leftover namespace.")
     void theNextRunRemovesNamespacesOfAKilledOne() {
         NamespaceOwner nobody = new NamespaceOwner(ProcessHandle.current().pid(), 1);
         Netns left = Netns.create(nobody.newPrefix() + "-left");

@@ -19,11 +19,10 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Three voters become five, and three others, while a client asks twenty addresses. */
 @NeedsNamespaces
-@Isolated("ten JVMs and a busy client: beside another cluster, a new agent starves, and loses its lease")
+@RunsAlone("ten JVMs and a busy client: beside another cluster, a new agent starves, and loses its lease")
 class VoterChangeTest {
     private static final List<String> ADDRESSES =
             IntStream.rangeClosed(11, 30).mapToObj(it -> "192.168.0." + it).toList();

@@ -16,11 +16,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The page in Chromium, served by the arbiter of a real cluster. */
 @NeedsNamespaces
-@Isolated("Chromium takes all cores while it starts")
+@RunsAlone("Chromium takes all cores while it starts")
 class WebPageTest {
     private static final String ARBITER = "flip2";
     private static final String TOKEN = "the-admin-token-of-the-page-test-0123456789";
