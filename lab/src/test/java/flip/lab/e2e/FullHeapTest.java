@@ -8,7 +8,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A configuration that does not fit into the heap of an owner, whose data are held by scripts. */
+/**
+ * A configuration that does not fit into the heap of an owner, whose data are held by scripts. On a busy host the
+ * release may come too late: see docs/background/threat-model.md.
+ */
 @NeedsNamespaces
 @RunsAlone("If the agent ends before its down, flip release must start a JVM within the lease.")
 class FullHeapTest {
