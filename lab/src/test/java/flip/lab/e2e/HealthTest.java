@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
 import flip.lab.e2e.WebServers.Trouble;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -201,12 +202,13 @@ class HealthTest {
     void aThousandChecksShareFewThreadsAndOneThatHangsDelaysNoOther() throws IOException {
         ClusterFile file = fixture.cluster(
                 List.of("one"), List.of(ClusterExtension.FIRST), hosts -> ClusterFile.bare(Timings.TOLERANT));
-        Path flag = fixture.agents().folder().resolve("maintenance");
+        Path flags = Files.createDirectory(fixture.agents().folder().resolve("maintenance"));
         JsonArray systems = new JsonArray();
         for (int i = 0; i < 1000; i++) {
+            // Equal checks share their tries, so each has a file of its own.
             String check = i == 0
                     ? "{http: 'http://127.0.0.1:81/', timeout: '1 h'}"
-                    : "{file: '%s', exists: false}".formatted(i == 999 ? flag : "/none");
+                    : "{file: '%s', exists: false}".formatted(flags.resolve("s" + i));
             file.system("s" + i, "/bin/true", "/bin/true");
             file.with("s" + i, "{health: [" + check + "]}");
             systems.add("s" + i);
@@ -219,14 +221,24 @@ class HealthTest {
             try (Socket hung = deaf.accept()) {
                 fixture.awaitStatus("one", status -> status.stateOf("one").equals("up"));
 
-                Files.createFile(flag);
+                for (int i = 1; i < 1000; i++) {
+                    Files.createFile(flags.resolve("s" + i));
+                }
 
-                fixture.awaitProblem("one", "one is unfit for s999");
+                fixture.awaitStatus("one", status -> countUnfitSystems(status) == 999);
                 assertThat(hung.getInputStream().read()).isEqualTo('G');
                 // The threads of a burst, as on a busy machine, end after a minute.
                 await().atMost(Duration.ofMinutes(2))
                         .until(() -> Objects.requireNonNull(threads.toFile().list()).length < 150);
             }
         }
+    }
+
+    private static long countUnfitSystems(AgentStatus status) {
+        JsonObject server = status.json().getAsJsonObject("servers").getAsJsonObject(status.server());
+        return server.getAsJsonObject("checks").asMap().values().stream()
+                .map(check -> check.getAsJsonObject().get("fitness").getAsString())
+                .filter("unfit"::equals)
+                .count();
     }
 }
