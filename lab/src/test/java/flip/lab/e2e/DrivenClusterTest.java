@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The documented cluster with its addresses held by the resident driver. */
 @NeedsNamespaces
 class DrivenClusterTest {
+    private static final Duration DEFAULT_MATURE = Duration.ofSeconds(5);
+
     @RegisterExtension
     private final ClusterExtension fixture = new ClusterExtension();
 
@@ -60,6 +64,27 @@ class DrivenClusterTest {
         fixture.awaitTable(ALL_UP);
         fixture.awaitAnswer(FIRST, "flip1");
         fixture.assertNeverOnTwoSince(gone);
+    }
+
+    @Test
+    @RunsAlone("With the default timings, a successor that stalls for a second loses the address.")
+    void withTheDefaultTimingsAnAddressReturnsOnlyToAMatureServer() {
+        ClusterFile file = fixture.documented(Timings.LAN).driver("ip_driver").with("ip", "{'kernel_lease': true}");
+        List.of("gossip_interval", "ping_timeout", "guard", "mature").forEach(file.json()::remove);
+        long begun = System.nanoTime();
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+
+        fixture.crash("flip1");
+        fixture.awaitTable(FLIP_HAS_BOTH);
+        fixture.awaitAnswer(FIRST, "flip");
+        long booted = System.nanoTime();
+        fixture.bootAndStart("flip1");
+        fixture.awaitTable(ALL_UP);
+
+        assertThat(Duration.ofNanos(System.nanoTime() - booted)).isGreaterThan(DEFAULT_MATURE);
+        fixture.awaitAnswer(FIRST, "flip1");
+        fixture.assertNeverOnTwoSince(begun);
     }
 
     @Test
