@@ -42,6 +42,7 @@
     <excludedGroups>slow,long</excludedGroups>
     <e2e.groups>smoke</e2e.groups>
     <unit.forkCount>1C</unit.forkCount>
+    <test.timeout>20m</test.timeout>
     <!-- Most tests end before the optimizing compiler has paid for itself. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.options>-XX:+UseSerialGC -Xmx768m --enable-native-access=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED</test.options>
@@ -363,7 +364,7 @@
           </systemPropertyVariables>
           <properties>
             <configurationParameters>
-              junit.jupiter.execution.timeout.testable.method.default = 20 m
+              junit.jupiter.execution.timeout.testable.method.default = ${test.timeout}
               junit.jupiter.execution.timeout.lifecycle.method.default = 5 m
               junit.jupiter.execution.timeout.mode = disabled_on_debug
             </configurationParameters>
