@@ -1,6 +1,5 @@
 package flip.lab.e2e;
 
-import static flip.lab.e2e.ClusterExtension.ALL_UP;
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.FLIP_HAS_BOTH;
 import static flip.lab.e2e.ClusterExtension.TIMEOUT;
@@ -150,19 +149,5 @@ class ClientViewTest {
                 .contains("TCP", "MTU");
         stopDropping("flip1");
         awaitHealthy();
-    }
-
-    @Test
-    void aHostThatIsRenamedToAnotherServerIsRefused() {
-        ClusterFile file = fixture.allUp(Timings.TOLERANT);
-        fixture.rebootWithoutAgent("flip1");
-
-        Daemon renamed = fixture.agents().start("flip1", "flip", file);
-
-        assertThat(renamed.awaitEnd(TIMEOUT)).isTrue();
-        assertThat(renamed.lines())
-                .anyMatch(it -> it.contains("would start as server flip,") && it.contains("that of server flip1"));
-        fixture.agents().start("flip1");
-        fixture.awaitTable(ALL_UP);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -117,11 +118,16 @@ final class ClusterExtension implements BeforeEachCallback, AfterEachCallback, A
      * dead, but must undo any other fault. After a failure, the next test gets a new cluster.
      */
     ClusterFile useSharedCluster() {
+        return useSharedCluster(unchanged -> {});
+    }
+
+    /** The same, with a change to the file. All tests of a class must ask for the same change. */
+    ClusterFile useSharedCluster(Consumer<ClusterFile> change) {
         ClusterExtension owner = classStore
                 .orElseThrow()
                 .getOrComputeIfAbsent(ClusterExtension.class, key -> new ClusterExtension(), ClusterExtension.class);
         if (owner.lab.isEmpty()) {
-            owner.documented(Timings.TOLERANT).policy("stop");
+            change.accept(owner.documented(Timings.TOLERANT).policy("stop"));
             owner.agents().startAll();
         }
         shared = true;

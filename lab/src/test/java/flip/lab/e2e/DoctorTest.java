@@ -23,10 +23,15 @@ class DoctorTest {
 
     /** Tried again and again, because a round trip may be late on a busy machine. */
     @Test
-    void aHostOnWhichAllWorksFailsInNothing() {
-        fixture.allUp(Timings.TOLERANT);
+    void aHostOnWhichAllWorksFailsInNothingAndAFileThatLacksAVoterIsNamed() {
+        ClusterFile file = fixture.allUp(Timings.TOLERANT);
 
         await().atMost(TIMEOUT).untilAsserted(this::assertReady);
+
+        file.server("flip").addProperty("voter", false);
+
+        assertThat(doctor("flip1", "true", 0))
+                .anyMatch(line -> line.matches("warn +voters .*lacks these voters: flip\\..*--save.*"));
     }
 
     private void assertReady() {
@@ -39,16 +44,6 @@ class DoctorTest {
                 .anyMatch(line -> line.matches("ok +data_dir +a write is durable after .*"))
                 .anyMatch(line -> line.matches("warn +system ip +is held by scripts.*"))
                 .noneMatch(line -> line.startsWith("fail") || line.matches("warn +voters .*"));
-    }
-
-    @Test
-    void aFileThatLacksAVoterOfTheClusterIsNamed() {
-        ClusterFile file = fixture.allUp(Timings.TOLERANT);
-
-        file.server("flip").addProperty("voter", false);
-
-        assertThat(doctor("flip1", "true", 0))
-                .anyMatch(line -> line.matches("warn +voters .*lacks these voters: flip\\..*--save.*"));
     }
 
     @Test

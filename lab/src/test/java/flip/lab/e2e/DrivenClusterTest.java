@@ -36,6 +36,10 @@ class DrivenClusterTest {
         fixture.awaitAnswer(SECOND, "flip");
     }
 
+    private void useSharedCluster() {
+        fixture.useSharedCluster(file -> file.driver("ip_driver"));
+    }
+
     private long driver(String host) {
         try {
             String lock = Files.readString(fixture.agents().dataDir(host).resolve("ip_driver.lock"))
@@ -53,7 +57,7 @@ class DrivenClusterTest {
 
     @Test
     void theAddressOfAServerThatIsGoneMovesAndReturnsWithIt() {
-        allUp("stop");
+        useSharedCluster();
 
         long gone = System.nanoTime();
         fixture.crash("flip1");
@@ -106,7 +110,7 @@ class DrivenClusterTest {
 
     @Test
     void underStopWhatAnAgentHoldsThatHangsIsGivenBackWithItsLease() {
-        allUp("stop");
+        useSharedCluster();
         Daemon agent = fixture.agents().agent("flip1");
 
         long hung = System.nanoTime();
@@ -167,7 +171,7 @@ class DrivenClusterTest {
 
     @Test
     void anAgentWhoseDriverStandsStillHasAnotherHoldTheSame() {
-        allUp("stop");
+        useSharedCluster();
         long former = driver("flip1");
 
         long stopped = System.nanoTime();
@@ -183,7 +187,7 @@ class DrivenClusterTest {
 
     @Test
     void anAddressThatSomebodyRemovesIsThereAgainWithItsConnections() throws IOException {
-        allUp("stop");
+        useSharedCluster();
         fixture.awaitAnswer(FIRST, "flip1");
         Netns clientHost = fixture.lab().hosts().client().namespace();
         try (ServerSocket listener = fixture.host("flip1").namespace().call(() -> new ServerSocket(0));
@@ -208,7 +212,7 @@ class DrivenClusterTest {
 
     @Test
     void addressesOfAKilledAgentAndDriverAreReleased() {
-        allUp("stop");
+        useSharedCluster();
         Daemon agent = fixture.agents().agent("flip1");
 
         agent.signal(Daemon.STOP);

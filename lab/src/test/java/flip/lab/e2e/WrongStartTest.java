@@ -52,6 +52,20 @@ class WrongStartTest {
     }
 
     @Test
+    void aHostThatIsRenamedToAnotherServerIsRefused() {
+        ClusterFile file = fixture.useSharedCluster();
+        fixture.rebootWithoutAgent("flip1");
+
+        Daemon renamed = fixture.agents().start("flip1", "flip", file);
+
+        assertThat(renamed.awaitEnd(TIMEOUT)).isTrue();
+        assertThat(renamed.lines())
+                .anyMatch(it -> it.contains("would start as server flip,") && it.contains("that of server flip1"));
+        fixture.agents().start("flip1");
+        fixture.awaitTable(ALL_UP);
+    }
+
+    @Test
     void twoAgentsWithOneIdAreToldAndTheDataStayServed() {
         ClusterFile file = fixture.allUp(Timings.TOLERANT);
         fixture.rebootWithoutAgent("flip2");
