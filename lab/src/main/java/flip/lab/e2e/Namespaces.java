@@ -11,6 +11,7 @@ final class Namespaces implements AutoCloseable {
     private final List<Netns> namespaces = new ArrayList<>();
     private final Thread onShutdown = new Thread(this::remove, "lab-cleanup");
     private final String prefix = NamespaceOwner.self().newPrefix();
+    private boolean removed;
 
     private Namespaces() {}
 
@@ -22,12 +23,17 @@ final class Namespaces implements AutoCloseable {
     }
 
     synchronized Netns create(String name) {
+        if (removed) {
+            // Ctrl-C has come while the hosts were being built.
+            throw new IllegalStateException("the run has ended, so nobody would remove the namespace " + name);
+        }
         Netns namespace = Netns.create(prefix + "-" + name);
         namespaces.add(namespace);
         return namespace;
     }
 
     private synchronized void remove() {
+        removed = true;
         namespaces.forEach(Netns::delete);
         namespaces.clear();
     }
