@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Status of an agent and its cluster, from its management socket. */
@@ -43,6 +44,16 @@ public record AgentStatus(JsonObject json) {
     /** Id of the server. */
     public String server() {
         return json.get("server").getAsString();
+    }
+
+    /** The server's verdict on the cluster, such as healthy, degraded or critical. */
+    public String verdict() {
+        return json.get("health").getAsString();
+    }
+
+    /** Time for which the agent has run. */
+    public Duration uptime() {
+        return Duration.ofMillis(json.getAsJsonObject("agent").get("uptime_ms").getAsLong());
     }
 
     /** Whether the server has a lease. */

@@ -60,7 +60,7 @@ public final class ClusterFile {
     }
 
     /** The cluster that a command has written. */
-    static ClusterFile of(String text) {
+    public static ClusterFile of(String text) {
         return new ClusterFile(JsonParser.parseString(text).getAsJsonObject());
     }
 
@@ -73,7 +73,7 @@ public final class ClusterFile {
     }
 
     /** Has the agents look into this folder before the shipped scripts. */
-    ClusterFile withScripts(Path folder) {
+    public ClusterFile withScripts(Path folder) {
         JsonArray folders = new JsonArray();
         Stream.of(folder, Repository.root().resolve("scripts"))
                 .filter(Files::exists)

@@ -1,5 +1,8 @@
 package flip.lab.e2e;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +43,14 @@ public final class ResponseHistory {
     }
 
     /** How long in all more than one server answered under the address between two moments. */
-    public synchronized Duration onSeveral(String address, long from, long to) {
+    public Duration onSeveral(String address, long from, long to) {
+        return Duration.ofNanos(overlaps(address, from, to).asRanges().stream()
+                .mapToLong(it -> it.upperEndpoint() - it.lowerEndpoint())
+                .sum());
+    }
+
+    /** The times between two moments in which more than one server answered under the address. */
+    public synchronized RangeSet<Long> overlaps(String address, long from, long to) {
         List<End> ends = new ArrayList<>();
         for (List<Span> each : spans.getOrDefault(address, Map.of()).values()) {
             for (Span span : each) {
@@ -53,14 +63,16 @@ public final class ResponseHistory {
             }
         }
         ends.sort(Comparator.comparingLong(End::at));
-        long sum = 0;
+        RangeSet<Long> overlaps = TreeRangeSet.create();
         long last = from;
         int answering = 0;
         for (End end : ends) {
-            sum += answering > 1 ? end.at() - last : 0;
+            if (answering > 1) {
+                overlaps.add(Range.closedOpen(last, end.at()));
+            }
             answering += end.change();
             last = end.at();
         }
-        return Duration.ofNanos(sum);
+        return overlaps;
     }
 }

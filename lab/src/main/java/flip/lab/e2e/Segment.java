@@ -157,7 +157,7 @@ public final class Segment {
     }
 
     /** Ends all cuts, and keeps the filters. */
-    synchronized void healCuts() {
+    public synchronized void healCuts() {
         cuts.clear();
         applyCuts();
     }
@@ -183,10 +183,19 @@ public final class Segment {
      * included.
      */
     public synchronized void filterUdp(Collection<Host> one, Collection<Host> other, int port) {
+        filter(one, other, "udp dport " + port);
+    }
+
+    /** Drops all IPv4 packets between the two groups. ARP passes. */
+    public synchronized void filterIp(Collection<Host> one, Collection<Host> other) {
+        filter(one, other, "ether type ip");
+    }
+
+    private void filter(Collection<Host> one, Collection<Host> other, String match) {
         String from = "{ " + ports(one) + " }";
         String to = "{ " + ports(other) + " }";
-        String rule = "add rule bridge lab filters iifname %s oifname %s udp dport %d drop%n";
-        Command.feed(rule.formatted(from, to, port) + rule.formatted(to, from, port), nft(namespace, "-f", "-"));
+        String rule = "add rule bridge lab filters iifname %s oifname %s %s drop%n";
+        Command.feed(rule.formatted(from, to, match) + rule.formatted(to, from, match), nft(namespace, "-f", "-"));
     }
 
     private static String ports(Collection<Host> hosts) {

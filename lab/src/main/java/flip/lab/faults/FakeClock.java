@@ -14,7 +14,7 @@ import java.util.Optional;
  * Clock for the owner's agent alone. The agent gets its time of day from libfaketime, which reads it from a file.
  * Monotonic clocks stay as they are. The kernel cannot do that, because a time namespace has no wall clock.
  */
-record FakeClock() implements Preparation {
+public record FakeClock() implements Preparation {
     private static final Path LIBRARIES = Path.of("/usr/lib");
     private static final String LIBRARY = "faketime/libfaketimeMT.so.1";
 
@@ -47,7 +47,7 @@ record FakeClock() implements Preparation {
      * Exports of a shell, so that programs read the time of day from that file. The "monotonic fix" is for old C
      * libraries. With it, every timed wait of a Java program would end at once.
      */
-    static String environment(Path file) {
+    public static String environment(Path file) {
         step(file, "+0");
         return "export LD_PRELOAD="
                 + library().orElseThrow()
@@ -62,9 +62,10 @@ record FakeClock() implements Preparation {
         step(file(testbed.flip().agents()), by);
     }
 
-    static void step(Path file, String by) {
+    /** Sets the offset of the clock in that file, for instance to {@code -0.5} seconds. */
+    public static void step(Path file, String by) {
         try {
-            Path written = Files.writeString(file.resolveSibling("clock.new"), by + "\n");
+            Path written = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), by + "\n");
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

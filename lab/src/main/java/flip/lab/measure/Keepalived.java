@@ -93,9 +93,16 @@ public final class Keepalived implements Contender {
 
     @Override
     public Daemon start(String host) {
+        Daemon daemon = startAfter(lab.host(host), "true", configuration(host), folder);
+        running.put(host, daemon);
+        return daemon;
+    }
+
+    /** Runs shell commands that only affect keepalived, and then starts it. Its files and its log go to the folder. */
+    public static Daemon startAfter(Host host, String shell, String configuration, Path folder) {
         Path file = folder.resolve(host + ".conf");
         try {
-            Files.writeString(file, configuration(host));
+            Files.writeString(file, configuration);
             // A host that boots has no files of processes that ran before.
             Files.deleteIfExists(folder.resolve(host + ".pid"));
             Files.deleteIfExists(folder.resolve(host + ".vrrp.pid"));
@@ -103,6 +110,10 @@ public final class Keepalived implements Contender {
             throw new UncheckedIOException(e);
         }
         List<String> command = List.of(
+                "sh",
+                "-c",
+                shell + " && exec \"$@\"",
+                "sh",
                 "/usr/sbin/keepalived",
                 "--dont-fork",
                 "--log-console",
@@ -111,9 +122,7 @@ public final class Keepalived implements Contender {
                 "--use-file=" + file,
                 "--pid=" + folder.resolve(host + ".pid"),
                 "--vrrp_pid=" + folder.resolve(host + ".vrrp.pid"));
-        Daemon daemon = Daemon.start(lab.host(host), command, Map.of(), folder.resolve(host + ".log"));
-        running.put(host, daemon);
-        return daemon;
+        return Daemon.start(host, command, Map.of(), folder.resolve(host + ".log"));
     }
 
     private String configuration(String host) {
