@@ -17,7 +17,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 200
+    timeout-minutes: 230
     env:
       TIER: ${{ github.event_name == 'schedule' && '--long' || '--all' }}
     steps:

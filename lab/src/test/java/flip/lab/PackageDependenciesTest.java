@@ -100,6 +100,7 @@ class PackageDependenciesTest {
             measure -> e2e
             bench   -> measure e2e
             faults  -> measure e2e
+            faults.twin -> faults measure e2e check
             """;
 
     /** The package in an import, or in a qualified name of a class. */

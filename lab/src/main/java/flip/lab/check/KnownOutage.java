@@ -57,7 +57,15 @@ public enum KnownOutage {
     OWNER_PAUSES(
             Kind.FAULT,
             "The owner pauses for up to 2 s",
-            "The imported timings end its lease sooner than keepalived gives up on it");
+            "The imported timings end its lease sooner than keepalived gives up on it"),
+    NETWORK_PAUSES(
+            Kind.FAULT,
+            "The network is silent for up to 3 s",
+            "The imported timings end each lease sooner than keepalived gives up on a master"),
+    CLOCK_STEPS_FORWARD(
+            Kind.FAULT,
+            "The owner's time of day steps forward",
+            "The owner resets its connections, although it could keep them until it has a lease again");
 
     /** Whether an outage is there to stay. */
     public enum Kind {

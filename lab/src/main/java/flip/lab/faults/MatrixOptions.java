@@ -23,7 +23,8 @@ import picocli.CommandLine.ParameterException;
         usageHelpWidth = 100,
         description = {
             "Causes every fault for flip, and for keepalived where possible. Needs root.",
-            "Writes each cell to the page as soon as it is measured."
+            "Writes each cell to the page as soon as it is measured.",
+            "bin/faults --twin --help tells how to compare an imported pair with keepalived."
         },
         footer = "Exit codes: 0 no violation, 1 a violation, 2 wrong usage or no means to measure.")
 final class MatrixOptions {

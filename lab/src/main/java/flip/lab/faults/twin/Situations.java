@@ -1,0 +1,149 @@
+package flip.lab.faults.twin;
+
+import static flip.lab.faults.twin.Fault.Kind.ABSENT_THIRD_VOTE;
+import static flip.lab.faults.twin.Fault.Kind.BLOCKED_HEARTBEATS;
+import static flip.lab.faults.twin.Fault.Kind.CABLE;
+import static flip.lab.faults.twin.Fault.Kind.CLOCK_STEP;
+import static flip.lab.faults.twin.Fault.Kind.CRASH;
+import static flip.lab.faults.twin.Fault.Kind.FIRST_RETURNS;
+import static flip.lab.faults.twin.Fault.Kind.LAST_RETURNS;
+import static flip.lab.faults.twin.Fault.Kind.PAUSE;
+import static flip.lab.faults.twin.Fault.Kind.REBOOT;
+import static flip.lab.faults.twin.Fault.Kind.RESTART;
+import static flip.lab.faults.twin.Fault.Kind.SILENT_PORT;
+import static flip.lab.faults.twin.Fault.Kind.SILENT_SWITCH;
+import static flip.lab.faults.twin.Fault.Kind.SLOW_THIRD_VOTE;
+import static flip.lab.faults.twin.ThirdVote.ARBITER;
+import static flip.lab.faults.twin.ThirdVote.GATEWAY;
+import static flip.lab.faults.twin.ThirdVote.STORE;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableRangeSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import flip.lab.check.KnownOutage;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Finds when the situation of each known outage held in a step. It reads the faults, and nothing that flip said. */
+final class Situations {
+    /** Time from the loss of a server until the other one has asked the witness, with the imported timings. */
+    private static final Duration CLAIM_TIME = Duration.ofSeconds(2);
+
+    /** Time after a fault in which a script runs or a client notices. */
+    private static final Duration AFTERMATH = Duration.ofSeconds(3);
+
+    /** Time after a passing fault in which an address that has moved comes back, and breaks connections again. */
+    private static final Duration FAILBACK_TIME = Duration.ofSeconds(10);
+
+    /** Time from the start of an agent until it votes. */
+    private static final Duration AGENT_START_TIME = Duration.ofSeconds(3);
+
+    private static final Duration MAX_NETWORK_PAUSE = Duration.ofSeconds(3);
+
+    private final Outcome outcome;
+    private final Step step;
+
+    Situations(Outcome outcome) {
+        this.outcome = outcome;
+        this.step = outcome.step();
+    }
+
+    /** Returns the times in which an address may have no service. */
+    Map<KnownOutage, RangeSet<Duration>> ofOutages() {
+        return ImmutableMap.of(
+                KnownOutage.NO_QUORUM, noQuorum(),
+                KnownOutage.FIRST_TO_STOP_RETURNS,
+                        during(step.faults(FIRST_RETURNS).filter(it -> step.thirdVote() == STORE)),
+                KnownOutage.WINNER_LOST, winnerLost());
+    }
+
+    /** Returns the times in which connections may break, and FAULT may run. */
+    Map<KnownOutage, RangeSet<Duration>> ofDisruptions() {
+        Stream<Fault> pauses = step.faults(PAUSE).filter(this::hitsOwner);
+        Stream<Fault> silences =
+                step.faults(SILENT_SWITCH).filter(it -> it.size().compareTo(MAX_NETWORK_PAUSE) <= 0);
+        Stream<Fault> clockSteps =
+                step.faults(CLOCK_STEP).filter(it -> hitsOwner(it) && it.size().toMillis() > 0);
+        return ImmutableMap.of(
+                KnownOutage.NO_QUORUM, extend(noQuorum().union(lateClaim()), AFTERMATH),
+                KnownOutage.CLOCK_STEPS_FORWARD, extend(during(clockSteps), AFTERMATH),
+                KnownOutage.OWNER_PAUSES, extend(during(pauses), FAILBACK_TIME),
+                KnownOutage.NETWORK_PAUSES, extend(during(silences), FAILBACK_TIME));
+    }
+
+    /** Returns when a server had neither its peer nor the third vote. */
+    private ImmutableRangeSet<Duration> noQuorum() {
+        if (step.thirdVote() == ARBITER) {
+            return during(step.faults(ABSENT_THIRD_VOTE, SLOW_THIRD_VOTE))
+                    .intersection(
+                            during(Stream.concat(losses(), step.faults(REBOOT, RESTART, FIRST_RETURNS, LAST_RETURNS))));
+        }
+        // A witness is needed once after a loss, and not after a proper stop. Only the gateway is asked at each boot.
+        ImmutableRangeSet<Duration> absent = during(step.faults(ABSENT_THIRD_VOTE));
+        Stream<Fault> unanswered =
+                losses().filter(it -> absent.contains(it.start().plus(CLAIM_TIME)));
+        Stream<Fault> boots = step.faults(FIRST_RETURNS, LAST_RETURNS).filter(it -> step.thirdVote() == GATEWAY);
+        return absent.intersection(during(Stream.concat(unanswered, boots)));
+    }
+
+    /** Returns when a server that had lost its peer waited for a slow third vote. */
+    private ImmutableRangeSet<Duration> lateClaim() {
+        return ImmutableRangeSet.unionOf(
+                        losses().map(it -> Range.closed(it.start(), it.start().plus(CLAIM_TIME)))
+                                .toList())
+                .intersection(during(step.faults(SLOW_THIRD_VOTE)));
+    }
+
+    /** Returns when a server was lost that had won the store's vote through the first fault. */
+    private ImmutableRangeSet<Duration> winnerLost() {
+        return during(step.faults(CRASH, CABLE, SILENT_PORT)
+                .filter(loss ->
+                        step.thirdVote() == STORE && step.faults().stream().anyMatch(it -> leavesAlone(it, loss))));
+    }
+
+    private boolean leavesAlone(Fault earlier, Fault loss) {
+        boolean parts = earlier.is(BLOCKED_HEARTBEATS, SILENT_SWITCH)
+                || (earlier.is(REBOOT, RESTART, PAUSE) && !earlier.server().equals(loss.server()));
+        return parts && extend(during(Stream.of(earlier)), AFTERMATH).contains(loss.start());
+    }
+
+    /** Returns the faults that part the servers without a warning, until the repair. */
+    private Stream<Fault> losses() {
+        return step.faults(CRASH, CABLE, SILENT_PORT, BLOCKED_HEARTBEATS);
+    }
+
+    private boolean hitsOwner(Fault fault) {
+        return step.layout().masters().containsValue(fault.server());
+    }
+
+    private ImmutableRangeSet<Duration> during(Stream<Fault> faults) {
+        return ImmutableRangeSet.unionOf(
+                faults.map(it -> Range.closed(it.start(), end(it))).toList());
+    }
+
+    private Duration end(Fault fault) {
+        return switch (fault.kind()) {
+            case CLOCK_STEP -> fault.start();
+            case PAUSE, SILENT_SWITCH -> fault.start().plus(fault.size());
+            case REBOOT, RESTART -> lastStart(fault.server()).plus(AGENT_START_TIME);
+            default -> outcome.repairedAt();
+        };
+    }
+
+    private Duration lastStart(String server) {
+        return Iterables.getLast(outcome.flip()
+                        .running()
+                        .getOrDefault(server, ImmutableRangeSet.of())
+                        .asRanges())
+                .lowerEndpoint();
+    }
+
+    private static ImmutableRangeSet<Duration> extend(RangeSet<Duration> times, Duration by) {
+        return ImmutableRangeSet.unionOf(times.asRanges().stream()
+                .map(it -> Range.closed(it.lowerEndpoint(), it.upperEndpoint().plus(by)))
+                .toList());
+    }
+}

@@ -1,0 +1,52 @@
+package flip.lab.faults.twin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.lab.check.KnownOutage;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ExcuseTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            STORE   | FIRST_RETURNS lb1 0 0                            | none=1-35             | FIRST_TO_STOP_RETURNS
+            ARBITER | CRASH lb1 0 0 + ABSENT_THIRD_VOTE lb1 5 0        | none=6-32             | NO_QUORUM
+            STORE   | ABSENT_THIRD_VOTE lb1 0 0 + CRASH lb1 5 0        | none=6-32             | NO_QUORUM
+            GATEWAY | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-32             | NO_QUORUM
+            STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb2 1 0          | FAULT.lb1=3           | NO_QUORUM
+            STORE   | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-32 off.lb2=0-5 | WINNER_LOST
+            ARBITER | PAUSE lb1 0 2                                    | lost=2.1              | OWNER_PAUSES
+            ARBITER | SILENT_SWITCH lb1 0 1.5                          | FAULT.lb1=1           | NETWORK_PAUSES
+            STORE   | CLOCK_STEP lb1 0 1                               | lost=0.5              | CLOCK_STEPS_FORWARD
+            """)
+    void aFindingInAKnownSituationHasItsName(ThirdVote vote, String faults, String flip, KnownOutage name) {
+        assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip))).isEqualTo(new Excuse(List.of(name), true));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            STORE   | FIRST_RETURNS lb1 0 0                            | none=1-40
+            STORE   | FIRST_RETURNS lb1 0 0                            | two=1-2
+            ARBITER | FIRST_RETURNS lb1 0 0                            | none=1-30
+            STORE   | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-30
+            STORE   | CRASH lb1 0 0 + ABSENT_THIRD_VOTE lb1 5 0        | none=6-30
+            STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb1 1 0          | none=1-30
+            ARBITER | ABSENT_THIRD_VOTE lb1 0 0                        | none=1-30
+            ARBITER | ABSENT_THIRD_VOTE lb1 0 0 + REBOOT lb2 0 4       | none=1-30 off.lb2=0-5
+            ARBITER | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-30 off.lb2=0-5
+            STORE   | CRASH lb1 0 0                                    | none=0-30
+            ARBITER | PAUSE lb1 0 2                                    | none=0-11
+            ARBITER | PAUSE lb2 0 2                                    | lost=2
+            ARBITER | PAUSE lb1 5 2                                    | lost=1 lost=7
+            STORE   | CLOCK_STEP lb1 0 -1                              | lost=0.5
+            """)
+    void aFindingBeyondAKnownSituationIsNotExcused(ThirdVote vote, String faults, String flip) {
+        assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip)).isComplete())
+                .isFalse();
+    }
+
+    private static Excuse firstExcuse(Outcome outcome) {
+        return Excuse.of(outcome, Judge.findings(outcome).get(0));
+    }
+}

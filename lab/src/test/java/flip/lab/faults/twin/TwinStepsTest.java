@@ -1,0 +1,93 @@
+package flip.lab.faults.twin;
+
+import static flip.lab.faults.twin.Finding.Kind.TWO_OWNERS;
+import static flip.lab.faults.twin.Layout.FIRST_ADDRESS;
+import static flip.lab.faults.twin.Layout.LB1;
+import static flip.lab.faults.twin.Layout.LB2;
+import static flip.lab.faults.twin.Layout.NOPREEMPT;
+import static flip.lab.faults.twin.Layout.TWO_MASTERS;
+import static flip.lab.faults.twin.Layout.WEIGHTED;
+import static flip.lab.faults.twin.ThirdVote.ARBITER;
+import static flip.lab.faults.twin.ThirdVote.GATEWAY;
+import static flip.lab.faults.twin.ThirdVote.STORE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import flip.lab.check.KnownOutage;
+import flip.lab.e2e.NeedsNamespaces;
+import flip.lab.e2e.Repository;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Steps of the twin with the real programs. When a stored case of a fault fails, delete its {@link KnownOutage}. */
+@NeedsNamespaces
+class TwinStepsTest {
+    @Test
+    void onlyKeepalivedHasTwoOwnersWhileHeartbeatsAreBlocked() throws IOException {
+        Outcome outcome = run(Steps.step(TWO_MASTERS, ARBITER, "BLOCKED_HEARTBEATS lb1 0 0"));
+
+        assertThat(outcome.keepalived().twoOwners(FIRST_ADDRESS).asRanges()).isNotEmpty();
+        assertThat(outcome.flip().ownersBeforeRepair()).isEqualTo(TWO_MASTERS.masters());
+    }
+
+    @Test
+    void bothProgramsLeaveADeadServiceAndComeBack() throws IOException {
+        Outcome outcome = run(Steps.step(WEIGHTED, GATEWAY, "DEAD_SERVICE lb1 0 0"));
+
+        assertThat(List.of(outcome.keepalived(), outcome.flip())).allSatisfy(seen -> {
+            assertThat(seen.ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB2);
+            assertThat(seen.ownersAtEnd()).containsEntry(FIRST_ADDRESS, LB1);
+        });
+    }
+
+    @Test
+    void onlyKeepalivedServesWhenTheFirstToStopReturnsAlone() throws IOException {
+        Outcome outcome = run(Steps.step(NOPREEMPT, STORE, "FIRST_RETURNS lb1 0 0"));
+
+        assertThat(outcome.keepalived().ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB1);
+        assertThat(outcome.flip().ownersBeforeRepair()).isEmpty();
+        assertThat(causes(outcome)).contains(KnownOutage.FIRST_TO_STOP_RETURNS);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            OWNER_PAUSES        | WEIGHTED  | ARBITER | PAUSE lb1 0 2
+            NETWORK_PAUSES      | NOPREEMPT | ARBITER | SILENT_SWITCH lb1 0 1.8
+            CLOCK_STEPS_FORWARD | WEIGHTED  | STORE   | CLOCK_STEP lb1 0 2
+            """)
+    void aKnownFaultIsStillThere(KnownOutage fault, Layout layout, ThirdVote vote, String faults) throws IOException {
+        assertThat(causes(run(Steps.step(layout, vote, faults)))).contains(fault);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"arbiter, 1", "store, 2", "gateway, 3"})
+    void eachFindingOfALongerRunIsKnown(String vote, String seed) {
+        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+
+        assertThat(Twin.run(out, out, "--twin", "--third-vote", vote, "--seed", seed))
+                .isZero();
+    }
+
+    private static Outcome run(Step step) throws IOException {
+        try (StepRunner runner = StepRunner.open(step.layout(), step.thirdVote(), Repository.newScratch("twin"))) {
+            Outcome outcome = runner.run(step);
+            assertThat(Judge.findings(outcome)).noneMatch(it -> it.kind() == TWO_OWNERS);
+            assertThat(outcome.flip().ownersAtEnd())
+                    .containsOnlyKeys(step.layout().addresses());
+            return outcome;
+        }
+    }
+
+    private static List<KnownOutage> causes(Outcome outcome) {
+        return Judge.findings(outcome).stream()
+                .flatMap(it -> Excuse.of(outcome, it).causes().stream())
+                .toList();
+    }
+}
