@@ -65,7 +65,11 @@ public enum KnownOutage {
     CLOCK_STEPS_FORWARD(
             Kind.FAULT,
             "The owner's time of day steps forward",
-            "The owner resets its connections, although it could keep them until it has a lease again");
+            "The owner resets its connections, although it could keep them until it has a lease again"),
+    ARBITER_STALLS(
+            Kind.FAULT,
+            "A server is lost while the arbiter stalls again and again, each time for over a second",
+            "Each return of the quorum gives the lost server new time to answer, so nobody takes its addresses");
 
     /** Whether an outage is there to stay. */
     public enum Kind {

@@ -19,7 +19,6 @@ import static flip.lab.faults.twin.ThirdVote.STORE;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableRangeSet;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import flip.lab.check.KnownOutage;
@@ -41,6 +40,7 @@ final class Situations {
     /** Time from the start of an agent until it votes. */
     private static final Duration AGENT_START_TIME = Duration.ofSeconds(3);
 
+    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
     private static final Duration MAX_NETWORK_PAUSE = Duration.ofSeconds(3);
 
     private final Outcome outcome;
@@ -53,11 +53,17 @@ final class Situations {
 
     /** Returns the times in which an address may have no service. */
     Map<KnownOutage, RangeSet<Duration>> ofOutages() {
+        Stream<Fault> stalls = step.faults(SLOW_THIRD_VOTE)
+                .filter(it -> step.thirdVote() == ARBITER && it.size().compareTo(HEARTBEAT) > 0);
         return ImmutableMap.of(
-                KnownOutage.NO_QUORUM, noQuorum(),
+                KnownOutage.NO_QUORUM,
+                noQuorum(),
                 KnownOutage.FIRST_TO_STOP_RETURNS,
-                        during(step.faults(FIRST_RETURNS).filter(it -> step.thirdVote() == STORE)),
-                KnownOutage.WINNER_LOST, winnerLost());
+                during(step.faults(FIRST_RETURNS).filter(it -> step.thirdVote() == STORE)),
+                KnownOutage.WINNER_LOST,
+                winnerLost(),
+                KnownOutage.ARBITER_STALLS,
+                during(stalls).intersection(apart()));
     }
 
     /** Returns the times in which connections may break, and FAULT may run. */
@@ -68,7 +74,7 @@ final class Situations {
         Stream<Fault> clockSteps =
                 step.faults(CLOCK_STEP).filter(it -> hitsOwner(it) && it.size().toMillis() > 0);
         return ImmutableMap.of(
-                KnownOutage.NO_QUORUM, extend(noQuorum().union(lateClaim()), AFTERMATH),
+                KnownOutage.NO_QUORUM, extend(noQuorum().union(lateVote()), AFTERMATH),
                 KnownOutage.CLOCK_STEPS_FORWARD, extend(during(clockSteps), AFTERMATH),
                 KnownOutage.OWNER_PAUSES, extend(during(pauses), FAILBACK_TIME),
                 KnownOutage.NETWORK_PAUSES, extend(during(silences), FAILBACK_TIME));
@@ -77,9 +83,7 @@ final class Situations {
     /** Returns when a server had neither its peer nor the third vote. */
     private ImmutableRangeSet<Duration> noQuorum() {
         if (step.thirdVote() == ARBITER) {
-            return during(step.faults(ABSENT_THIRD_VOTE, SLOW_THIRD_VOTE))
-                    .intersection(
-                            during(Stream.concat(losses(), step.faults(REBOOT, RESTART, FIRST_RETURNS, LAST_RETURNS))));
+            return during(step.faults(ABSENT_THIRD_VOTE)).intersection(apart());
         }
         // A witness is needed once after a loss, and not after a proper stop. Only the gateway is asked at each boot.
         ImmutableRangeSet<Duration> absent = during(step.faults(ABSENT_THIRD_VOTE));
@@ -90,7 +94,10 @@ final class Situations {
     }
 
     /** Returns when a server that had lost its peer waited for a slow third vote. */
-    private ImmutableRangeSet<Duration> lateClaim() {
+    private ImmutableRangeSet<Duration> lateVote() {
+        if (step.thirdVote() == ARBITER) {
+            return during(step.faults(SLOW_THIRD_VOTE)).intersection(apart());
+        }
         return ImmutableRangeSet.unionOf(
                         losses().map(it -> Range.closed(it.start(), it.start().plus(CLAIM_TIME)))
                                 .toList())
@@ -108,6 +115,11 @@ final class Situations {
         boolean parts = earlier.is(BLOCKED_HEARTBEATS, SILENT_SWITCH)
                 || (earlier.is(REBOOT, RESTART, PAUSE) && !earlier.server().equals(loss.server()));
         return parts && extend(during(Stream.of(earlier)), AFTERMATH).contains(loss.start());
+    }
+
+    /** Returns when the two servers could not talk to each other. */
+    private ImmutableRangeSet<Duration> apart() {
+        return during(Stream.concat(losses(), step.faults(REBOOT, RESTART, FIRST_RETURNS, LAST_RETURNS)));
     }
 
     /** Returns the faults that part the servers without a warning, until the repair. */
@@ -134,11 +146,8 @@ final class Situations {
     }
 
     private Duration lastStart(String server) {
-        return Iterables.getLast(outcome.flip()
-                        .running()
-                        .getOrDefault(server, ImmutableRangeSet.of())
-                        .asRanges())
-                .lowerEndpoint();
+        RangeSet<Duration> running = outcome.flip().running().getOrDefault(server, ImmutableRangeSet.of());
+        return running.asDescendingSetOfRanges().iterator().next().lowerEndpoint();
     }
 
     private static ImmutableRangeSet<Duration> extend(RangeSet<Duration> times, Duration by) {

@@ -19,6 +19,7 @@ class ExcuseTest {
             ARBITER | PAUSE lb1 0 2                                    | lost=2.1              | OWNER_PAUSES
             ARBITER | SILENT_SWITCH lb1 0 1.5                          | FAULT.lb1=1           | NETWORK_PAUSES
             STORE   | CLOCK_STEP lb1 0 1                               | lost=0.5              | CLOCK_STEPS_FORWARD
+            ARBITER | SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0        | none=2-31             | ARBITER_STALLS
             """)
     void aFindingInAKnownSituationHasItsName(ThirdVote vote, String faults, String flip, KnownOutage name) {
         assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip))).isEqualTo(new Excuse(List.of(name), true));
@@ -40,6 +41,7 @@ class ExcuseTest {
             ARBITER | PAUSE lb2 0 2                                    | lost=2
             ARBITER | PAUSE lb1 5 2                                    | lost=1 lost=7
             STORE   | CLOCK_STEP lb1 0 -1                              | lost=0.5
+            ARBITER | SLOW_THIRD_VOTE lb1 0 0.8 + CRASH lb1 2 0        | none=2-31
             """)
     void aFindingBeyondAKnownSituationIsNotExcused(ThirdVote vote, String faults, String flip) {
         assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip)).isComplete())

@@ -60,6 +60,7 @@ class TwinStepsTest {
             OWNER_PAUSES        | WEIGHTED  | ARBITER | PAUSE lb1 0 2
             NETWORK_PAUSES      | NOPREEMPT | ARBITER | SILENT_SWITCH lb1 0 1.8
             CLOCK_STEPS_FORWARD | WEIGHTED  | STORE   | CLOCK_STEP lb1 0 2
+            ARBITER_STALLS      | WEIGHTED  | ARBITER | SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0
             """)
     void aKnownFaultIsStillThere(KnownOutage fault, Layout layout, ThirdVote vote, String faults) throws IOException {
         assertThat(causes(run(Steps.step(layout, vote, faults)))).contains(fault);
