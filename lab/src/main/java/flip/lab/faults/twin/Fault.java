@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * One fault of a step.
+ * A fault of a step.
  *
  * @param kind what happens
  * @param server the server that it happens to; ignored by faults of the network and of the third vote
@@ -19,7 +19,7 @@ record Fault(Kind kind, String server, Duration start, Duration size) {
         /** The failover program of one server ends, perhaps with its host. */
         PROGRAM,
         BOTH_HOSTS,
-        /** One server is disturbed, and its program goes on. */
+        /** A server is disturbed, and its program goes on. */
         SERVER,
         SERVICE,
         SWITCH,
@@ -60,7 +60,7 @@ record Fault(Kind kind, String server, Duration start, Duration size) {
 
     /** Draws a fault. Two of three hit lb1, which always begins with an address. */
     static Fault random(SplittableRandom random, Duration start) {
-        Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
+        Kind kind = List.of(Kind.values()).get(random.nextInt(Kind.values().length));
         String server = random.nextInt(3) == 0 ? Layout.LB2 : Layout.LB1;
         long tenths = random.nextInt(kind.minMillis / 100, kind.maxMillis / 100 + 1);
         return new Fault(kind, server, start, Duration.ofMillis(100 * tenths));

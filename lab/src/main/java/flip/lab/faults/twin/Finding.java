@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.Range;
 import java.time.Duration;
 
-/** One way in which flip did badly in a step, and when. A disruption has single moments. */
+/** A way in which flip did badly in a step, and when. A disruption has single moments. */
 record Finding(Kind kind, ImmutableRangeSet<Duration> times) {
     enum Kind {
         OUTAGE("keepalived served with one owner, and flip did not"),

@@ -1,5 +1,6 @@
 package flip.lab.faults.twin;
 
+import com.google.common.util.concurrent.Runnables;
 import flip.lab.e2e.Host;
 import flip.lab.e2e.Hosts;
 import flip.lab.e2e.Segment;
@@ -9,7 +10,7 @@ import java.util.function.Function;
 
 /** Causes faults at one site. */
 final class Injector {
-    private static final Runnable NO_REPAIR = () -> {};
+    private static final Runnable NO_REPAIR = Runnables.doNothing();
     private static final int FLAPS = 3;
 
     /** Time for which a flapping service runs: long enough for one check. */

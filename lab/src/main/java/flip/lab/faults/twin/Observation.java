@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What one program did during a step. All times count from the start of the step.
+ * The behaviour of one program during a step. All times count from the start of the step.
  *
  * @param unanswered for each address, when the client got no answer from HAProxy
  * @param twoOwners for each address, when both servers answered a direct question
@@ -29,7 +29,7 @@ record Observation(
         Map<String, String> ownersBeforeRepair,
         Map<String, String> ownersAtEnd) {
 
-    /** One run of the notify script, for a state such as MASTER. */
+    /** A run of the notify script, for a state such as MASTER. */
     record Script(Duration at, String server, String instance, String state) {}
 
     ImmutableRangeSet<Duration> unanswered(String address) {

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** One half of the twin: two servers with HAProxy and a failover program, a third host, and a client. */
+/** Half of the twin: two servers with HAProxy and a failover program, a third host, and a client. */
 final class Site implements AutoCloseable {
     static final String THIRD = "third";
     static final String HAPROXY = "/usr/sbin/haproxy";
@@ -211,7 +211,7 @@ final class Site implements AutoCloseable {
     }
 
     private static List<Duration> within(Range<Long> window, Stream<Long> moments) {
-        return moments.filter(window::contains)
+        return moments.filter(window)
                 .sorted()
                 .map(it -> Duration.ofNanos(it - window.lowerEndpoint()))
                 .toList();

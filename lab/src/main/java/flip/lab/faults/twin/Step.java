@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** One trial: a healthy pair gets one or two faults, which are listed in the order of their starts. */
+/** A trial: a healthy pair gets one or two faults, which are listed in the order of their starts. */
 record Step(Layout layout, ThirdVote thirdVote, List<Fault> faults) {
     /** Latest start of a second fault, in tenths of a second. Both programs have dealt with the first one by then. */
     private static final int MAX_START_TENTHS = 60;
@@ -22,7 +22,7 @@ record Step(Layout layout, ThirdVote thirdVote, List<Fault> faults) {
     /** Draws a step. Its files and faults follow from the seed and its number alone. */
     static Step random(long seed, int number, ThirdVote thirdVote) {
         SplittableRandom random = new SplittableRandom(new SplittableRandom(seed).nextLong() + number);
-        Layout layout = Layout.values()[(number - 1) / STEPS_PER_LAYOUT % Layout.values().length];
+        Layout layout = List.of(Layout.values()).get((number - 1) / STEPS_PER_LAYOUT % Layout.values().length);
         Fault first = Fault.random(random, Duration.ZERO);
         if (random.nextBoolean()) {
             return new Step(layout, thirdVote, List.of(first));

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * finding. Then they are repaired, and the return to health is watched, too.
  */
 final class StepRunner implements AutoCloseable {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_PERIOD = Duration.ofMillis(500);
     private static final Duration STEADY = Duration.ofSeconds(2);
 
