@@ -254,7 +254,11 @@ final class StepRunner implements AutoCloseable {
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
         Duration repairedAt = Times.since(start);
-        hold(STEADY, () -> isSteady() && (layout == Layout.NOPREEMPT || isAtHome()) && isHealthy());
+        hold(STEADY, () -> true);
+        // keepalived may end a split brain without an announcement. Its client's stale ARP entry would then hide
+        // an outage of flip for 40 s.
+        keepalived.lab().hosts().client().namespace().ip("neighbour", "flush", "all");
+        hold(Duration.ZERO, () -> isSteady() && (layout == Layout.NOPREEMPT || isAtHome()) && isHealthy());
         // An outage that has begun late gets the time to become a finding.
         hold(Duration.ZERO, this::isSteady);
 
