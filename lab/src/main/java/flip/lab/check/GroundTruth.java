@@ -48,6 +48,11 @@ public interface GroundTruth {
     /** The document of that version. */
     ClusterSpec document(ConfigVersion version);
 
-    /** Whether a datum has failed under the present agent of that server, since it got another group or other steps. */
-    boolean hasFailedSinceChange(ServerId server, DatumName datum);
+    /**
+     * Whether that server holds a group without a datum that was added to it, and whose last {@code alive} has failed.
+     */
+    boolean hasFailedToAdd(ServerId server, DatumName datum);
+
+    /** Whether a datum of that system has failed under the present agent of that server. */
+    boolean hasFailed(ServerId server, String system);
 }

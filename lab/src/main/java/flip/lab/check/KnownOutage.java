@@ -17,7 +17,8 @@ public enum KnownOutage {
             Kind.PRICE,
             "One server of a pair goes on alone with the store's vote, and fails before the two meet again",
             "The other one cannot tell that from a cut, behind which the first one still serves"),
-    RELEASE_FAILS(Kind.PRICE, "The owner fails to release the address", "The address may still be there"),
+    RELEASE_FAILS(
+            Kind.PRICE, "A server that may have the address fails to release it", "The address may still be there"),
     FIRST_TO_STOP_RETURNS(
             Kind.FAULT,
             "A pair is shut down, and the server that stopped last stays off",
@@ -26,6 +27,10 @@ public enum KnownOutage {
             Kind.FAULT,
             "A server of a pair asks the store first, although it has no carrier or has just paused",
             "It takes the casting vote from its healthy peer, and then fails"),
+    SECOND_WINNER_LEFT_ALONE(
+            Kind.FAULT,
+            "Both servers have won by the gateway. One starts anew, and the other fails just then",
+            "It has no vote until the other one lets it in, although it reaches the gateway"),
     ALL_AGENTS_RESTART(
             Kind.FAULT,
             "All voters restart or are voted down, while a server or a disk is missing",
@@ -44,7 +49,7 @@ public enum KnownOutage {
             "What must move to or from it waits for 10 s. In a pair, nothing moves at all"),
     RELEASE_FAILS_AT_START(
             Kind.FAULT,
-            "An agent starts and cannot release one address, while the quorum needs its vote",
+            "An agent starts, and one release fails or hangs, while the quorum needs its vote",
             "It refuses to vote itself down, so all its other addresses wait, too"),
     NEW_ADDRESS_FAILS(
             Kind.FAULT,

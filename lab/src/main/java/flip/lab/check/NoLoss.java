@@ -54,10 +54,7 @@ public final class NoLoss {
      * {@link KnownOutage#NEW_ADDRESS_FAILS}.
      */
     public List<ServerId> withoutSkipping(DatumName datum, List<ServerId> owners) {
-        return owners.stream()
-                .filter(it -> !truth.hasFailedSinceChange(it, datum)
-                        || truth.holds().of(datum).stream().map(Hold::server).anyMatch(it::equals))
-                .toList();
+        return owners.stream().filter(it -> !truth.hasFailedToAdd(it, datum)).toList();
     }
 
     /** First thing that is still wrong, if these servers reach each other both ways; empty when all is well. */
@@ -246,7 +243,7 @@ public final class NoLoss {
         if (alive.isEmpty()) {
             return Optional.of("is not alive yet");
         }
-        if (alive.get().outdated() && truth.hasFailedSinceChange(server, datum)) {
+        if (alive.get().outdated() && truth.hasFailed(server, datum.system())) {
             return Optional.empty(); // It was rolled back to former steps.
         }
         SystemSpec spec = Objects.requireNonNull(

@@ -39,6 +39,7 @@ final class AvailabilityMonitor {
     private final QuorumObserver quorum;
     private final PathObserver paths;
     private final GroupObserver groups;
+    private boolean isJudging = true;
 
     /** Watches the cluster from now on. A violation comes out of {@link Cluster#run}. */
     AvailabilityMonitor(Cluster cluster, Optional<SimElections> elections) {
@@ -65,7 +66,7 @@ final class AvailabilityMonitor {
         Map<String, Availability.Observation> observations = new TreeMap<>(paths.observe(disturbedUntil, bound()));
         observations.putAll(groups.observe(disturbedUntil, bound()));
         try {
-            checker.observe(cluster.elapsed(), quorum.hasQuorum(), observations);
+            checker.observe(cluster.elapsed(), quorum.hasQuorum(), isJudging ? observations : Map.of());
         } catch (Violation violation) {
             cluster.hosts()
                     .forEach(host -> simulation.trace().log(simulation.nowNanos(), host.id(), () -> describe(host)));
@@ -118,5 +119,14 @@ final class AvailabilityMonitor {
 
     PathObserver paths() {
         return paths;
+    }
+
+    GroupObserver groups() {
+        return groups;
+    }
+
+    /** Switches I21 off. */
+    void stopJudging() {
+        isJudging = false;
     }
 }

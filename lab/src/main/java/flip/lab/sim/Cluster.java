@@ -29,7 +29,6 @@ import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -54,8 +53,8 @@ final class Cluster implements GroundTruth, SimEnvironment {
     private final ImmutableSortedMap<ServerId, SimHost> hosts;
     private final TreeMap<String, SystemSpec> systems = new TreeMap<>();
 
-    /** Moment at which each datum was first offered with another group, or with other steps. */
-    private final Map<DatumName, Long> changedAt = new TreeMap<>();
+    /** Data that a new configuration has added to a group. */
+    private final Set<DatumName> added = new TreeSet<>();
 
     private final SimConfigProposer proposer;
     private SimConfig simConfig;
@@ -194,7 +193,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     private void note(SimHost host, SimConfig changed) {
         simulation.trace().log(simulation.nowNanos(), host.id(), () -> "is offered " + changed);
-        changed.systems().forEach(this::noteChangedData);
+        changed.systems().forEach(this::noteAddedData);
         simConfig = changed;
         Duration span = changed.timing().longestBinding();
         guard = guard.compareTo(changed.timing().guard()) < 0
@@ -205,16 +204,15 @@ final class Cluster implements GroundTruth, SimEnvironment {
         changed.systems().forEach(system -> systems.put(system.name(), system));
     }
 
-    private void noteChangedData(SystemSpec next) {
-        Optional<SystemSpec> former =
-                system(next.name()).filter(it -> it.steps().equals(next.steps()));
+    private void noteAddedData(SystemSpec next) {
+        Optional<SystemSpec> former = system(next.name());
         for (DataGroup group : next.groups()) {
             for (Datum datum : group.data()) {
                 if (former.stream()
                         .flatMap(it -> it.groups().stream())
                         .noneMatch(it -> it.name().equals(group.name())
                                 && it.find(datum.id()).isPresent())) {
-                    changedAt.putIfAbsent(new DatumName(next.name(), datum.id()), simulation.nowNanos());
+                    added.add(new DatumName(next.name(), datum.id()));
                 }
             }
         }
@@ -420,7 +418,26 @@ final class Cluster implements GroundTruth, SimEnvironment {
     }
 
     @Override
-    public boolean hasFailedSinceChange(ServerId server, DatumName datum) {
-        return host(server).scripts().failedAtNanos(datum) >= changedAt.getOrDefault(datum, Long.MAX_VALUE);
+    public boolean hasFailedToAdd(ServerId server, DatumName datum) {
+        if (!added.contains(datum) || !host(server).scripts().hasLastAliveFailed(datum)) {
+            return false;
+        }
+        Optional<DataGroup> group = checks.chosenViews()
+                .highest()
+                .map(it -> document(it.configVersion()).systems().get(datum.system()))
+                .flatMap(it -> it.groupOf(datum.datum()));
+        List<DatumName> held = holds.byServer(server).stream()
+                .map(Hold::datum)
+                .filter(it -> it.system().equals(datum.system()))
+                .toList();
+        return !held.contains(datum)
+                && held.stream()
+                        .anyMatch(
+                                it -> group.flatMap(all -> all.find(it.datum())).isPresent());
+    }
+
+    @Override
+    public boolean hasFailed(ServerId server, String system) {
+        return host(server).scripts().hasFailed(system);
     }
 }

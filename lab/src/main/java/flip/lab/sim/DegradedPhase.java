@@ -11,6 +11,7 @@ import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.election.ElectionLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -84,7 +85,8 @@ final class DegradedPhase {
         }
         requireProgress(cluster.host(hold.server()), trigger);
         if (spec.systems().values().stream().anyMatch(it -> it.isFollower() || it.hasRoleCheck())) {
-            cluster.run(bound()); // For I21.
+            // I21 must get the time to miss a new leader or primary.
+            cluster.run(bound().plus(PathObserver.successorDelay(ElectionLimits.DEFAULT_TTL)));
         }
     }
 

@@ -55,6 +55,7 @@ final class ElectionChaos {
     private int era;
 
     private boolean isFaulty;
+    private boolean standsStill;
 
     ElectionChaos(Cluster cluster) {
         this.cluster = cluster;
@@ -103,7 +104,9 @@ final class ElectionChaos {
         long gap = random.nextLong(random.nextBoolean() ? maxGapNanos : maxGapNanos / 100);
         simulation.after(gap, () -> {
             if (mine == era) {
-                act(any(actions), any(programs));
+                if (!standsStill) {
+                    act(any(actions), any(programs));
+                }
                 schedule(actions, maxGapNanos, mine);
             }
         });
@@ -192,6 +195,11 @@ final class ElectionChaos {
                     .limit(MAX_REPLAYS)
                     .forEach(elections::deliver);
         }
+    }
+
+    /** Holds new faults back, or lets them come again. */
+    void standStill(boolean now) {
+        standsStill = now;
     }
 
     /** Ends the faults. The programs keep their candidates and watchers. */

@@ -2,13 +2,12 @@ package flip.lab.sim;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import flip.lab.check.Availability;
 import flip.lab.check.DatumStep;
 import flip.lab.check.Hold;
 import flip.lab.check.KnownOutage;
 import flip.lab.sim.SimHealthChecks.Grade;
+import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
@@ -16,8 +15,8 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.health.HoldDown;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,12 +35,18 @@ final class GroupObserver {
     /** Time after which a server gives way if it cannot write a view down (R20). */
     private static final Duration DISK_TIMEOUT = Duration.ofSeconds(10);
 
+    // The hold-down as docs/guides/health.md has it. The product's constants must not widen an excuse.
+    private static final int HOLD_DOWN_MOVES = 4;
+    private static final Duration HOLD_DOWN_WINDOW = Duration.ofMinutes(5);
+    private static final Duration HOLD_DOWN = Duration.ofMinutes(1);
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final QuorumObserver quorum;
     private final PathObserver paths;
     private final Map<DatumName, ServerId> owners = new TreeMap<>();
-    private final Multiset<DatumName> moves = TreeMultiset.create();
+    private final Map<DatumName, ConfigVersion> servedUnder = new TreeMap<>();
+    private final Map<DatumName, List<Long>> moves = new TreeMap<>();
     private final Map<String, Long> heldDownUntil = new TreeMap<>();
 
     /** The steps that each system has ever had. An owner may go on with former ones. */
@@ -81,6 +86,14 @@ final class GroupObserver {
             }
         }
         return observations;
+    }
+
+    /**
+     * Time that a hold-down may add to the bound of I6. One real move is enough, as flip also counts those that it only
+     * planned.
+     */
+    Duration possibleHoldDown() {
+        return moves.isEmpty() ? Duration.ZERO : HOLD_DOWN;
     }
 
     /** Only the leader's server has the service of data that follow it. */
@@ -136,13 +149,16 @@ final class GroupObserver {
 
         Availability.Observation observe(long disturbedUntil, Duration bound) {
             trackMoves();
+            if (isServed()) {
+                servedUnder.put(data.get(0), quorum.document().configuration().configVersion());
+            }
 
             return new Availability.Observation(
                     isServed(),
                     !able.isEmpty(),
                     Duration.ofNanos(Math.max(disturbedUntil, delayedUntil())),
                     bound,
-                    quorum.excuse(able).or(this::excuse).or(quorum::blockage));
+                    quorum.excuse(able).or(this::excuse).or(() -> quorum.blockage(awaited())));
         }
 
         private Grade gradeOf(SimHost host) {
@@ -204,11 +220,11 @@ final class GroupObserver {
                             .isPresent()) {
                 return simulation.nowNanos();
             }
-            if (host.isStarting() && !host.scripts().slowData().isEmpty()) {
+            if (host.mayBeInStartSweep() && !host.scripts().slowData().isEmpty()) {
                 return simulation.nowNanos();
             }
             // A server that cannot release a datum stays down until it is fenced, for whichever system.
-            if (host.isStarting()
+            if (host.mayBeInStartSweep()
                     && !host.scripts().stuckData().isEmpty()
                     && cluster.hosts().stream().anyMatch(it -> it.fences().isDelayed())) {
                 return simulation.nowNanos();
@@ -222,6 +238,13 @@ final class GroupObserver {
 
         private boolean isServed() {
             return holders.stream().anyMatch(it -> gradeOf(it).compareTo(bestGrade) <= 0);
+        }
+
+        /** Servers that must release the group first. Until it has been served under this document, any may have it. */
+        private List<ServerId> awaited() {
+            return quorum.document().configuration().configVersion().equals(servedUnder.get(data.get(0)))
+                    ? spec.servers()
+                    : cluster.servers();
         }
 
         private boolean isAwaitedForItsDisk(SimHost host) {
@@ -251,9 +274,11 @@ final class GroupObserver {
                 if (former != null
                         && !former.equals(owner)
                         && cluster.host(former).health().hasFailedCheck(spec)) {
-                    moves.add(datum);
-                    if (moves.count(datum) >= HoldDown.MAX_MOVES) {
-                        heldDownUntil.put(spec.name(), simulation.nowNanos() + HoldDown.LENGTH.toNanos());
+                    List<Long> times = moves.computeIfAbsent(datum, it -> new ArrayList<>());
+                    times.add(simulation.nowNanos());
+                    times.removeIf(at -> simulation.nowNanos() - at > HOLD_DOWN_WINDOW.toNanos());
+                    if (times.size() >= HOLD_DOWN_MOVES) {
+                        heldDownUntil.put(spec.name(), simulation.nowNanos() + HOLD_DOWN.toNanos());
                     }
                 }
             });
@@ -268,13 +293,13 @@ final class GroupObserver {
                             .anyMatch(it -> group.blockingConstraint(it.id()).isPresent())) {
                 return Optional.of(KnownOutage.LEADER_IS_DRAINED);
             }
-            if (spec.servers().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
+            if (awaited().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }
             if (data.stream()
-                    .anyMatch(datum -> able.stream()
-                            .anyMatch(it -> cluster.hasFailedSinceChange(it.id(), datum)
-                                    && cluster.holds().of(datum).isEmpty()))) {
+                    .anyMatch(datum -> cluster.hosts().stream()
+                            .filter(quorum::isReachable)
+                            .anyMatch(it -> cluster.hasFailedToAdd(it.id(), datum)))) {
                 return Optional.of(KnownOutage.NEW_ADDRESS_FAILS);
             }
             if (!isServed() && holders.stream().anyMatch(this::keepsAfterFlapping)) {

@@ -7,7 +7,6 @@ import flip.lab.check.KnownOutage;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.election.ElectionLimits;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +16,8 @@ import java.util.TreeMap;
 
 /** Finds out for each path of the elections whether it has a leader, and whether it could have one (I21). */
 final class PathObserver {
+
+    private static final Duration MAX_TTL = Duration.ofMinutes(2);
 
     private final Cluster cluster;
     private final Simulation simulation;
@@ -32,6 +33,8 @@ final class PathObserver {
 
     private long electorPausedAt = Disturbances.NEVER;
     private long excusedAt;
+    private long electedAt = Disturbances.NEVER;
+    private long ttlUnknownAt = Disturbances.NEVER;
     private long leaderCount;
 
     /** Whether a server was removed, or went missing before its elector had written a file. */
@@ -86,7 +89,9 @@ final class PathObserver {
                             Duration.ofNanos(
                                     Longs.max(disturbedUntil, all.disturbedAtNanos(path), electorPausedAt, matureAt)),
                             bound.plus(successorDelay(all.longestTtl())),
-                            quorum.excuse(able).or(quorum::blockage).or(() -> restart)));
+                            quorum.excuse(able)
+                                    .or(() -> quorum.blockage(cluster.servers()))
+                                    .or(() -> restart)));
         });
         return observations;
     }
@@ -119,15 +124,21 @@ final class PathObserver {
                 .mapToLong(it -> troubledAt.getOrDefault(it, now))
                 .min()
                 .orElseThrow();
-        if (now - steadySince
-                < bound.plus(quorum.document().configuration().timing().mature())
-                        .toNanos()) {
-            restartEndsAt = now + successorDelay(ElectionLimits.MAX_TTL).toNanos();
-        } else if (cluster.checks().oneLeader().count() > leaderCount) {
-            restartEndsAt = Disturbances.NEVER; // Any new leader shows that the wait is over.
+        if (cluster.checks().oneLeader().count() > leaderCount) {
+            leaderCount = cluster.checks().oneLeader().count();
+            electedAt = now;
         }
-        leaderCount = cluster.checks().oneLeader().count();
-        return now < restartEndsAt && (isAnyMissing || hasUnknownPast || all.hasLostFile());
+        long recovery =
+                bound.plus(quorum.document().configuration().timing().mature()).toNanos();
+        boolean isTtlUnknown = quorum.isFormed() && (isAnyMissing || hasUnknownPast || all.hasLostFile());
+        ttlUnknownAt = isTtlUnknown ? now : ttlUnknownAt;
+        // The wait is over when somebody has been elected after the trouble, or when all servers are back.
+        if (electedAt > steadySince + cluster.longestBinding().toNanos() || now - ttlUnknownAt > recovery) {
+            restartEndsAt = Disturbances.NEVER;
+        } else if (isTtlUnknown && now - steadySince < recovery) {
+            restartEndsAt = now + successorDelay(MAX_TTL).toNanos();
+        }
+        return now < restartEndsAt;
     }
 
     /** Leader that a system follows, at the last observation. */

@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.Maps;
 import flip.lab.check.KnownOutage;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -13,9 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Finds the servers that reach a quorum which can talk and write (I21). It reads hosts, links, disks and the witness.
@@ -30,13 +29,13 @@ final class QuorumObserver {
     private List<SimHost> workingVoters = List.of();
     private List<SimHost> quorate = List.of();
     private List<SimHost> reachable = List.of();
-    private Optional<KnownOutage> blockage = Optional.empty();
+    private final Map<ServerId, KnownOutage> blockages = new TreeMap<>();
 
     /** Since when the voters of a pair have worked and talked without a fault. */
     private long togetherSinceNanos;
 
-    /** Voters of a pair that have run without the other one, since the two last had time for a new generation. */
-    private final Set<ServerId> wereAlone = new TreeSet<>();
+    /** Last moment at which they had done so for long enough to begin a new generation. No earlier win may count. */
+    private long renewedAtNanos;
 
     QuorumObserver(Cluster cluster) {
         this.cluster = cluster;
@@ -66,7 +65,8 @@ final class QuorumObserver {
                 .filter(host ->
                         quorate.isEmpty() || quorate.stream().anyMatch(it -> hasRoute(host, it) && hasRoute(it, host)))
                 .toList();
-        blockage = reachable.stream().flatMap(it -> findBlockage(it).stream()).findFirst();
+        blockages.clear();
+        reachable.forEach(host -> findBlockage(host).ifPresent(it -> blockages.put(host.id(), it)));
         if (view.hasWitness()) {
             updatePair(bound);
         }
@@ -80,9 +80,7 @@ final class QuorumObserver {
             togetherSinceNanos = now;
         }
         if (now - togetherSinceNanos > bound.toNanos()) {
-            wereAlone.clear();
-        } else {
-            view.voters().stream().filter(it -> cluster.host(it).isRunning()).forEach(wereAlone::add);
+            renewedAtNanos = now;
         }
     }
 
@@ -174,6 +172,13 @@ final class QuorumObserver {
 
     /** Returns why a server that works may not serve, as far as votes go. */
     Optional<KnownOutage> excuse(SimHost host) {
+        if (!quorate.contains(host)
+                && hasGateway()
+                && view.isFormed()
+                && !votes(host)
+                && cluster.witness().isReachedBy(host.id())) {
+            return Optional.of(KnownOutage.SECOND_WINNER_LEFT_ALONE);
+        }
         if (!quorate.contains(host)) {
             return Optional.of(view.isFormed() ? KnownOutage.NO_QUORUM : KnownOutage.FIRST_START);
         }
@@ -193,14 +198,17 @@ final class QuorumObserver {
                     && hasRoute(present, missing)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }
-            if (wereAlone.contains(missing.id())
-                    && (cluster.witness().hasWon(missing.id(), view)
-                            || hasOutcome(present, WitnessState.Outcome.YIELDED))) {
+            boolean hasYielded =
+                    present.shutDownAtNanos() >= renewedAtNanos && hasOutcome(present, WitnessState.Outcome.YIELDED);
+            Optional<SimWitness.Win> win = cluster.witness()
+                    .win(view)
+                    .filter(it -> it.server().equals(missing.id()) && it.askedAtNanos() >= renewedAtNanos);
+            if (hasYielded || win.isPresent()) {
                 if (missing.isShutDown()) {
                     return Optional.of(KnownOutage.FIRST_TO_STOP_RETURNS);
                 }
                 return Optional.of(
-                        cluster.witness().wasWonByFailingServer(view)
+                        win.filter(SimWitness.Win::wasFailing).isPresent()
                                 ? KnownOutage.FAILING_SERVER_WINS
                                 : KnownOutage.WINNER_LOST);
             }
@@ -217,16 +225,16 @@ final class QuorumObserver {
                 : Optional.empty();
     }
 
-    /** Returns the listed situation in which a server can neither serve nor be voted down. */
-    Optional<KnownOutage> blockage() {
-        return blockage;
+    /** Returns the listed situation in which one of these servers can neither serve nor be voted down. */
+    Optional<KnownOutage> blockage(List<ServerId> servers) {
+        return Maps.filterKeys(blockages, servers::contains).values().stream().findFirst();
     }
 
     private Optional<KnownOutage> findBlockage(SimHost host) {
         if (hasOneWayLinks(host)) {
             return Optional.of(KnownOutage.ONE_WAY_LINKS);
         }
-        if (host.isStarting()
+        if (host.mayBeInStartSweep()
                 && !(host.scripts().stuckData().isEmpty()
                         && host.scripts().slowData().isEmpty())
                 && needsVoteOf(host)) {

@@ -79,6 +79,7 @@ final class Scripts {
 
     private ScriptBehavior scriptBehavior;
     private long acquiredAtNanos = Disturbances.NEVER;
+    private final Set<DatumName> lastAliveFailed = new TreeSet<>();
     private int boot;
     private long count;
 
@@ -128,7 +129,10 @@ final class Scripts {
         }
         count++;
         boolean alive = run.verb() == Verb.ALIVE;
-        acquiredAtNanos = alive ? simulation.nowNanos() : acquiredAtNanos;
+        if (alive) {
+            acquiredAtNanos = simulation.nowNanos();
+            lastAliveFailed.remove(step.datum());
+        }
         long limit = run.limit().toNanos();
         long takes = Math.round(
                 (0.2 + 0.8 * random.nextDouble()) * (alive ? scriptBehavior.aliveNanos() : scriptBehavior.downNanos()));
@@ -196,6 +200,7 @@ final class Scripts {
         }
         if (work.end == End.FAILURE && work.run.verb() == Verb.ALIVE) {
             noteFailure(work.step().datum());
+            lastAliveFailed.add(work.step().datum());
         }
         RunOutcome runOutcome = switch (work.end) {
             case SUCCESS -> new RunOutcome.Succeeded(took);
@@ -261,6 +266,7 @@ final class Scripts {
         failingSince.clear();
         retryDue.clear();
         failedAt.clear();
+        lastAliveFailed.clear();
     }
 
     /** The faults are over, so everything that hangs is ended. */
@@ -329,5 +335,14 @@ final class Scripts {
     /** Moment at which the last {@code alive} began. */
     long acquiredAtNanos() {
         return acquiredAtNanos;
+    }
+
+    boolean hasLastAliveFailed(DatumName datum) {
+        return lastAliveFailed.contains(datum);
+    }
+
+    /** Whether a datum of that system has failed under this agent. */
+    boolean hasFailed(String system) {
+        return failedAt.keySet().stream().anyMatch(it -> it.system().equals(system));
     }
 }

@@ -51,6 +51,7 @@ final class SimHealthChecks {
     private final Map<String, HealthCondition> verdicts = new TreeMap<>();
 
     private final Multiset<String> faults = TreeMultiset.create();
+    private final Map<String, Long> changedAt = new TreeMap<>();
     private boolean hasHadVerdict;
 
     private final Map<String, Integer> failures = new TreeMap<>();
@@ -150,7 +151,7 @@ final class SimHealthChecks {
     }
 
     private void changed(String system, HealthCheck check) {
-        simulation.disturbances().disturb(system, check.interval().multipliedBy(Math.max(check.rise(), check.fall())));
+        disturb(system, check.interval().multipliedBy(Math.max(check.rise(), check.fall())));
     }
 
     private boolean fails(Target target) {
@@ -188,7 +189,7 @@ final class SimHealthChecks {
         Event.Checked finding = new Event.Checked(system, fitness, "by chance");
         hostFindings.put(system, finding);
         faults.add(system, fitness == Fitness.FIT ? 0 : 1);
-        simulation.disturbances().disturb(system, Duration.ZERO);
+        disturb(system, Duration.ZERO);
         failures.merge(system, fitness == Fitness.FIT ? 0 : 1, Integer::sum);
         if (!verdicts.containsKey(system)) {
             report(List.of(finding));
@@ -238,20 +239,32 @@ final class SimHealthChecks {
         return spec.supervision().health().stream().anyMatch(it -> fails(new Target(spec.name(), it)));
     }
 
-    /** Returns whether a check fails, or has ever been made to. */
+    /** Returns whether a check fails, or has only just recovered. */
     boolean hasFailedCheck(SystemSpec spec) {
-        return faults.contains(spec.name()) || failsCheck(spec);
+        return simulation.nowNanos() < changedAtNanos(spec.name()) + SimHostMonitor.PERIOD.toNanos()
+                || failsCheck(spec);
     }
 
     /** Returns whether the service or the interface has failed so often, and so lately, that flip avoids this host. */
     boolean hasFlapped(String system) {
         int count = faults.count(system) + monitor.faultCount(system);
-        return simulation.nowNanos()
-                < simulation.disturbances().of(system) + flapPause(count).toNanos();
+        return simulation.nowNanos() < changedAtNanos(system) + flapPause(count).toNanos();
     }
 
     /** The documented pause after so many failures. */
     private static Duration flapPause(int count) {
         return Duration.ofSeconds(count < 2 ? 0 : Math.min(600, 5L << Math.min(count - 2, 7)));
+    }
+
+    /** Notes a change of the service or interface of a system, which may take so long to count. */
+    void disturb(String system, Duration delay) {
+        changedAt.merge(system, simulation.nowNanos() + delay.toNanos(), Math::max);
+        simulation.disturbances().disturb(system, delay);
+    }
+
+    /** A paused agent notices a change only when it goes on. */
+    private long changedAtNanos(String system) {
+        Long at = changedAt.get(system);
+        return at == null ? Disturbances.NEVER : Math.max(at, host.resumedAtNanos());
     }
 }

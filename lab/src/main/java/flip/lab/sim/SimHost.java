@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Checks;
+import flip.lab.check.Hold;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
 import flip.lab.check.ReleaseBlocker;
@@ -70,6 +71,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private Sleep sleep = Sleep.SUSPENDED;
     private int life;
     private long startedAtNanos;
+    private long shutDownAtNanos = Disturbances.NEVER;
     private long disturbedAtNanos;
     private long resumedAtNanos = Disturbances.NEVER;
 
@@ -259,6 +261,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         }
         if (event instanceof Event.Leave) {
             isShutDown = true;
+            shutDownAtNanos = simulation.nowNanos();
             disturb();
         } else if (event instanceof Event.Failed failed) {
             scripts.noteFailure(new DatumName(failed.system(), failed.datum()));
@@ -393,9 +396,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         simulation.disturbances().disturbCluster();
     }
 
-    /** Whether the agent has acquired nothing since its last fault. It may first have to release everything. */
-    boolean isStarting() {
-        return isRunning() && scripts.acquiredAtNanos() <= disturbedAtNanos;
+    /** Whether the agent serves nothing, and has acquired nothing since its last fault. */
+    boolean mayBeInStartSweep() {
+        return isRunning()
+                && scripts.acquiredAtNanos() <= disturbedAtNanos
+                && holds.byServer(id).stream().noneMatch(Hold::isServing);
     }
 
     long disturbedAtNanos() {
@@ -404,6 +409,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
     long startedAtNanos() {
         return startedAtNanos;
+    }
+
+    /** Moment at which the agent was last told to stop. */
+    long shutDownAtNanos() {
+        return shutDownAtNanos;
     }
 
     /** End of the last pause or sleep. */

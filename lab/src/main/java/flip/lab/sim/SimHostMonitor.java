@@ -70,7 +70,7 @@ final class SimHostMonitor {
     void setCarrier(String system, boolean present) {
         if (present ? withoutCarrier.remove(system) : withoutCarrier.add(system)) {
             faults.add(system, present ? 0 : 1);
-            simulation.disturbances().disturb(system, CONFIRM_DELAY);
+            host.health().disturb(system, CONFIRM_DELAY);
             scanWithin(NOTICE_NANOS);
         }
     }
@@ -79,7 +79,7 @@ final class SimHostMonitor {
     void setRoute(String system, boolean present) {
         if (present ? withoutRoute.remove(system) : withoutRoute.add(system)) {
             faults.add(system, present ? 0 : 1);
-            simulation.disturbances().disturb(system, PERIOD.plus(CONFIRM_DELAY));
+            host.health().disturb(system, PERIOD.plus(CONFIRM_DELAY));
             scanWithin(PERIOD.toNanos() - simulation.nowNanos() % PERIOD.toNanos());
         }
     }

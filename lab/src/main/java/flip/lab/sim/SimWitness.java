@@ -9,6 +9,7 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,14 +29,17 @@ final class SimWitness {
     /** Time after a pause for which a host counts as failing. */
     private static final long AFTER_PAUSE_NANOS = 10_000_000_000L;
 
+    /** The first claim of a name, and whether its server was failing while another one was healthy. */
+    record Win(ServerId server, long askedAtNanos, boolean wasFailing) {}
+
     private final Cluster cluster;
     private final Simulation simulation;
     private final RandomGenerator random;
     private final Map<String, String> stored = new TreeMap<>();
     private final Set<String> claimed = new TreeSet<>();
     private final Set<ServerId> cutOff = new TreeSet<>();
-    private final Map<String, ServerId> winners = new TreeMap<>();
-    private final Set<String> wonByFailingServer = new TreeSet<>();
+    private final Map<String, Win> wins = new TreeMap<>();
+
     private final Map<ServerId, Long> delayedUntil = new TreeMap<>();
     private double faultRate;
     private boolean overwrites;
@@ -88,14 +92,9 @@ final class SimWitness {
         return claimed.contains(nameOf(view));
     }
 
-    /** Returns whether the store has that server's claim for the generation of that view. */
-    boolean hasWon(ServerId server, View view) {
-        return server.equals(winners.get(nameOf(view)));
-    }
-
-    /** Returns whether that claim came from a server that was failing, while another one was healthy. */
-    boolean wasWonByFailingServer(View view) {
-        return wonByFailingServer.contains(nameOf(view));
+    /** The claim that the store has for the generation of that view. */
+    Optional<Win> win(View view) {
+        return Optional.ofNullable(wins.get(nameOf(view)));
     }
 
     private boolean isFailing(SimHost host) {
@@ -137,17 +136,18 @@ final class SimWitness {
                     random.nextBoolean() ? USUAL_NANOS : claim.timeout().toNanos(), () -> answers.accept(failure));
             return;
         }
+        Win win = new Win(
+                server,
+                simulation.nowNanos(),
+                isFailing(cluster.host(server))
+                        && cluster.hosts().stream().anyMatch(it -> it.works() && !isFailing(it)));
         long delay = delay(server, claim.timeout());
         boolean failsEarly = isFault(server, claim.timeout());
         if (failsEarly) {
             simulation.after(random.nextLong(delay), () -> answers.accept(failure));
         }
         simulation.after(delay, () -> {
-            if (winners.putIfAbsent(claim.name(), server) == null
-                    && isFailing(cluster.host(server))
-                    && cluster.hosts().stream().anyMatch(it -> it.works() && !isFailing(it))) {
-                wonByFailingServer.add(claim.name());
-            }
+            wins.putIfAbsent(claim.name(), win);
             String value = stored.merge(claim.name(), claim.value(), (first, next) -> overwrites ? next : first);
             simulation.trace().log(simulation.nowNanos(), server, () -> "claims " + claim.name() + ": " + value);
             if (!failsEarly && !isFault(server, claim.timeout()) && !losesAnswers) {

@@ -9,7 +9,7 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.health.HoldDown;
+import flip.systems.election.ElectionLimits;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -64,6 +64,12 @@ final class Trial {
     /** For a control that must be caught by its harm: nobody counts votes. */
     Trial judgedByHarm() {
         cluster.checks().byHarmOnly();
+        return this;
+    }
+
+    /** For the control of another invariant, which must not pass only because its mistake costs time. */
+    Trial withoutAvailability() {
+        availability.stopJudging();
         return this;
     }
 
@@ -136,7 +142,12 @@ final class Trial {
         chaos.keepStoppedServersOff();
         for (int left = STANDSTILLS; left > 0; left--) {
             cluster.run(length.dividedBy(STANDSTILLS));
-            chaos.standStill(cluster.longestBinding().multipliedBy(STANDSTILL_SPANS));
+            // The last one is long enough for elections. It is so without them, too, for the sake of E4.
+            Duration forLeader = left == 1 ? PathObserver.successorDelay(ElectionLimits.DEFAULT_TTL) : Duration.ZERO;
+            elections.ifPresent(it -> it.standStill(true));
+            chaos.standStill(
+                    cluster.longestBinding().multipliedBy(STANDSTILL_SPANS).plus(forLeader));
+            elections.ifPresent(it -> it.standStill(false));
         }
     }
 
@@ -198,18 +209,11 @@ final class Trial {
         return ConvergenceDeadline.of(cluster.simConfig(), cluster.longestBinding(), letIn, left)
                 .plus(ConvergenceDeadline.untilTriedAgain(failing))
                 .plus(recovery)
-                .plus(mayBeHeldDown() ? HoldDown.LENGTH : Duration.ZERO)
+                .plus(availability.groups().possibleHoldDown())
                 .plus(longestExpiry())
                 .plus(hasWitness() ? WITNESS_TIME : Duration.ZERO)
                 .plus(electionsCauseViews() ? ELECTION_TIME : Duration.ZERO)
                 .plus(longestProposal());
-    }
-
-    /** A hold-down may begin with the last move. I21 judges whether data wait for it. */
-    private boolean mayBeHeldDown() {
-        return cluster.simConfig().systems().stream()
-                .anyMatch(spec ->
-                        cluster.hosts().stream().anyMatch(it -> it.health().hasFailedCheck(spec)));
     }
 
     /** Life of a constraint with {@code --for}, and a turn of a second for each server. */

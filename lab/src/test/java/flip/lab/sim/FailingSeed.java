@@ -35,7 +35,7 @@ final class FailingSeed {
     }
 
     private static boolean fails(long seed, Swarm swarm, Rules rules, boolean byHarm) {
-        Trial trial = new Trial(seed, swarm, rules, RealCore::new, new Trace());
+        Trial trial = new Trial(seed, swarm, rules, RealCore::new, new Trace()).withoutAvailability();
         if (!byHarm) {
             return trial.run().violation().isPresent();
         }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** I21 in scenarios made by hand, with the default timings. The servers a and b carry one address, and a holds it. */
-class SimAvailabilityTest {
+public class SimAvailabilityTest {
     private static final Timing TIMING = Swarm.timing(250, 1000, 375, 5000, 3);
     private static final SimConfig WITH_ARBITER = SimFixture.driven(SimFixture.simConfig(3, 2, TIMING, "x"));
     private static final SimConfig PAIR = SimFixture.driven(SimFixture.simConfig(2, 2, TIMING, "x"));
@@ -160,6 +160,11 @@ class SimAvailabilityTest {
         }
     }
 
+    /** The entries of the list that have a case here. */
+    public static List<KnownOutage> coveredOutages() {
+        return storedCases().map(StoredCase::excuse).toList();
+    }
+
     static Stream<StoredCase> storedCases() {
         return Stream.of(
                 new StoredCase(
@@ -216,6 +221,17 @@ class SimAvailabilityTest {
                                                 .stall(Duration.ofHours(1).toNanos()))
                                 .then(30, it -> it.setCheck(it.a, false))),
                 new StoredCase(
+                        KnownOutage.DISK_HANGS,
+                        55,
+                        () -> new Stage(PAIR.with(withCheck(Fitness.UNFIT).systems())
+                                        .witnessedBy(SimWitness.STORE))
+                                .then(
+                                        10,
+                                        it -> it.a.disk()
+                                                .stall(Duration.ofHours(1).toNanos()))
+                                .then(60, it -> it.setCheck(it.a, false))),
+                new StoredCase(KnownOutage.SECOND_WINNER_LEFT_ALONE, 25, SimAvailabilityTest::secondWinnerIsLeftAlone),
+                new StoredCase(
                         KnownOutage.ONE_WAY_LINKS,
                         25,
                         () -> new Stage(WITH_ARBITER).then(30, it -> {
@@ -248,6 +264,16 @@ class SimAvailabilityTest {
                         70,
                         () -> flappedSixTimes().then(100, it -> it.setCheck(it.b, false))),
                 new StoredCase(KnownOutage.SERVICE_HAS_FLAPPED, 50, SimAvailabilityTest::checkFailsWhereTheAddressIs));
+    }
+
+    private static Stage secondWinnerIsLeftAlone() {
+        Stage stage = new Stage(PAIR.witnessedBy(SimWitness.GATEWAY));
+        stage.cluster.checks().disable();
+        stage.then(5, it -> it.b.crash())
+                .then(0, it -> it.a.crash())
+                .then(5, it -> it.b.start())
+                .then(5, it -> it.a.start());
+        return stage.then(0, it -> it.b.crash()).then(30, it -> it.a.start());
     }
 
     private static void ownerStallsAndDies(Stage stage) {
@@ -327,7 +353,7 @@ class SimAvailabilityTest {
                         () -> brokenBy(() -> new Stage(WITH_STORE)
                                 .then(10, it -> it.b.crash())
                                 .then(20, it -> it.b.start())
-                                .then(10, it -> it.a.crash()))),
+                                .then(10, it -> it.a.pause(true)))),
                 new Control(
                         "the lock of a lost leader stays reserved for twice its ttl",
                         Mutant.of(
