@@ -9,6 +9,10 @@ public enum KnownOutage {
             Kind.PRICE,
             "The server that works reaches no quorum: its peer and the third vote are both away",
             "The other two may have voted it down, and the peer may have the address"),
+    LATE_THIRD_VOTE(
+            Kind.PRICE,
+            "The owner loses its peer, and the third vote answers only after the lease has ended",
+            "Until that answer, the peer may have got the vote"),
     FIRST_START(
             Kind.PRICE,
             "A new cluster starts, and one of its voters is missing",
@@ -65,7 +69,7 @@ public enum KnownOutage {
             "The imported timings end its lease sooner than keepalived gives up on it"),
     NETWORK_PAUSES(
             Kind.FAULT,
-            "The network is silent for up to 3 s",
+            "The network is silent for up to 3.6 s",
             "The imported timings end each lease sooner than keepalived gives up on a master"),
     CLOCK_STEPS_FORWARD(
             Kind.FAULT,

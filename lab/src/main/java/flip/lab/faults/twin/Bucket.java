@@ -5,14 +5,17 @@ import com.sun.net.httpserver.HttpServer;
 import flip.lab.e2e.Host;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The store of a pair: a bucket in memory, which keeps the first value under each name. It listens on a host, so the
@@ -22,6 +25,7 @@ final class Bucket implements AutoCloseable {
     private final Map<String, byte[]> objects = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
+    private final AtomicReference<Optional<String>> winner = new AtomicReference<>(Optional.empty());
     private volatile Duration delay = Duration.ZERO;
 
     /** Starts the server, and writes the file that leads {@code witness_s3} to it. */
@@ -39,6 +43,11 @@ final class Bucket implements AutoCloseable {
         delay = time;
     }
 
+    /** Returns the server that has won last, if any has since the last call. */
+    Optional<String> takeWinner() {
+        return winner.getAndSet(Optional.empty());
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             String name = exchange.getRequestURI().getPath();
@@ -46,7 +55,13 @@ final class Bucket implements AutoCloseable {
             if (exchange.getRequestMethod().equals("PUT")) {
                 byte[] value = exchange.getRequestBody().readAllBytes();
                 Times.pass(delay);
-                exchange.sendResponseHeaders(objects.putIfAbsent(name, value) == null ? 200 : 412, -1);
+                boolean isFirst = objects.putIfAbsent(name, value) == null;
+                if (isFirst && !name.endsWith("-test")) {
+                    winner.set(Layout.SERVERS.stream()
+                            .filter(new String(value, StandardCharsets.UTF_8)::startsWith)
+                            .findFirst());
+                }
+                exchange.sendResponseHeaders(isFirst ? 200 : 412, -1);
             } else if (stored == null) {
                 exchange.sendResponseHeaders(404, -1);
             } else {

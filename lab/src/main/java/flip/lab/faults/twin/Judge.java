@@ -26,7 +26,7 @@ final class Judge {
 
     private Judge() {}
 
-    /** Returns the findings of a step. Each address is judged by itself. */
+    /** Returns the findings of a step. Only a disruption is judged for all addresses together. */
     static List<Finding> findings(Outcome outcome) {
         List<Finding> findings = new ArrayList<>();
         for (String address : outcome.step().layout().addresses()) {

@@ -41,7 +41,9 @@ final class Situations {
     private static final Duration AGENT_START_TIME = Duration.ofSeconds(3);
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
-    private static final Duration MAX_NETWORK_PAUSE = Duration.ofSeconds(3);
+
+    /** Longest silence that keepalived may sit out: three adverts and the skew of a priority of 100 (RFC 5798, 6.1). */
+    private static final Duration MAX_NETWORK_PAUSE = Duration.ofMillis(3610);
 
     private final Outcome outcome;
     private final Step step;
@@ -74,10 +76,16 @@ final class Situations {
         Stream<Fault> clockSteps =
                 step.faults(CLOCK_STEP).filter(it -> hitsOwner(it) && it.size().toMillis() > 0);
         return ImmutableMap.of(
-                KnownOutage.NO_QUORUM, extend(noQuorum().union(lateVote()), AFTERMATH),
-                KnownOutage.CLOCK_STEPS_FORWARD, extend(during(clockSteps), AFTERMATH),
-                KnownOutage.OWNER_PAUSES, extend(during(pauses), FAILBACK_TIME),
-                KnownOutage.NETWORK_PAUSES, extend(during(silences), FAILBACK_TIME));
+                KnownOutage.NO_QUORUM,
+                extend(noQuorum(), AFTERMATH),
+                KnownOutage.LATE_THIRD_VOTE,
+                extend(lateVote(), AFTERMATH),
+                KnownOutage.CLOCK_STEPS_FORWARD,
+                extend(during(clockSteps), AFTERMATH),
+                KnownOutage.OWNER_PAUSES,
+                extend(during(pauses), FAILBACK_TIME),
+                KnownOutage.NETWORK_PAUSES,
+                extend(during(silences), FAILBACK_TIME));
     }
 
     /** Returns when a server had neither its peer nor the third vote. */
@@ -112,8 +120,11 @@ final class Situations {
     }
 
     private boolean leavesAlone(Fault earlier, Fault loss) {
-        boolean parts = earlier.is(BLOCKED_HEARTBEATS, SILENT_SWITCH)
-                || (earlier.is(REBOOT, RESTART, PAUSE) && !earlier.server().equals(loss.server()));
+        boolean hasClaimed = outcome.storeWinner().filter(loss.server()::equals).isPresent();
+        // A server that stops yields its vote, without the store.
+        boolean parts = (earlier.is(BLOCKED_HEARTBEATS, SILENT_SWITCH) && hasClaimed)
+                || (!earlier.server().equals(loss.server())
+                        && (earlier.is(REBOOT, RESTART) || (earlier.is(PAUSE) && hasClaimed)));
         return parts && extend(during(Stream.of(earlier)), AFTERMATH).contains(loss.start());
     }
 

@@ -8,6 +8,7 @@ import static flip.lab.faults.twin.Fault.Kind.FLAPPING_SERVICE;
 
 import com.google.common.collect.Range;
 import com.google.common.io.Closer;
+import com.google.common.util.concurrent.SimpleTimeLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.lab.e2e.AgentStatus;
 import flip.lab.e2e.Agents;
@@ -28,10 +29,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -46,6 +50,7 @@ import java.util.stream.Stream;
 final class StepRunner implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_PERIOD = Duration.ofMillis(500);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STEADY = Duration.ofSeconds(2);
 
     /** The default of {@code mature}, and a second. A younger agent is no full standby. */
@@ -142,7 +147,7 @@ final class StepRunner implements AutoCloseable {
 
     /** Returns whether another step can follow on these hosts. That saves most of its processor time. */
     boolean canGoOnWith(Step next) {
-        return next.layout() == layout && next.thirdVote() == thirdVote && isSteady() && isHealthy();
+        return next.layout() == layout && next.thirdVote() == thirdVote;
     }
 
     @Override
@@ -200,7 +205,8 @@ final class StepRunner implements AutoCloseable {
         awaitHealth();
     }
 
-    private void awaitHealth() {
+    /** Throws unless both pairs serve, and flip is ready for the next fault. */
+    void awaitHealth() {
         require("the pairs do not become healthy", () -> isSteady() && isHealthy());
     }
 
@@ -237,6 +243,7 @@ final class StepRunner implements AutoCloseable {
     private Outcome causeFaults(Step step) throws IOException {
         long start = System.nanoTime();
         Instant startTime = Instant.now();
+        Optional<String> unused = bucket.takeWinner();
         List<CompletableFuture<Runnable>> faults = new ArrayList<>();
         for (Injector injector :
                 List.of(new Injector(keepalived, delay -> () -> {}), new Injector(flip, this::slowThirdVote))) {
@@ -249,6 +256,7 @@ final class StepRunner implements AutoCloseable {
 
         Map<String, String> keepalivedOwners = keepalived.owners();
         Map<String, String> flipOwners = flip.owners();
+        Optional<String> storeWinner = bucket.takeWinner();
         CompletableFuture.allOf(repairs.stream()
                         .map(it -> CompletableFuture.runAsync(it, threads))
                         .toArray(CompletableFuture<?>[]::new))
@@ -266,6 +274,7 @@ final class StepRunner implements AutoCloseable {
         Outcome outcome = new Outcome(
                 step,
                 repairedAt,
+                storeWinner,
                 keepalived.observe(window, List.of(), keepalivedOwners),
                 flip.observe(window, critical, flipOwners));
         Files.writeString(
@@ -364,9 +373,10 @@ final class StepRunner implements AutoCloseable {
 
     private boolean says(String voter, Predicate<AgentStatus> claim) {
         try {
-            return claim.test(AgentStatus.ask(agents.socket(voter)));
-        } catch (IOException e) {
-            // An agent that is off, or still starts, says nothing.
+            return claim.test(SimpleTimeLimiter.create(threads)
+                    .callUninterruptiblyWithTimeout(() -> AgentStatus.ask(agents.socket(voter)), STATUS_TIMEOUT));
+        } catch (ExecutionException | TimeoutException e) {
+            // An agent that is off, still starts, or hangs, says nothing.
             return false;
         }
     }

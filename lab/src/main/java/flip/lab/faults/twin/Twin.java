@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import picocli.CommandLine.Option;
 import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
 /** Command {@code bin/faults --twin}. */
 @CommandLine.Command(
@@ -104,6 +104,7 @@ public final class Twin implements Callable<Integer> {
             do {
                 printStep();
                 report.add(runner.run(step()), command(), folder);
+                runner.awaitHealth();
                 number++;
             } while (hasStep() && runner.canGoOnWith(step()));
         } catch (IOException | RuntimeException e) {

@@ -2,8 +2,11 @@ package flip.lab.faults.twin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import flip.lab.check.KnownOutage;
+import flip.lab.sim.SimAvailabilityTest;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,7 +17,8 @@ class ExcuseTest {
             ARBITER | CRASH lb1 0 0 + ABSENT_THIRD_VOTE lb1 5 0        | none=6-32             | NO_QUORUM
             STORE   | ABSENT_THIRD_VOTE lb1 0 0 + CRASH lb1 5 0        | none=6-32             | NO_QUORUM
             GATEWAY | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-32             | NO_QUORUM
-            STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb2 1 0          | FAULT.lb1=3           | NO_QUORUM
+            STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb2 1 0          | FAULT.lb1=3           | LATE_THIRD_VOTE
+            STORE   | BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 3 0       | none=3-32 won=lb1     | WINNER_LOST
             STORE   | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-32 off.lb2=0-5 | WINNER_LOST
             ARBITER | PAUSE lb1 0 2                                    | lost=2.1              | OWNER_PAUSES
             ARBITER | SILENT_SWITCH lb1 0 1.5                          | FAULT.lb1=1           | NETWORK_PAUSES
@@ -37,6 +41,8 @@ class ExcuseTest {
             ARBITER | ABSENT_THIRD_VOTE lb1 0 0 + REBOOT lb2 0 4       | none=1-30 off.lb2=0-5
             ARBITER | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-30 off.lb2=0-5
             STORE   | CRASH lb1 0 0                                    | none=0-30
+            STORE   | BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb2 3 0       | none=3-30 won=lb1
+            STORE   | PAUSE lb2 0 0.5 + CRASH lb1 2 0                  | none=2-30
             ARBITER | PAUSE lb1 0 2                                    | none=0-11
             ARBITER | PAUSE lb2 0 2                                    | lost=2
             ARBITER | PAUSE lb1 5 2                                    | lost=1 lost=7
@@ -46,6 +52,13 @@ class ExcuseTest {
     void aFindingBeyondAKnownSituationIsNotExcused(ThirdVote vote, String faults, String flip) {
         assertThat(firstExcuse(Steps.outcome(vote, faults, "", flip)).isComplete())
                 .isFalse();
+    }
+
+    @Test
+    void eachFaultOfTheListHasAStoredCase() {
+        assertThat(KnownOutage.values())
+                .filteredOn(it -> it.kind() == KnownOutage.Kind.FAULT)
+                .isSubsetOf(Iterables.concat(TwinStepsTest.coveredOutages(), SimAvailabilityTest.coveredOutages()));
     }
 
     private static Excuse firstExcuse(Outcome outcome) {

@@ -26,10 +26,17 @@ final class Steps {
                         .toList());
     }
 
-    /** Returns an outcome with one address, whose faults were repaired after 30 s. */
+    /**
+     * Returns an outcome with one address, whose faults were repaired after 30 s. {@code won=lb1} names the winner at
+     * the store.
+     */
     static Outcome outcome(ThirdVote thirdVote, String faults, String keepalived, String flip) {
         return new Outcome(
-                step(NOPREEMPT, thirdVote, faults), seconds("30"), observation(keepalived), observation(flip));
+                step(NOPREEMPT, thirdVote, faults),
+                seconds("30"),
+                values(flip, "won").findFirst(),
+                observation(keepalived),
+                observation(flip));
     }
 
     /** Reads facts such as {@code none=1-12 two=3-4 moved lost=2 FAULT.lb1=2 critical=5 off.lb1=0-9}. */

@@ -12,22 +12,36 @@ import static flip.lab.faults.twin.ThirdVote.GATEWAY;
 import static flip.lab.faults.twin.ThirdVote.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableMap;
 import flip.lab.check.KnownOutage;
 import flip.lab.e2e.NeedsNamespaces;
 import flip.lab.e2e.Repository;
+import flip.lab.e2e.RunsAlone;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Steps of the twin with the real programs. When a stored case of a fault fails, delete its {@link KnownOutage}. */
 @NeedsNamespaces
 class TwinStepsTest {
+    private static final ImmutableMap<KnownOutage, Step> STORED_CASES = ImmutableMap.of(
+            KnownOutage.WINNER_LOST, Steps.step(WEIGHTED, STORE, "BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 4 0"),
+            KnownOutage.FIRST_TO_STOP_RETURNS, Steps.step(NOPREEMPT, STORE, "FIRST_RETURNS lb1 0 0"),
+            KnownOutage.OWNER_PAUSES, Steps.step(WEIGHTED, ARBITER, "PAUSE lb1 0 2"),
+            KnownOutage.NETWORK_PAUSES, Steps.step(NOPREEMPT, ARBITER, "SILENT_SWITCH lb1 0 1.8"),
+            KnownOutage.CLOCK_STEPS_FORWARD, Steps.step(WEIGHTED, STORE, "CLOCK_STEP lb1 0 2"),
+            KnownOutage.ARBITER_STALLS, Steps.step(WEIGHTED, ARBITER, "SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0"));
+
     @Test
+    @RunsAlone("has the imported timings")
     void onlyKeepalivedHasTwoOwnersWhileHeartbeatsAreBlocked() throws IOException {
         Outcome outcome = run(Steps.step(TWO_MASTERS, ARBITER, "BLOCKED_HEARTBEATS lb1 0 0"));
 
@@ -36,6 +50,7 @@ class TwinStepsTest {
     }
 
     @Test
+    @RunsAlone("has the imported timings")
     void bothProgramsLeaveADeadServiceAndComeBack() throws IOException {
         Outcome outcome = run(Steps.step(WEIGHTED, GATEWAY, "DEAD_SERVICE lb1 0 0"));
 
@@ -46,24 +61,24 @@ class TwinStepsTest {
     }
 
     @Test
+    @RunsAlone("has the imported timings")
     void onlyKeepalivedServesWhenTheFirstToStopReturnsAlone() throws IOException {
         Outcome outcome = run(Steps.step(NOPREEMPT, STORE, "FIRST_RETURNS lb1 0 0"));
 
         assertThat(outcome.keepalived().ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB1);
         assertThat(outcome.flip().ownersBeforeRepair()).isEmpty();
-        assertThat(causes(outcome)).contains(KnownOutage.FIRST_TO_STOP_RETURNS);
+    }
+
+    static Set<KnownOutage> coveredOutages() {
+        return STORED_CASES.keySet();
     }
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            OWNER_PAUSES        | WEIGHTED  | ARBITER | PAUSE lb1 0 2
-            NETWORK_PAUSES      | NOPREEMPT | ARBITER | SILENT_SWITCH lb1 0 1.8
-            CLOCK_STEPS_FORWARD | WEIGHTED  | STORE   | CLOCK_STEP lb1 0 2
-            ARBITER_STALLS      | WEIGHTED  | ARBITER | SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0
-            """)
-    void aKnownFaultIsStillThere(KnownOutage fault, Layout layout, ThirdVote vote, String faults) throws IOException {
-        assertThat(causes(run(Steps.step(layout, vote, faults)))).contains(fault);
+    @MethodSource("coveredOutages")
+    void aListedOutageStillHappens(KnownOutage outage) throws IOException {
+        assertThat(causes(run(Objects.requireNonNull(STORED_CASES.get(outage)))))
+                .contains(outage);
     }
 
     @Tag("long")
