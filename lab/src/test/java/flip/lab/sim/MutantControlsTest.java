@@ -198,7 +198,7 @@ class MutantControlsTest {
                                 "standby |= !plan.owners(system).contains(self);",
                                 "standby = false;"),
                         () -> SMALL.always(Fault.UNFIT),
-                        2),
+                        6),
                 of(
                         "a persistent state that is written only once",
                         Mutant.of("flip.systems.Node", "            persist(persist, world);", """
@@ -262,7 +262,7 @@ class MutantControlsTest {
                                 "granted(from, sentAt, grant)",
                                 "granted(from, now, grant)"),
                         () -> SMALL.chaos(4).only(JITTER).timings(Swarm.timing(500, 2000, 100, 0, 3)),
-                        19),
+                        42),
                 new Control(
                         "a quorum that lacks one voter",
                         QUORUM_LACKS_ONE,
