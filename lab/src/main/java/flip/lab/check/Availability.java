@@ -144,6 +144,14 @@ public final class Availability {
             history.judgedUntil = now;
         }
         if (seen.isServed() || !seen.couldBeServed()) {
+            Duration lasted = now.minus(history.outageSince);
+            if (lasted.compareTo(seen.bound()) > 0) {
+                log.accept("the outage of %s ends after %d ms, excused by %s"
+                        .formatted(
+                                name,
+                                lasted.toMillis(),
+                                history.counted.isEmpty() ? "further faults" : history.counted));
+            }
             history.outageSince = now;
             history.counted.clear();
             return;

@@ -103,6 +103,11 @@ public enum KnownOutage {
         return kind;
     }
 
+    /** Returns kind and name for people, such as "the price NO_QUORUM". */
+    public String label() {
+        return (kind == Kind.PRICE ? "the price " : "the known fault ") + name();
+    }
+
     /** Returns what has happened to hosts, links and services, as a sentence without its full stop. */
     public String situation() {
         return situation;

@@ -67,6 +67,7 @@ public final class Sim {
         Swarm swarm = simOptions.minimise() ? minimised(seed) : simOptions.swarm();
         Report report = Seed.replay(seed, swarm, simOptions.rules(), out::println, simOptions.messages());
         line(report);
+        out.println(Totals.outages(List.of(report)));
         return report.violation().isEmpty();
     }
 

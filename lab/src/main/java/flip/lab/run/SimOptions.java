@@ -30,7 +30,8 @@ import picocli.CommandLine.TypeConversionException;
         usageHelpWidth = 100,
         description = {
             "Runs seed after seed, or replays one in words. bin/soak takes the same options.",
-            "bin/sim --replay-dump FILE [--messages] steps through the dump of an agent."
+            "bin/sim --replay-dump FILE [--messages] steps through the dump of an agent.",
+            "docs/internals/evidence.md explains the outages, their excuses, and the judged time."
         },
         footer = "Exit codes: 0 no violation, 1 a violation, 2 wrong usage.")
 final class SimOptions {

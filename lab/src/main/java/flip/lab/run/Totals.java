@@ -21,11 +21,7 @@ final class Totals {
         long scripts = reports.stream().mapToLong(Report::scripts).sum();
         long leaders = reports.stream().mapToLong(Report::leaders).sum();
         long checks = reports.stream().mapToLong(Report::checks).sum();
-        Optional<Report> slowest = reports.stream()
-                .max(Comparator.comparingDouble(it -> it.availability().boundUsed()));
-        Availability.Summary availability = reports.stream()
-                .map(Report::availability)
-                .reduce(Availability.Summary.EMPTY, Availability.Summary::plus);
+
         EnumMap<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(it -> it.counts().forEach((key, n) -> faults.merge(key, n, Long::sum)));
         long violations =
@@ -34,7 +30,7 @@ final class Totals {
                 Locale.ROOT,
                 "%d seeds, %d simulated s in %.1f s: %d steps (%d a second), %d messages, %d views,"
                         + " %d scripts, %d leaders, %d checks%n"
-                        + "%s%nthe worst outage without an excuse took %.0f %% of its bound (seed %d)%n"
+                        + "%s%n"
                         + "faults: %s%n%d violations",
                 reports.size(),
                 seconds,
@@ -46,10 +42,29 @@ final class Totals {
                 scripts,
                 leaders,
                 checks,
-                availability.words(),
-                100 * availability.boundUsed(),
-                slowest.map(Report::seed).orElse(0L),
+                outages(reports),
                 faults,
                 violations);
+    }
+
+    /** The figures of I21, with a line for each excuse. */
+    static String outages(List<Report> reports) {
+        Optional<Report> slowest = reports.stream()
+                .max(Comparator.comparingDouble(it -> it.availability().boundUsed()));
+        Availability.Summary availability = reports.stream()
+                .map(Report::availability)
+                .reduce(Availability.Summary.EMPTY, Availability.Summary::plus);
+        StringBuilder words = new StringBuilder(String.format(
+                Locale.ROOT,
+                "%.0f %% of the time with a quorum was judged. The longest outage took %.1f s%nthe worst one without an excuse took %.0f %% of its bound (seed %d)",
+                100 * availability.judgedShare(),
+                availability.longestOutage().toMillis() / 1000.0,
+                100 * availability.boundUsed(),
+                slowest.map(Report::seed).orElse(0L)));
+        availability
+                .excused()
+                .forEachEntry((it, count) -> words.append(
+                        "%noutages of a group or path with %s: %d. %s".formatted(it.label(), count, it.situation())));
+        return words.toString();
     }
 }

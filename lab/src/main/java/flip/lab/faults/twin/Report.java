@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,11 +41,13 @@ final class Report {
             } else {
                 failedCommands.add(command);
             }
-            String names = String.join(", ", Lists.transform(excuse.causes(), Report::name));
-            out.println("  finding: " + finding + ": " + (excuse.isComplete() ? names : "NOT KNOWN"));
+            String names = String.join(", ", Lists.transform(excuse.causes(), KnownOutage::label));
+            out.println("  finding: " + finding + ": " + (excuse.isComplete() ? "excused as " + names : "NOT KNOWN"));
         }
         excused.addAll(causes);
         if (!findings.isEmpty()) {
+            causes.forEach(it -> out.println("  " + it + ": " + it.reason()));
+            out.println("  the lab repaired its faults at " + Times.seconds(outcome.repairedAt()));
             printRepeat(command, folder);
         }
     }
@@ -65,7 +66,7 @@ final class Report {
         out.println(sums("keepalived", Lists.transform(outcomes, Outcome::keepalived)));
         out.println(sums("flip", Lists.transform(outcomes, Outcome::flip)));
         excused.forEachEntry(
-                (it, steps) -> out.println("steps with " + name(it) + ": " + steps + ". " + it.situation()));
+                (it, steps) -> out.println("steps with " + it.label() + ": " + steps + ". " + it.situation()));
         out.println("steps failed: " + failedCommands.size());
         failedCommands.forEach(command -> out.println("  " + command));
         return failedCommands.isEmpty();
@@ -96,9 +97,5 @@ final class Report {
     private static String seconds(Stream<Map<String, ImmutableRangeSet<Duration>>> steps) {
         return Times.seconds(
                 steps.map(it -> Times.total(Times.union(it.values()))).reduce(Duration.ZERO, Duration::plus));
-    }
-
-    private static String name(KnownOutage outage) {
-        return "the " + outage.kind().name().toLowerCase(Locale.ROOT) + " " + outage;
     }
 }

@@ -279,12 +279,13 @@ final class StepRunner implements AutoCloseable {
                 flip.observe(window, critical, flipOwners));
         Files.writeString(
                 folder.resolve("steps.log"),
-                "began at %s%n%s%n%nkeepalived%n%s%nflip%n%s"
+                "began at %s: %s%n%nkeepalived%n%s%nflip%n%s%nall observations: %s%n%n"
                         .formatted(
                                 startTime,
-                                outcome,
+                                step,
                                 keepalived.lab().timeline().describe(start),
-                                flip.lab().timeline().describe(start)),
+                                flip.lab().timeline().describe(start),
+                                outcome),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
         return outcome;
