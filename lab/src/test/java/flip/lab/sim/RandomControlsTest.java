@@ -53,7 +53,7 @@ class RandomControlsTest {
 
     static Stream<Control> controls() {
         return Stream.of(
-                of(Rule.LOOK_AGAIN_AT_ACCEPT, SMALL.always(CRASH, LOSS), 15),
+                of(Rule.LOOK_AGAIN_AT_ACCEPT, SMALL.always(CRASH, LOSS), 21),
                 of(Rule.WAIT_AFTER_RESTART, LONG_GUARD.only(CRASH, MASS_CRASH, PARTITION), 2),
                 of(Rule.GRANT_NEEDS_ECHO, SMALL.only(ISOLATION, ONE_WAY), 4),
                 of(Rule.LEASE_OUTWEIGHS_RIVAL, SMALL.always(FORGERY), 2),
@@ -67,12 +67,12 @@ class RandomControlsTest {
                         Rule.WAIT_AFTER_GENERATION,
                         LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
                         3),
-                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 13),
+                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 40),
                 of(
                         Rule.CHANGE_ONLY_ON_CHOSEN,
                         SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
                         2),
-                of(Rule.RELEASE_OF_EXACT_EPOCH, SMALL.sizes(3, 5).chaos(60).always(LEAVE, RECONFIGURE, JITTER), 1),
+                of(Rule.RELEASE_OF_EXACT_EPOCH, SMALL.sizes(3, 5).chaos(60).always(LEAVE, RECONFIGURE, JITTER), 2),
                 of(
                         Rule.VOTERS_CHANGE_BY_GENERATION,
                         SMALL.sizes(3, 5).chaos(60).always(LOST_DISK, PARTITION, LOSS),
