@@ -127,7 +127,10 @@ final class GatewayTrial {
             case 0 -> host.crash();
             case 1 -> host.kill();
             case 2 -> host.deliver(new Event.Leave());
-            case 3 -> host.pause(true);
+            case 3 -> {
+                log("PAUSE " + host.id());
+                host.pause(true);
+            }
             case 4 -> restartAll();
             default -> become(Segment.values()[random.nextInt(Segment.values().length)], host);
         }
@@ -222,13 +225,19 @@ final class GatewayTrial {
             boolean isAllowed = !canHearEachOther() && mayHaveWon.size() == 2;
             boolean hasTwo = data.stream().anyMatch(it -> owners(it) > 1);
             overlap = hasTwo && !isAllowed ? overlap.plus(SAMPLE_PERIOD) : Duration.ZERO;
-            if (overlap.compareTo(LONGEST_OVERLAP) > 0) {
+            if (overlap.compareTo(allowedOverlap()) > 0) {
                 throw new Violation(
                         "I20",
                         "two owners for over a second, " + segment + ": "
                                 + cluster.holds().all());
             }
         }
+    }
+
+    /** An agent that hangs hears no ARP answer. Its driver releases when the lease ends. */
+    private Duration allowedOverlap() {
+        boolean hangs = cluster.hosts().stream().anyMatch(SimHost::isPaused);
+        return LONGEST_OVERLAP.plus(hangs ? cluster.simConfig().timing().pingTimeout() : Duration.ZERO);
     }
 
     private void log(String words) {

@@ -27,7 +27,8 @@ class SimWitnessTest {
 
     @ParameterizedTest
     // In 194, a server wins after it has heard of the other one's win. In 489, each gives way to the other one.
-    @ValueSource(longs = {1, 194, 489})
+    // In 3022, the second winner hangs before it has asked for the addresses again.
+    @ValueSource(longs = {1, 194, 489, 3022})
     void aSeedWithTheGatewayKeepsItsPromise(long seed) {
         assertThat(Seed.run(seed, Swarm.ALL.withGateway()).violation()).isEmpty();
     }
