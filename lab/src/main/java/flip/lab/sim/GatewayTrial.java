@@ -52,6 +52,7 @@ final class GatewayTrial {
     private final Set<ServerId> mayHaveWon = new TreeSet<>();
 
     private Duration overlap = Duration.ZERO;
+    private boolean hasStandstills = true;
 
     GatewayTrial(long seed, Rules rules, Trace trace) {
         simulation = new Simulation(seed, trace);
@@ -80,6 +81,12 @@ final class GatewayTrial {
                 .witnessedBy(SimWitness.GATEWAY);
     }
 
+    /** For stored seeds whose faults must follow each other at once. */
+    GatewayTrial withoutStandstills() {
+        hasStandstills = false;
+        return this;
+    }
+
     Report run() {
         Optional<Violation> violation = Optional.empty();
         try {
@@ -92,12 +99,12 @@ final class GatewayTrial {
                     watch(Duration.ofMillis(random.nextLong(random.nextBoolean() ? 1500 : 8000)));
                 }
                 cluster.witness().faults(0);
-                watch(availability.bound().multipliedBy(2)); // The last faults stay until I21 has judged them.
+                standStill();
                 if (random.nextBoolean()) {
                     serveAlone();
                 }
                 heal();
-                watch(availability.bound().multipliedBy(2));
+                standStill();
             }
         } catch (Violation found) {
             violation = Optional.of(found);
@@ -119,6 +126,11 @@ final class GatewayTrial {
                 availability.summary(),
                 ImmutableSet.of(),
                 ImmutableMap.of());
+    }
+
+    /** Leaves the world as it is until I21 has judged it. */
+    private void standStill() {
+        watch(hasStandstills ? availability.bound().multipliedBy(2) : Duration.ZERO);
     }
 
     private void causeFault() {
@@ -169,7 +181,11 @@ final class GatewayTrial {
         become(Segment.WHOLE, off);
         restartAll();
         cluster.turnOff(off.id());
-        watch(availability.bound().multipliedBy(2));
+        if (hasStandstills) {
+            standStill();
+        } else {
+            await("the other server serves nothing while " + off.id() + " is off", this::isEachHeldOnce);
+        }
     }
 
     private void heal() {

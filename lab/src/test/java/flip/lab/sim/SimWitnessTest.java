@@ -27,8 +27,18 @@ class SimWitnessTest {
 
     @ParameterizedTest
     // In 194, a server wins after it has heard of the other one's win. In 489, each gives way to the other one.
+    @ValueSource(longs = {194, 489})
+    void aStoredRaceOfTwoWinnersEndsWell(long seed) {
+        assertThat(new GatewayTrial(seed, Rules.ALL, new Trace())
+                        .withoutStandstills()
+                        .run()
+                        .violation())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
     // In 3022, the second winner hangs before it has asked for the addresses again.
-    @ValueSource(longs = {1, 194, 489, 3022})
+    @ValueSource(longs = {1, 3022})
     void aSeedWithTheGatewayKeepsItsPromise(long seed) {
         assertThat(Seed.run(seed, Swarm.ALL.withGateway()).violation()).isEmpty();
     }
