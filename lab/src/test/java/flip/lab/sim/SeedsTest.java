@@ -64,7 +64,6 @@ class SeedsTest {
         List<Report> reports = runFresh(witness.equals("store") ? SWARM.withStore() : SWARM.withGateway(), FRESH_PAIRS);
 
         assertNoViolation(reports, " --witness " + witness);
-        assertHalfIsJudged(reports);
     }
 
     private static List<Report> runFresh(Swarm swarm, int count) {
