@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.lab.check.Availability;
 import flip.lab.check.Hold;
@@ -66,7 +67,7 @@ final class AvailabilityMonitor {
         Map<String, Availability.Observation> observations = new TreeMap<>(paths.observe(disturbedUntil, bound()));
         observations.putAll(groups.observe(disturbedUntil, bound()));
         try {
-            checker.observe(cluster.elapsed(), quorum.hasQuorum(), isJudging ? observations : Map.of());
+            checker.observe(cluster.elapsed(), quorum.hasQuorum(), isJudging ? observations : ImmutableMap.of());
         } catch (Violation violation) {
             cluster.hosts()
                     .forEach(host -> simulation.trace().log(simulation.nowNanos(), host.id(), () -> describe(host)));

@@ -1,5 +1,6 @@
 package flip.lab.sim;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Multimaps;
 import com.google.common.primitives.Longs;
 import flip.lab.check.Availability;
@@ -49,7 +50,7 @@ final class PathObserver {
 
     /** Returns the state of each path with a candidate. */
     Map<String, Availability.Observation> observe(long disturbedUntil, Duration bound) {
-        return elections.map(it -> observe(it, disturbedUntil, bound)).orElse(Map.of());
+        return elections.map(it -> observe(it, disturbedUntil, bound)).orElse(ImmutableMap.of());
     }
 
     private Map<String, Availability.Observation> observe(SimElections all, long disturbedUntil, Duration bound) {

@@ -62,7 +62,7 @@ class TwinTest {
                 .contains(
                         "no answer  2.5 s, two owners  0.0 s, lost connections 1, scripts 1: lb1 web1 FAULT",
                         "repeat: again",
-                        "steps with the fault OWNER_PAUSES: 1.");
+                        "steps with the known fault OWNER_PAUSES: 1.");
     }
 
     @Test
