@@ -2,6 +2,7 @@ package flip.lab.e2e;
 
 import static flip.lab.e2e.ClusterExtension.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -125,6 +126,7 @@ class DeadPortTest {
         host.ip("-4", "address", "flush", "dev", Host.INTERFACE);
         // A failed DHCP leaves such an address, with a route.
         host.ip("address", "add", "169.254.7.7/16", "dev", Host.INTERFACE);
+        await().until(() -> !fixture.lab().timeline().holders("169.254.7.7").isEmpty());
         long since = System.nanoTime();
 
         fixture.agents().start("flip1");
