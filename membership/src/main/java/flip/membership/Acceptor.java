@@ -72,7 +72,7 @@ final class Acceptor {
         if (!takesPartIn(from, round, effects)) {
             return;
         }
-        if (!fits(view, before) || isBallotReused(round.ballot(), view, before)) {
+        if (!view.isSupported() || !fits(view, before) || isBallotReused(round.ballot(), view, before)) {
             return;
         }
         self.proposedDowns().asked(view, before.knownView());

@@ -1,6 +1,7 @@
 package flip.membership;
 
 import com.google.common.collect.Sets;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Moment;
@@ -140,6 +141,10 @@ final class KnownConfigs {
      * out: others may not know its address, and would wait for its releases for ever.
      */
     Optional<String> whyUnusable(View known, ServerId server) {
+        if (!known.isSupported()) {
+            return Optional.of("the cluster needs protocol level %d, and this flip has level %d: upgrade it"
+                    .formatted(known.extensions().level(), AgentVersion.LEVEL));
+        }
         if (inForce(known).filter(it -> it.roster().find(server).isEmpty()).isPresent()) {
             return Optional.of("this server was removed from the configuration: stop its agent");
         }

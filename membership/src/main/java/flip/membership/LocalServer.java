@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
@@ -27,6 +28,7 @@ import java.util.random.RandomGenerator;
  * State that all parts of the membership share.
  *
  * @param id this server
+ * @param version software of this server
  * @param rules rules in force
  * @param random the only source of randomness
  * @param stateTracker state that must survive a restart
@@ -39,6 +41,7 @@ import java.util.random.RandomGenerator;
  */
 record LocalServer(
         ServerId id,
+        AgentVersion version,
         Rules rules,
         RandomGenerator random,
         StateTracker stateTracker,
@@ -149,7 +152,7 @@ record LocalServer(
 
     /** Returns whether this server votes in the present generation. */
     boolean isVoter() {
-        return isVoter(id, stateTracker.current().identity());
+        return knownView().isSupported() && isVoter(id, stateTracker.current().identity());
     }
 
     /** Returns whether that server votes in the present generation, with that identity. */

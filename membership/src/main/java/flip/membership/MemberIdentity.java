@@ -1,6 +1,7 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
@@ -40,6 +41,7 @@ final class MemberIdentity {
     private Duration writeLatency = Duration.ZERO;
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private OverdueGroups overdueGroups = OverdueGroups.NONE;
+    private AgentVersion version = AgentVersion.UNKNOWN;
     private boolean silentSinceLastWill;
     private Moment reachedAt = Moment.NEVER;
     private Moment activeReachedAt = Moment.NEVER;
@@ -133,6 +135,7 @@ final class MemberIdentity {
         releaseProgress = header.releaseProgress();
         overdueGroups = header.overdueGroups();
         writeLatency = header.writeLatency();
+        version = header.version();
         silentSinceLastWill = isLastWill;
     }
 
@@ -195,6 +198,10 @@ final class MemberIdentity {
 
     Header.Wants wants() {
         return wants;
+    }
+
+    AgentVersion version() {
+        return version;
     }
 
     Duration writeLatency() {

@@ -1,6 +1,7 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.OverdueGroups;
@@ -23,6 +24,7 @@ import java.time.Duration;
  * @param releaseProgress what that incarnation has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
  * @param silentSinceLastWill whether its last message came from its driver, so that its agent is dead or hangs
+ * @param version software that the member stated last
  */
 public record MemberStatus(
         Incarnation incarnation,
@@ -37,7 +39,8 @@ public record MemberStatus(
         boolean inOtherCluster,
         ReleaseProgress releaseProgress,
         OverdueGroups overdueGroups,
-        boolean silentSinceLastWill) {
+        boolean silentSinceLastWill,
+        AgentVersion version) {
     /** Words for a member in another cluster, for the log and the status. They follow its id. */
     public static final String IN_OTHER_CLUSTER =
             "runs in another cluster, so an address or job may have two owners: stop the agents of the wrong"

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Header;
@@ -54,6 +55,7 @@ public final class Membership {
     /**
      * Starts the membership of a server.
      *
+     * @param version version of flip that this server runs
      * @param file agreed part of the server's own configuration file
      * @param reader reader for configuration texts; refuses with IllegalArgumentException
      * @param persistentState state from the disk; empty for a new server or a lost disk
@@ -62,6 +64,7 @@ public final class Membership {
      */
     public Membership(
             ServerId id,
+            String version,
             ClusterConfig file,
             Function<String, ClusterConfig> reader,
             Optional<PersistentState> persistentState,
@@ -71,6 +74,7 @@ public final class Membership {
         StateTracker stateTracker = StateTracker.of(persistentState, random);
         self = new LocalServer(
                 id,
+                new AgentVersion(AgentVersion.LEVEL, version),
                 rules,
                 random,
                 stateTracker,

@@ -70,7 +70,8 @@ final class MessageBuilder {
                         marks(),
                         self.writeLatency().estimate(now),
                         active ? local.releaseProgress() : ReleaseProgress.NONE,
-                        problems.overdueGroups()),
+                        problems.overdueGroups(),
+                        self.version()),
                 body);
     }
 
@@ -104,7 +105,8 @@ final class MessageBuilder {
                         ImmutableSet.of(),
                         Duration.ZERO,
                         ReleaseProgress.NONE,
-                        OverdueGroups.NONE),
+                        OverdueGroups.NONE,
+                        self.version()),
                 will);
     }
 

@@ -317,7 +317,8 @@ final class MessageReceiver {
                             isInOtherCluster(now, member),
                             memberIdentity.releaseProgress(),
                             memberIdentity.overdueGroups(),
-                            memberIdentity.isSilentSinceLastWill()));
+                            memberIdentity.isSilentSinceLastWill(),
+                            memberIdentity.version()));
         }
         return members.build();
     }

@@ -256,6 +256,11 @@ final class Proposer {
         }
         View known = self.knownView();
         Message.Promised base = replies.base(voters.size() + (known.hasWitness() ? 1 : 0), quorum, self.rules());
+        if (!known.isSupported()) {
+            reset(); // A reply has brought this view.
+            wakeAt = Moment.FOREVER;
+            return;
+        }
         if (!known.isFormed()) {
             form(now, base, effects);
             return;

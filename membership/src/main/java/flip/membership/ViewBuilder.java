@@ -19,6 +19,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
+import flip.membership.protocol.ViewExtensions;
 import flip.membership.wire.ConditionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +98,8 @@ final class ViewBuilder {
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
                 recoveryHistory,
-                configuration.witnessOf(voters));
+                configuration.witnessOf(voters),
+                ViewExtensions.NONE);
     }
 
     /** Makes a change, if it fits the view with the changes so far. */
@@ -265,6 +267,7 @@ final class ViewBuilder {
                 kept(),
                 keptConditions(),
                 recoveryHistory,
-                witness);
+                witness,
+                base.extensions());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -38,6 +39,7 @@ final class LearnerTest {
         StateTracker stateTracker = StateTracker.of(persistentState, new SplittableRandom(1));
         return new LocalServer(
                 Samples.FLIP,
+                AgentVersion.UNKNOWN,
                 Rules.ALL,
                 new SplittableRandom(1),
                 stateTracker,

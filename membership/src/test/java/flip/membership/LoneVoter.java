@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
@@ -54,8 +55,8 @@ final class LoneVoter {
     /** Starts such a voter with another ping_timeout in its own file. */
     LoneVoter(ServerState nx, Duration pingTimeout) {
         file = file(pingTimeout);
-        membership =
-                new Membership(SELF, file, text -> file, Optional.empty(), new SplittableRandom(1), now, Rules.ALL);
+        membership = new Membership(
+                SELF, "1.2.3", file, text -> file, Optional.empty(), new SplittableRandom(1), now, Rules.ALL);
         perform(membership.tick(now));
         perform(membership.released(now));
         passes(L.plus(GUARD).multipliedBy(2));
@@ -202,7 +203,8 @@ final class LoneVoter {
                 ImmutableSet.of(),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
     }
 
     /** Carries out the effects. Writes and messages to itself take no time. */

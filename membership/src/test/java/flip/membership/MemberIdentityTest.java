@@ -3,6 +3,7 @@ package flip.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Moment;
@@ -35,7 +36,8 @@ class MemberIdentityTest {
                 ImmutableSet.of(),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
     }
 
     @Test

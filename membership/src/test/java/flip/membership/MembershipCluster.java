@@ -99,6 +99,7 @@ final class MembershipCluster {
             int process = starts.merge(name, 1, Integer::sum);
             Membership membership = new Membership(
                     id(name),
+                    "1.2.3",
                     files.getOrDefault(name, configuration),
                     texts.reader(name),
                     Optional.ofNullable(disks.get(name)),

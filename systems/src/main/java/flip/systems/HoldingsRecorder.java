@@ -79,6 +79,9 @@ final class HoldingsRecorder {
 
     private Optional<Plan> plan(PersistentState persistentState) {
         View view = persistentState.knownView();
+        if (!view.isSupported()) {
+            return Optional.empty(); // I3: this server could misread the owners, and settle with data of another one.
+        }
         if (!view.isFormed() || latest.filter(plan -> plan.view().equals(view)).isPresent()) {
             return view.isFormed() ? latest : Optional.empty();
         }

@@ -73,6 +73,7 @@ public final class Node {
      * Makes a node that begins with the start sweep.
      *
      * @param self id of this server, which the configuration names
+     * @param version version of flip that this server runs
      * @param file configuration file of this server
      * @param reader reader for other configurations
      * @param persistentState state from the disk; empty for a new server, or one whose disk was lost
@@ -83,6 +84,7 @@ public final class Node {
      */
     public Node(
             ServerId self,
+            String version,
             ClusterSpec file,
             ClusterSpecReader reader,
             Optional<PersistentState> persistentState,
@@ -104,6 +106,7 @@ public final class Node {
         holdingsRecorder = new HoldingsRecorder(self, catalogCache, reconciler.holdings(), reconciler.rollbacks());
         membership = new Membership(
                 self,
+                version,
                 file.configuration(),
                 text -> catalogCache.read(text).configuration(),
                 persistentState,

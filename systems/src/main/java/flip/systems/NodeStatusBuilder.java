@@ -8,6 +8,7 @@ import com.google.common.collect.Sets;
 import flip.membership.MemberStatus;
 import flip.membership.Membership;
 import flip.membership.WitnessStatus;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
@@ -183,7 +184,8 @@ final class NodeStatusBuilder {
                 false,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                false);
+                false,
+                AgentVersion.UNKNOWN);
     }
 
     private static MemberStatus seen(Map<ServerId, MemberStatus> members, ServerId server) {

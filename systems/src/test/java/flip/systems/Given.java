@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
@@ -272,7 +273,8 @@ public final class Given {
                 false,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
-                false);
+                false,
+                AgentVersion.UNKNOWN);
     }
 
     static SystemSpec withSteps(SystemSpec it, ResourceAgent... steps) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Rules;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
@@ -72,7 +73,8 @@ class LastWillTrackerTest {
                 ImmutableSet.of(),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
         return new Message(header, new Message.LastWill());
     }
 

@@ -79,8 +79,8 @@ final class NodeCluster {
         }
 
         void starts(ClusterSpec file, ClusterSpecReader reader, Rules rules) {
-            node = Optional.of(
-                    new Node(id, file, reader, disk, new SplittableRandom(name.hashCode() + 31L * starts), now, rules));
+            node = Optional.of(new Node(
+                    id, "1.2.3", file, reader, disk, new SplittableRandom(name.hashCode() + 31L * starts), now, rules));
             step(new Event.Ticked());
         }
 

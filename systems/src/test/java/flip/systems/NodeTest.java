@@ -358,6 +358,7 @@ class NodeTest {
 
         assertThatThrownBy(() -> new Node(
                         Given.id("flip"),
+                        "1.2.3",
                         documented(),
                         NodeTest::read,
                         Optional.of(persistentState),

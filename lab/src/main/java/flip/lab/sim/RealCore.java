@@ -30,7 +30,7 @@ final class RealCore implements Core {
             RandomGenerator random,
             Moment now,
             Rules rules) {
-        node = new Node(self, file, reader, persistentState, random, now, rules);
+        node = new Node(self, "1.2.3", file, reader, persistentState, random, now, rules);
     }
 
     @Override

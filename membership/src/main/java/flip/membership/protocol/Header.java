@@ -25,6 +25,7 @@ import java.time.Duration;
  * @param writeLatency time that the disk of the sender needs for a write
  * @param releaseProgress what the sender has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
+ * @param version software of the sender
  */
 public record Header(
         ServerId sender,
@@ -42,7 +43,8 @@ public record Header(
         ImmutableSet<Problem> problems,
         Duration writeLatency,
         ReleaseProgress releaseProgress,
-        OverdueGroups overdueGroups) {
+        OverdueGroups overdueGroups,
+        AgentVersion version) {
     /** Problem of a server. A later version may know more of them. */
     public enum Problem {
         /** The server lacks data that the plan gives it. */

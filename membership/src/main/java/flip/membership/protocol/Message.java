@@ -255,20 +255,6 @@ public record Message(Header header, Body body) {
      */
     public record Acquired(String system, String group, Duration gap) implements Report {}
 
-    /**
-     * Tells which version of flip the sender runs.
-     *
-     * @param version is cut to {@link #MAX_VERSION_BYTES}
-     * @param wantsAnswer whether the sender asks for the same report of the receiver
-     */
-    public record VersionReport(String version, boolean wantsAnswer) implements Report {
-        public static final int MAX_VERSION_BYTES = 64;
-
-        public VersionReport {
-            version = HealthCondition.truncate(version, MAX_VERSION_BYTES);
-        }
-    }
-
     // Recovery by an operator (docs/internals/design.md, "When the quorum is lost").
 
     /**

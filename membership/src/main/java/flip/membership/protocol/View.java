@@ -26,6 +26,7 @@ import java.util.function.BiPredicate;
  * @param conditions conditions of each server that is up and reports any
  * @param recoveryHistory former cluster ids, and vacant seats
  * @param witness digest of the {@link Witness} of this generation; 0 without one. Only two voters have one (W1)
+ * @param extensions what later versions have added
  */
 public record View(
         long clusterId,
@@ -38,7 +39,8 @@ public record View(
         ImmutableSortedSet<Exclusion> exclusions,
         ImmutableSortedMap<ServerId, ServerConditions> conditions,
         RecoveryHistory recoveryHistory,
-        long witness) {
+        long witness,
+        ViewExtensions extensions) {
     /**
      * Most servers that a view can remember: more than a roster has, because a view keeps servers that later
      * configurations lack.
@@ -73,7 +75,8 @@ public record View(
                 exclusions,
                 ImmutableSortedMap.of(),
                 RecoveryHistory.NONE,
-                0);
+                0,
+                ViewExtensions.NONE);
     }
 
     /** The same view with other exclusions and conditions, to tell what would happen. */
@@ -89,7 +92,8 @@ public record View(
                 otherExclusions,
                 ImmutableSortedMap.copyOf(otherConditions),
                 recoveryHistory,
-                witness);
+                witness,
+                extensions);
     }
 
     public boolean hasRoomFor(Roster roster) {
@@ -102,6 +106,13 @@ public record View(
     /** Returns whether this view belongs to a cluster. */
     public boolean isFormed() {
         return clusterId != 0;
+    }
+
+    /**
+     * Returns whether this version of flip has the protocol level of the view. Otherwise it neither votes nor holds.
+     */
+    public boolean isSupported() {
+        return extensions.level() <= AgentVersion.LEVEL;
     }
 
     /** Returns whether an operator's recovery order began this cluster. */

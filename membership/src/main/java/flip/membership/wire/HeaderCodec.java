@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableRangeSet;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Range;
 import com.google.common.collect.Sets;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.OverdueGroups;
@@ -41,6 +42,8 @@ final class HeaderCodec {
         if (hasOverdue) {
             writeOverdue(out, header.overdueGroups());
         }
+        out.number(header.version().level());
+        out.text(header.version().name(), AgentVersion.MAX_NAME_BYTES);
         message.part(out);
     }
 
@@ -63,7 +66,9 @@ final class HeaderCodec {
                 problems(marks),
                 in.duration("the latency of a write"),
                 readProgress(in),
-                (marks & HAS_OVERDUE_GROUPS) != 0 ? readOverdue(in) : OverdueGroups.NONE);
+                (marks & HAS_OVERDUE_GROUPS) != 0 ? readOverdue(in) : OverdueGroups.NONE,
+                new AgentVersion(
+                        in.number("a protocol level"), in.text("a version of flip", AgentVersion.MAX_NAME_BYTES)));
     }
 
     /** Writes each range as its distance from the one before, and its length. */

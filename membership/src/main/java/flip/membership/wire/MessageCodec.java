@@ -43,7 +43,6 @@ final class MessageCodec {
     private static final int LAST_SERVED = 26;
     private static final int ACQUIRED = 27;
     private static final int WITNESS_TESTED = 28;
-    private static final int VERSION_REPORT = 29;
 
     /** The index in this list is what is written. */
     private static final ImmutableList<Message.PingResult.Verdict> VERDICTS =
@@ -176,8 +175,7 @@ final class MessageCodec {
             return ACQUIRED;
         } else if (body instanceof Message.WitnessTested) {
             return WITNESS_TESTED;
-        } else if (body instanceof Message.VersionReport) {
-            return VERSION_REPORT;
+
         } else if (body instanceof Message.Unknown unknown) {
             return unknown.kind();
         }
@@ -274,9 +272,6 @@ final class MessageCodec {
             out.text(acquired.system(), ViewCodec.MAX_NAME_LENGTH);
             out.text(acquired.group(), ViewCodec.MAX_NAME_LENGTH);
             out.duration(acquired.gap());
-        } else if (report instanceof Message.VersionReport told) {
-            out.text(told.version(), Message.VersionReport.MAX_VERSION_BYTES);
-            out.flag(told.wantsAnswer());
         }
     }
 
@@ -320,10 +315,7 @@ final class MessageCodec {
             case PATH_TEST_ANSWER -> new Message.PathTestAnswer(in.flag("whether the test was long"));
             case LAST_SERVED -> new Message.LastServed(readName(in), in.duration("the time since the last good try"));
             case ACQUIRED -> new Message.Acquired(readName(in), readName(in), in.duration("a gap"));
-            case VERSION_REPORT ->
-                new Message.VersionReport(
-                        in.text("a version of flip", Message.VersionReport.MAX_VERSION_BYTES),
-                        in.flag("whether an answer is wanted"));
+
             case WITNESS_TESTED ->
                 new Message.WitnessTested(in.number("the generation of a test"), in.id("the winner of a test"));
             case LAST_WILL -> new Message.LastWill();

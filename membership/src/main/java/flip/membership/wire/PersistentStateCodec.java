@@ -19,7 +19,7 @@ final class PersistentStateCodec {
      * Version of the format. Additions go to the end and keep the number. No release has written a lower one, so there
      * is no reader for it.
      */
-    static final int VERSION = 7;
+    static final int VERSION = 8;
 
     /** Most names in one list; no configuration has as many. */
     private static final int MAX_NAMES = ClusterConfig.MAX_BYTES;

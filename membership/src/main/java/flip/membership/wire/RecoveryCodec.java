@@ -53,12 +53,7 @@ public final class RecoveryCodec {
     }
 
     static RecoveryHistory readHistory(WireReader in) throws WireException {
-        RecoveryHistory history =
-                new RecoveryHistory(CLUSTER_IDS.read(in), in.number("the base epoch of a recovery"), readIds(in));
-        if (history.equals(RecoveryHistory.NONE)) {
-            throw in.refusal("a history must name a former cluster or a vacant seat");
-        }
-        return history;
+        return new RecoveryHistory(CLUSTER_IDS.read(in), in.number("the base epoch of a recovery"), readIds(in));
     }
 
     private static ImmutableList<Long> readClusterIds(WireReader in) throws WireException {

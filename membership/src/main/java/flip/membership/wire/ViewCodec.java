@@ -2,20 +2,30 @@ package flip.membership.wire;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Ints;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.RecoveryHistory;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
+import flip.membership.protocol.ViewExtensions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Writes and reads views, server states and exclusions as bytes. */
+/**
+ * Writes and reads views, server states and exclusions as bytes.
+ *
+ * <p>A view has six fixed fields, and then sections in the order of their tags. Each has a length, like a field of
+ * Protocol Buffers. An empty section is left out. A known section never grows: a later version adds another one.
+ */
 public final class ViewCodec {
     /** Longest name of a system or a group, in bytes. */
     static final int MAX_NAME_LENGTH = 256;
@@ -24,8 +34,8 @@ public final class ViewCodec {
     private static final int STATE = 3;
     private static final int LEAVING = 3;
 
-    /** Stands in the place of the quorum, which is then two. Versions without a witness refuse such a view. */
-    private static final int WITH_WITNESS = 1 << 12;
+    /** Most sections of a view, far more than any version will need. */
+    private static final int MAX_SECTIONS = 64;
 
     /** The shortest has an id of one letter and two empty names. */
     static final WireList<Exclusion> EXCLUSIONS = new WireList<>(
@@ -39,6 +49,55 @@ public final class ViewCodec {
             ViewCodec::writeServerState,
             in -> Map.entry(in.id("a server state's server"), readServerState(in)));
 
+    private static final Section<Map<ServerId, ServerState>> SERVER_SECTION = new Section<>(
+            1,
+            ImmutableSortedMap.of(),
+            (out, it) -> SERVER_STATES.write(out, it.entrySet()),
+            ViewCodec::readServerStates);
+
+    private static final Section<ImmutableSortedSet<Exclusion>> EXCLUSION_SECTION = new Section<>(
+            2,
+            ImmutableSortedSet.of(),
+            EXCLUSIONS::write,
+            in -> ImmutableSortedSet.copyOf(EXCLUSIONS.readSorted(in, Function.identity())));
+
+    private static final Section<ImmutableSortedMap<ServerId, ServerConditions>> CONDITION_SECTION = new Section<>(
+            3,
+            ImmutableSortedMap.of(),
+            (out, it) -> ConditionCodec.BY_SERVER.write(out, it.entrySet()),
+            in -> ImmutableSortedMap.copyOf(ConditionCodec.BY_SERVER.readSorted(in, Map.Entry::getKey)));
+
+    private static final Section<RecoveryHistory> HISTORY_SECTION =
+            new Section<>(4, RecoveryHistory.NONE, RecoveryCodec::writeHistory, RecoveryCodec::readHistory);
+
+    private static final Section<Long> WITNESS_SECTION =
+            new Section<>(5, 0L, WireWriter::fixed, in -> in.fixed("a view's witness"));
+
+    private static final Section<Long> LEVEL_SECTION = new Section<>(
+            6, ViewExtensions.NONE.level(), WireWriter::number, in -> in.number("a view's protocol level"));
+
+    /** Known kind of section. A view without it has the value {@code absent}. */
+    private record Section<T>(long tag, T absent, BiConsumer<WireWriter, T> writer, WireList.Reader<T> reader) {
+        void put(Map<Long, WireWriter> sections, T value) {
+            if (!value.equals(absent)) {
+                writer.accept(sections.computeIfAbsent(tag, it -> new WireWriter()), value);
+            }
+        }
+
+        /** Removes this section from the map, and reads it. */
+        T take(Map<Long, WireReader> sections) throws WireException {
+            WireReader in = sections.remove(tag);
+            if (in == null) {
+                return absent;
+            }
+            T value = reader.read(in);
+            if (value.equals(absent) || !in.rest().isEmpty()) {
+                throw in.refusal("section " + tag + " of a view must not be empty, or longer than its content");
+            }
+            return value;
+        }
+    }
+
     private ViewCodec() {}
 
     static void write(WireWriter out, View view) {
@@ -47,19 +106,24 @@ public final class ViewCodec {
         out.number(view.epoch());
         writeConfigVersion(out, view.configVersion());
         out.duration(view.longestBinding());
-        out.count(view.hasWitness() ? WITH_WITNESS : view.quorum(), WITH_WITNESS, "voters for a quorum");
-        if (view.hasWitness()) {
-            out.fixed(view.witness());
-        }
-        if (!view.recoveryHistory().equals(RecoveryHistory.NONE)) {
-            // A view of a cluster always has servers. So a count of 0 can tell that a recovery
-            // history follows.
-            out.count(0, View.MAX_SERVERS, "server states");
-            RecoveryCodec.writeHistory(out, view.recoveryHistory());
-        }
-        SERVER_STATES.write(out, view.serverStates().entrySet());
-        EXCLUSIONS.write(out, view.exclusions());
-        ConditionCodec.BY_SERVER.write(out, view.conditions().entrySet());
+        out.number(view.quorum());
+        Map<Long, WireWriter> sections = new TreeMap<>();
+        SERVER_SECTION.put(sections, view.serverStates());
+        EXCLUSION_SECTION.put(sections, view.exclusions());
+        CONDITION_SECTION.put(sections, view.conditions());
+        HISTORY_SECTION.put(sections, view.recoveryHistory());
+        WITNESS_SECTION.put(sections, view.witness());
+        LEVEL_SECTION.put(sections, view.extensions().level());
+        view.extensions().sections().forEach((tag, bytes) -> {
+            WireWriter section = new WireWriter();
+            bytes.forEach(section::octet);
+            sections.put(tag, section);
+        });
+        out.count(sections.size(), MAX_SECTIONS, "sections of a view");
+        sections.forEach((tag, section) -> {
+            out.number(tag);
+            out.part(section);
+        });
     }
 
     static View read(WireReader in) throws WireException {
@@ -104,22 +168,34 @@ public final class ViewCodec {
         ConfigVersion configVersion = readConfigVersion(in);
         Duration longestBinding = in.duration("a view's longest grant");
         int quorum = Ints.saturatedCast(in.number("a view's quorum"));
-        long witness = quorum == WITH_WITNESS ? in.fixed("a view's witness") : 0;
-        ImmutableSortedMap<ServerId, ServerState> serverStates = readServerStates(in);
-        boolean recovered = clusterId != 0 && serverStates.isEmpty();
-        RecoveryHistory recoveryHistory = recovered ? RecoveryCodec.readHistory(in) : RecoveryHistory.NONE;
+        Map<Long, WireReader> sections = readSections(in);
         return new View(
                 clusterId,
                 generation,
                 epoch,
                 configVersion,
                 longestBinding,
-                witness == 0 ? quorum : 2,
-                new ServerStates(recovered ? readServerStates(in) : serverStates),
-                ImmutableSortedSet.copyOf(EXCLUSIONS.readSorted(in, Function.identity())),
-                ImmutableSortedMap.copyOf(ConditionCodec.BY_SERVER.readSorted(in, Map.Entry::getKey)),
-                recoveryHistory,
-                witness);
+                quorum,
+                new ServerStates(SERVER_SECTION.take(sections)),
+                EXCLUSION_SECTION.take(sections),
+                CONDITION_SECTION.take(sections),
+                HISTORY_SECTION.take(sections),
+                WITNESS_SECTION.take(sections),
+                new ViewExtensions(
+                        LEVEL_SECTION.take(sections),
+                        ImmutableSortedMap.copyOf(Maps.transformValues(sections, WireReader::rest))));
+    }
+
+    private static Map<Long, WireReader> readSections(WireReader in) throws WireException {
+        TreeMap<Long, WireReader> sections = new TreeMap<>();
+        for (int left = in.count(MAX_SECTIONS, 2, "sections of a view"); left > 0; left--) {
+            long tag = in.number("the tag of a section");
+            if (sections.ceilingKey(tag) != null) {
+                throw in.refusal("sections of a view must be sorted, each there once");
+            }
+            sections.put(tag, in.part("a section of a view"));
+        }
+        return sections;
     }
 
     /** Writes a second view. Often it equals the first, and then takes one byte. */

@@ -10,14 +10,14 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Servers of different versions form one cluster, so each version reads what a later one writes. It skips unknown
  * marks and unknown kinds of messages. It also skips what follows the known fields of a header, a body or a state. A
- * view has exactly one encoding.
+ * view has exactly one encoding, and keeps its unknown sections.
  */
 public final class Wire {
     /**
      * First byte of each message. Others are refused, so a new number needs all servers to restart at once. Additions
      * keep the number.
      */
-    public static final int VERSION = 6;
+    public static final int VERSION = 7;
 
     /** Longest message in bytes. It has room for two of the largest views, or for one configuration. */
     public static final int MAX_MESSAGE_BYTES = 4 * 1024 * 1024;

@@ -3,6 +3,8 @@ package flip.membership.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Utf8;
+import com.google.common.collect.ImmutableList;
+import com.google.common.primitives.Bytes;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
 
@@ -53,6 +55,11 @@ public final class WireReader {
         WireReader part = new WireReader(bytes, at, at + (int) length, highest);
         at += (int) length;
         return part;
+    }
+
+    /** Returns the bytes that have not been read. */
+    ImmutableList<Byte> rest() {
+        return ImmutableList.copyOf(Bytes.asList(bytes).subList(at, end));
     }
 
     /** Makes the exception for an error at the next byte. */

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
@@ -28,6 +29,7 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
+import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
 import flip.membership.protocol.WitnessState;
 import java.time.Duration;
@@ -70,7 +72,6 @@ final class RandomMessages {
             () -> new Message.PathTestAnswer(random().nextBoolean()),
             () -> new Message.LastServed("ip", Duration.ofMillis(random().nextInt(9000))),
             () -> new Message.Acquired("ip", "group", Duration.ofMillis(random().nextInt(9000))),
-            () -> new Message.VersionReport("1.0.0", random().nextBoolean()),
             () -> new Message.Contacts(text(40)),
             () -> new Message.ValidationRequest(random().nextLong(), "{}"),
             () -> new Message.ValidationResult(
@@ -173,7 +174,8 @@ final class RandomMessages {
                 ImmutableSortedSet.copyOf(list(4, this::exclusion)),
                 ImmutableSortedMap.of(id(), conditions()),
                 recoveryHistory(),
-                0);
+                0,
+                ViewExtensions.NONE);
     }
 
     private Message.Body promised() {
@@ -213,7 +215,8 @@ final class RandomMessages {
                 ReleaseProgress.of(number(), BitSet.valueOf(new long[] {random.nextInt(4096)})),
                 random.nextBoolean()
                         ? OverdueGroups.NONE
-                        : new OverdueGroups(number(), ImmutableList.of(random.nextInt(4096), 0)));
+                        : new OverdueGroups(number(), ImmutableList.of(random.nextInt(4096), 0)),
+                new AgentVersion(number(), text(9)));
     }
 
     private ServerState serverState() {

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Range;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
@@ -31,6 +32,7 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
+import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
 import flip.membership.protocol.WitnessState;
 import java.time.Duration;
@@ -74,7 +76,8 @@ public final class Samples {
                 problems,
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                new AgentVersion(1, "1.2.3"));
     }
 
     /** Message with the longest numbers. */
@@ -95,7 +98,8 @@ public final class Samples {
                 ImmutableSet.of(),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                new AgentVersion(Message.MAX_NUMBER, "9".repeat(AgentVersion.MAX_NAME_BYTES)));
     }
 
     public static View view() {
@@ -111,6 +115,23 @@ public final class Samples {
                         FLIP1, new ServerState(new Incarnation(12, 4), ServerState.State.DOWN, true),
                         FLIP2, new ServerState(new Incarnation(0, 0), ServerState.State.OUT, false)),
                 ImmutableSortedSet.of(new Exclusion(FLIP, "ip", "192.168.0.1")));
+    }
+
+    /** Returns the view as a later version may write it: with that protocol level, and a new section. */
+    public static View extended(View it, long level) {
+        return new View(
+                it.clusterId(),
+                it.generation(),
+                it.epoch(),
+                it.configVersion(),
+                it.longestBinding(),
+                it.quorum(),
+                it.serverStates(),
+                it.exclusions(),
+                it.conditions(),
+                it.recoveryHistory(),
+                it.witness(),
+                new ViewExtensions(level, ImmutableSortedMap.of(99L, ImmutableList.of((byte) 7, (byte) -1))));
     }
 
     static RecoveryOrder recovery() {
@@ -136,7 +157,8 @@ public final class Samples {
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
                 new RecoveryHistory(ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)),
-                0);
+                0,
+                ViewExtensions.NONE);
     }
 
     /** State of a server that follows a recovery order. */
@@ -218,7 +240,8 @@ public final class Samples {
                 Duration.ofMillis(12),
                 new ReleaseProgress(
                         9, ImmutableRangeSet.unionOf(List.of(Range.closedOpen(1, 3), Range.closedOpen(200, 201)))),
-                new OverdueGroups(10, ImmutableList.of(0, 300)));
+                new OverdueGroups(10, ImmutableList.of(0, 300)),
+                new AgentVersion(1, "1.2.3"));
     }
 
     private static View viewWithConditions() {
@@ -244,7 +267,8 @@ public final class Samples {
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(FLIP, conditions(), FLIP1, conditions),
                 View.NONE.recoveryHistory(),
-                0);
+                0,
+                ViewExtensions.NONE);
     }
 
     static PersistentState withWitness(WitnessState.Outcome outcome) {
@@ -275,7 +299,8 @@ public final class Samples {
                 ImmutableSortedSet.of(),
                 ImmutableSortedMap.of(),
                 RecoveryHistory.NONE,
-                7);
+                7,
+                ViewExtensions.NONE);
     }
 
     private static Message.Promised promisedWithAllReasons() {
@@ -328,6 +353,7 @@ public final class Samples {
                 .put("accepted", new Message.Accepted(ROUND))
                 .put("refused", new Message.Refused(ROUND, new Ballot(9, "flip2")))
                 .put("chosen", new Message.Chosen(view()))
+                .put("chosen-with-extensions", new Message.Chosen(extended(view(), 2)))
                 .put("view-wanted", new Message.ViewWanted())
                 .put("configuration-wanted", new Message.ConfigurationWanted(new ConfigVersion(2, 3)))
                 .put("configuration-offered", new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
@@ -354,7 +380,6 @@ public final class Samples {
                 .put("path-test-answer", new Message.PathTestAnswer(true))
                 .put("last-served", new Message.LastServed("ip", Duration.ofSeconds(3)))
                 .put("acquired", new Message.Acquired("ip", "10.0.0.50", Duration.ofMillis(40)))
-                .put("version-report", new Message.VersionReport("1.2.3", true))
                 .put(
                         "flagging",
                         new Message.ExclusionRequest(

@@ -17,6 +17,8 @@ import flip.membership.protocol.Vote;
 import java.util.Arrays;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The wire format refuses broken bytes, and skips additions. */
 class WireFormatTest {
@@ -27,7 +29,7 @@ class WireFormatTest {
 
         assertThatThrownBy(() -> Wire.decode(bytes))
                 .isInstanceOf(WireException.class)
-                .hasMessage("the version of the format must be 6, not 3, at byte 0: "
+                .hasMessage("the version of the format must be 7, not 3, at byte 0: "
                         + "this server runs an older or a newer flip");
     }
 
@@ -37,11 +39,11 @@ class WireFormatTest {
         assertThat(Wire.isStateOfOtherVersion(bytes)).isFalse();
         assertThat(Wire.isStateOfOtherVersion(new byte[0])).isFalse();
 
-        bytes[0] = 8;
+        bytes[0] = 9;
 
         assertThat(Wire.isStateOfOtherVersion(bytes)).isTrue();
         assertThatThrownBy(() -> Wire.decodeState(bytes))
-                .hasMessage("the version of the format must be 7, not 8, at byte 0: "
+                .hasMessage("the version of the format must be 8, not 9, at byte 0: "
                         + "this server runs an older or a newer flip");
     }
 
@@ -81,6 +83,23 @@ class WireFormatTest {
     }
 
     @Test
+    void anUnknownSectionOfAViewIsWrittenAsItWasRead() throws WireException {
+        byte[] bytes = chosen(Samples.extended(Samples.view(), 1));
+        bytes[bytes.length - 1] = 42;
+
+        assertThat(Wire.encode(Wire.decode(bytes))).isEqualTo(bytes).endsWith(99, 2, 7, 42);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, must be sorted", "6, longer than its content"})
+    void aViewHasOnlyOneEncoding(byte tag, String error) {
+        byte[] bytes = chosen(Samples.extended(Samples.view(), 1));
+        bytes[bytes.length - 4] = tag;
+
+        assertThatThrownBy(() -> Wire.decode(bytes)).hasMessageContaining(error);
+    }
+
+    @Test
     void aMarkOfALaterVersionIsSkipped() throws WireException {
         byte[] bytes = ping();
         byte[] more = Bytes.concat(
@@ -96,7 +115,7 @@ class WireFormatTest {
         byte[] bytes = ping();
         bytes[2]++;
 
-        assertThatThrownBy(() -> Wire.decode(bytes)).hasMessage("a header has at most 54 bytes, not 55, at byte 2");
+        assertThatThrownBy(() -> Wire.decode(bytes)).hasMessage("a header has at most 61 bytes, not 62, at byte 2");
     }
 
     @Test

@@ -114,7 +114,8 @@ public final class PlanPreview {
                 view.exclusions(),
                 view.conditions(),
                 view.recoveryHistory(),
-                view.witness());
+                view.witness(),
+                view.extensions());
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
         SortedMap<String, String> follows = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {

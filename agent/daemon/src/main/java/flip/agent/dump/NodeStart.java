@@ -1,5 +1,6 @@
 package flip.agent.dump;
 
+import flip.agent.os.FlipVersion;
 import flip.membership.Rules;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -29,6 +30,7 @@ public record NodeStart(
      * @throws IllegalArgumentException when the configuration in the persistent state cannot be read
      */
     public Node node(ClusterSpec file, ClusterSpecReader reader) {
-        return new Node(self, file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
+        return new Node(
+                self, FlipVersion.ofJar(), file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
     }
 }

@@ -1,6 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
@@ -58,7 +59,8 @@ record ControlMessageHandler(
                 ImmutableSet.of(),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
         network.accept(to, new Message(header, body));
     }
 }

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.Maps;
 import flip.agent.config.WatchedAddresses;
-import flip.agent.os.FlipVersion;
 import flip.agent.os.Threads;
 import flip.membership.MemberStatus;
 import flip.membership.protocol.Message;
@@ -16,7 +15,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.health.AddressPings;
 import flip.systems.health.PathTests;
-import flip.systems.health.PeerVersions;
 import flip.systems.placement.Plan;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -36,16 +34,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends the pings of {@link AddressPings}, and the messages of {@link PathTests} and {@link PeerVersions}. Only on the
- * event loop.
- */
+/** Sends the pings of {@link AddressPings}, and the messages of {@link PathTests}. Only on the event loop. */
 final class ReachabilityAdapter implements NodeAdapter {
     /** Most addresses that are pinged. A turn through so many takes eight minutes. */
     private static final int MAX_ADDRESSES = 5000;
-
-    /** Time between two questions to a server that has not told its version. */
-    private static final Duration VERSION_PERIOD = Duration.ofSeconds(1);
 
     private static final Logger log = LoggerFactory.getLogger(ReachabilityAdapter.class);
 
@@ -57,7 +49,6 @@ final class ReachabilityAdapter implements NodeAdapter {
     private final Function<ServerId, List<InetSocketAddress>> servers;
     private final AddressPings pings;
     private final PathTests paths;
-    private final PeerVersions versions = new PeerVersions(FlipVersion.ofJar());
 
     private Map<DatumName, InetAddress> addresses = Map.of();
 
@@ -89,7 +80,6 @@ final class ReachabilityAdapter implements NodeAdapter {
     public void start() {
         repeat(pings::period, this::ping);
         repeat(() -> PathTests.TICK, this::testPath);
-        repeat(() -> VERSION_PERIOD, this::askVersions);
     }
 
     @Override
@@ -110,15 +100,12 @@ final class ReachabilityAdapter implements NodeAdapter {
             send(from, paths.received(from, test));
         } else if (report instanceof Message.PathTestAnswer answer) {
             paths.answered(clock.now(), from, answer);
-        } else if (report instanceof Message.VersionReport told) {
-            Optional.ofNullable(node.members().get(from))
-                    .flatMap(member -> versions.received(from, member.incarnation(), told))
-                    .ifPresent(answer -> send(from, answer));
         }
     }
 
+    /** Returns the version of flip on each other server that runs. */
     Map<ServerId, String> versions() {
-        return versions.known();
+        return Map.copyOf(Maps.transformValues(running(), it -> it.version().name()));
     }
 
     List<AddressPings.Silence> silences() {
@@ -209,13 +196,6 @@ final class ReachabilityAdapter implements NodeAdapter {
     private void testPath() {
         paths.nextTest(clock.now(), running().keySet())
                 .ifPresent(to -> paths.test().forEach(test -> send(to, test)));
-    }
-
-    private void askVersions() {
-        ImmutableList<ServerId> unknown = versions.toAsk(Maps.transformValues(running(), MemberStatus::incarnation));
-        if (!unknown.isEmpty()) {
-            input.submit(new Event.SendReport(unknown, versions.question()));
-        }
     }
 
     /** The other servers that run. One that long messages do not reach may be unable to come up. */

@@ -8,6 +8,7 @@ import flip.agent.net.KeyRing;
 import flip.agent.net.OpenResult;
 import flip.agent.net.Opener;
 import flip.agent.net.Sealer;
+import flip.agent.os.FlipVersion;
 import flip.agent.os.Threads;
 import flip.membership.Notice;
 import flip.membership.Rules;
@@ -212,6 +213,7 @@ public final class WarmUpCluster {
             ClusterSpecReader reader = new AgreedSpecReader(id);
             node = Optional.of(new Node(
                     id,
+                    FlipVersion.ofJar(),
                     DocumentDraft.first(reader.read(CONFIGURATION)),
                     reader,
                     persistentState,

@@ -85,6 +85,7 @@ final class FuzzNode implements World {
         ended.clear();
         node = Optional.of(new Node(
                 id,
+                "1.2.3",
                 file,
                 FuzzCluster.reader(id),
                 disk,

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
@@ -25,6 +26,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
+import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
 import java.time.Duration;
 import java.util.List;
@@ -85,7 +87,8 @@ final class MessageForger {
                 choices.once(2) ? ImmutableSet.of() : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
     }
 
     private static View view(FuzzNode of) {
@@ -256,7 +259,8 @@ final class MessageForger {
                         ? new RecoveryHistory(
                                 formers(known), 7, ImmutableSortedSet.copyOf(list(2, () -> choices.of(NAMES))))
                         : known.recoveryHistory(),
-                0);
+                0,
+                ViewExtensions.NONE);
     }
 
     private <T> ImmutableList<T> list(int most, Supplier<T> each) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.io.Closer;
+import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.LeaseGrant;
@@ -109,7 +110,8 @@ class DatagramSocketsTest {
                 ImmutableSet.copyOf(Header.Problem.values()),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
-                OverdueGroups.NONE);
+                OverdueGroups.NONE,
+                AgentVersion.UNKNOWN);
         Message.Ack ack = new Message.Ack(most, new LeaseGrant(most, most, Duration.ofHours(1)));
 
         byte[] payload = Wire.encode(new Message(header, ack));

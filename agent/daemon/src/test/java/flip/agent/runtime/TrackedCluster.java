@@ -142,6 +142,7 @@ final class TrackedCluster {
         private Server(ServerId id) {
             node = new Node(
                     id,
+                    "1.2.3",
                     document,
                     reader,
                     Optional.empty(),
