@@ -10,6 +10,8 @@ import flip.membership.protocol.View;
 import flip.systems.NodeStatus;
 import flip.systems.Run;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.util.LinkedHashMap;
@@ -93,9 +95,16 @@ public final class ConfirmedChangesSurvive implements Invariant {
         SystemSpec spec = document.systems().get(run.system());
         if (spec != null
                 && spec.groups().stream()
-                        .anyMatch(it -> it.find(run.datum()).isPresent()
-                                && it.blockingConstraint(server).isPresent())) {
+                        .anyMatch(it -> it.find(run.datum()).isPresent() && isForbidden(spec, it, server))) {
             throw new Violation("I14", server + " starts alive of " + run.datum() + " against an order");
         }
+    }
+
+    /** Returns whether an order keeps the group from a server. A drain leaves it with the leader that it follows. */
+    static boolean isForbidden(SystemSpec spec, DataGroup group, ServerId server) {
+        return group.constraints().stream()
+                .anyMatch(it -> !it.isMove()
+                        && it.server().equals(server.value())
+                        && !(spec.isFollower() && it.kind() == Constraint.Kind.DRAIN));
     }
 }
