@@ -35,6 +35,7 @@ final class DueChanges {
      */
     boolean isRepairDue(Moment now) {
         return self.knownConfigs().isCandidateStuck(now)
+                || isPlacementDue()
                 || (self.rules().has(Rule.REPAIR_UNCHOSEN)
                         && self.stateTracker().current().accepted().epoch()
                                 > self.knownView().epoch());
@@ -46,10 +47,20 @@ final class DueChanges {
      */
     boolean isBound(Moment now) {
         return self.knownConfigs().isCandidateStuck(now)
+                || isPlacementDue()
                 || self.stateTracker().current().accepted().epoch()
                         > self.knownView().epoch()
                 || self.knownView().serverStates().entrySet().stream()
                         .anyMatch(entry -> isProposedDown(entry.getKey(), entry.getValue()));
+    }
+
+    /** Returns whether the last proposer has only copied the owners, and this voter can place them. */
+    private boolean isPlacementDue() {
+        return self.knownView().owners().isDue() && hasDocument();
+    }
+
+    private boolean hasDocument() {
+        return self.knownConfigs().inForce(self.knownView()).isPresent();
     }
 
     private boolean isProposedDown(ServerId id, ServerState serverState) {
@@ -84,7 +95,7 @@ final class DueChanges {
         exclusions(known, changes);
         self.knownConfigs()
                 .candidate(now)
-                .filter(candidate -> isAgreeable(now, known, candidate))
+                .filter(candidate -> hasDocument() && isAgreeable(now, known, candidate))
                 .ifPresent(candidate -> changes.add(new Change.Configure(candidate.configVersion())));
         known.recoveryHistory().vacant().forEach(id -> seating(now, id).ifPresent(generations::add));
         if (castingVote.isRenewalDue(now)) {

@@ -55,5 +55,8 @@ public sealed interface Effect {
     /** Ask the witness, without blocking. Then call {@link Membership#witnessAnswered}. */
     record AskWitness(WitnessRequest request) implements Effect {}
 
+    /** This process has paused for long enough to lose a lease. */
+    record Stalled() implements Effect {}
+
     record Note(Notice notice) implements Effect {}
 }

@@ -67,6 +67,7 @@ public final class Membership {
             String version,
             ClusterConfig file,
             Function<String, ClusterConfig> reader,
+            Placer placer,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
             Moment now,
@@ -95,7 +96,7 @@ public final class Membership {
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, joinStatus, castingVote, now);
         DueChanges dueChanges = new DueChanges(self, local, castingVote);
-        proposer = new Proposer(self, dueChanges, votePolicy);
+        proposer = new Proposer(self, dueChanges, votePolicy, placer);
         viewLag = new ViewLag(self);
         messageBuilder = new MessageBuilder(self, local, problems, viewLag, castingVote);
         prober = new Prober(self, messageBuilder, now);
@@ -437,7 +438,7 @@ public final class Membership {
     private Effects begin(Moment now) {
         Effects effects = new Effects(self.stateTracker());
         // Only the time since the last event, so that no pause is counted twice.
-        pauseDetector.detect(now, Moment.later(wakeAt, lastEventAt), effects);
+        pauseDetector.detect(now, Moment.later(wakeAt, lastEventAt), this::leaseUntil, effects);
         lastEventAt = now;
         return effects;
     }

@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.Comparators;
 import flip.membership.protocol.Moment;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /**
  * Keeps this server's own pauses, and its time without a quorum, from counting as silence of the members. A server that
@@ -24,7 +25,7 @@ final class PauseDetector {
      *
      * @param due moment at which {@link Membership#tick} was due
      */
-    void detect(Moment now, Moment due, Effects effects) {
+    void detect(Moment now, Moment due, Supplier<Moment> leaseUntil, Effects effects) {
         Duration late = now.since(due);
         if (late.compareTo(self.timing().gossipInterval()) > 0) {
             self.members().paused(late);
@@ -32,6 +33,13 @@ final class PauseDetector {
                             Notice.Code.PROCESS_PAUSED,
                             "this process paused for " + late.toMillis() + " ms; no server is suspected for that")
                     .with("paused_ms", late.toMillis()));
+            // A server without a lease would have had one for L - G more, at the least.
+            Moment leaseEnd = leaseUntil.get().isAfter(due)
+                    ? leaseUntil.get()
+                    : due.plus(self.pingTimeout().minus(self.timing().gossipInterval()));
+            if (!leaseEnd.isAfter(now)) {
+                effects.add(new Effect.Stalled());
+            }
         }
     }
 

@@ -32,6 +32,7 @@ final class Proposer {
     private final DueChanges dueChanges;
     private final VotePolicy votePolicy;
     private final ProposalBackoff proposalBackoff;
+    private final Placer placer;
     private Phase phase = Phase.IDLE;
     private Optional<Moment> dueSince = Optional.empty();
     private Moment notBefore = Moment.NEVER;
@@ -64,7 +65,8 @@ final class Proposer {
     /** Time when this voter may agree to another change. */
     private Moment nextLocalAgreementAt = Moment.FOREVER;
 
-    Proposer(LocalServer self, DueChanges dueChanges, VotePolicy votePolicy) {
+    Proposer(LocalServer self, DueChanges dueChanges, VotePolicy votePolicy, Placer placer) {
+        this.placer = placer;
         this.self = self;
         this.dueChanges = dueChanges;
         this.votePolicy = votePolicy;
@@ -284,7 +286,7 @@ final class Proposer {
             // R9: this voter withholds grants because of a view that was not chosen, and too few
             // agree to that view by now. A view without changes frees all voters that do so.
             changes = ImmutableList.of();
-            propose(now, new ViewBuilder(known, self.rules()).view(), effects);
+            propose(now, new ViewBuilder(known, self.rules()).placed(self.knownConfigs(), placer), effects);
             return;
         }
         if (agreed.isEmpty()) {
@@ -298,7 +300,7 @@ final class Proposer {
             return;
         }
         changes = builder.made();
-        propose(now, builder.view(), effects);
+        propose(now, builder.placed(self.knownConfigs(), placer), effects);
     }
 
     /**

@@ -11,6 +11,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.Server;
@@ -99,6 +100,7 @@ final class ViewBuilder {
                 ImmutableSortedMap.of(),
                 recoveryHistory,
                 configuration.witnessOf(voters),
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -135,6 +137,8 @@ final class ViewBuilder {
                     .find(configure.configVersion())
                     .filter(found -> found.version() > configVersion.version())
                     .filter(found -> base.hasRoomFor(found.roster()))
+                    // Only the former document tells who the previous owners are.
+                    .filter(found -> knownConfigs.inForce(base).isPresent())
                     .filter(found -> made.isEmpty() || !base.endsGeneration(found))
                     .map(this::configure)
                     .isPresent();
@@ -255,6 +259,19 @@ final class ViewBuilder {
         return ImmutableList.copyOf(made);
     }
 
+    /** Returns the next view with its owners. */
+    View placed(KnownConfigs knownConfigs, Placer placer) {
+        View next = view();
+        if (generation != base.generation() && configVersion.equals(base.configVersion())) {
+            return next; // R12: only the voters change.
+        }
+        return next.with(knownConfigs
+                .inForce(base)
+                .map(former ->
+                        placer.place(former, base, knownConfigs.inForce(next).orElseThrow(), next))
+                .orElseGet(() -> base.owners().copiedFrom(base)));
+    }
+
     View view() {
         return new View(
                 base.clusterId(),
@@ -268,6 +285,7 @@ final class ViewBuilder {
                 keptConditions(),
                 recoveryHistory,
                 witness,
+                base.owners(),
                 base.extensions());
     }
 }

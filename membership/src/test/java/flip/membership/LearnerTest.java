@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.View;
 import flip.membership.wire.Samples;
@@ -56,7 +57,11 @@ final class LearnerTest {
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
         CastingVote castingVote = new CastingVote(self, local, new LocalProblems(self, local), NOW);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), castingVote, NOW);
-        Proposer proposer = new Proposer(self, new DueChanges(self, local, castingVote), votePolicy);
+        Proposer proposer = new Proposer(
+                self,
+                new DueChanges(self, local, castingVote),
+                votePolicy,
+                (former, before, configuration, next) -> Owners.DEFAULT);
         return new Learner(self, local, votePolicy, proposer, new ForeignViews(self), castingVote);
     }
 

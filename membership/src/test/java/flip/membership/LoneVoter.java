@@ -12,6 +12,7 @@ import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.Round;
 import flip.membership.protocol.ServerId;
@@ -56,7 +57,15 @@ final class LoneVoter {
     LoneVoter(ServerState nx, Duration pingTimeout) {
         file = file(pingTimeout);
         membership = new Membership(
-                SELF, "1.2.3", file, text -> file, Optional.empty(), new SplittableRandom(1), now, Rules.ALL);
+                SELF,
+                "1.2.3",
+                file,
+                text -> file,
+                (former, before, configuration, next) -> Owners.DEFAULT,
+                Optional.empty(),
+                new SplittableRandom(1),
+                now,
+                Rules.ALL);
         perform(membership.tick(now));
         perform(membership.released(now));
         passes(L.plus(GUARD).multipliedBy(2));

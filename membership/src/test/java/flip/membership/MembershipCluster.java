@@ -9,6 +9,7 @@ import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -102,6 +103,7 @@ final class MembershipCluster {
                     "1.2.3",
                     files.getOrDefault(name, configuration),
                     texts.reader(name),
+                    (former, before, configuration, next) -> Owners.DEFAULT,
                     Optional.ofNullable(disks.get(name)),
                     new SplittableRandom(name.hashCode() * 31L + process),
                     now,

@@ -46,7 +46,7 @@ final class Acquirer {
     private final ActiveRuns runs;
     private final LastWillTracker lastWill;
     private final Fences fences;
-    private final WantedExclusions wantedExclusions;
+    private final HealthReporter healthReporter;
     private final List<Action> actions;
 
     /** Groups of this server that are not completely held. */
@@ -82,7 +82,7 @@ final class Acquirer {
             ActiveRuns runs,
             LastWillTracker lastWill,
             Fences fences,
-            WantedExclusions wantedExclusions,
+            HealthReporter healthReporter,
             List<Action> actions) {
         this.self = self;
         this.desiredState = desiredState;
@@ -93,7 +93,7 @@ final class Acquirer {
         this.runs = runs;
         this.lastWill = lastWill;
         this.fences = fences;
-        this.wantedExclusions = wantedExclusions;
+        this.healthReporter = healthReporter;
         this.actions = actions;
     }
 
@@ -298,7 +298,7 @@ final class Acquirer {
     /** Asks the checks themselves: the view may still have a report from before a restart. */
     private boolean hasRole(SystemSpec spec) {
         return !spec.hasRoleCheck()
-                || wantedExclusions.fitness(spec.name()).health().role() == ServiceRole.PRIMARY;
+                || healthReporter.fitness(spec.name()).health().role() == ServiceRole.PRIMARY;
     }
 
     /**

@@ -1,24 +1,27 @@
 package flip.systems;
 
-import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Sets;
 import flip.membership.Notice;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
-import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HoldDown;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Obstacles;
 import flip.systems.placement.PlacedGroup;
-import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -48,7 +51,7 @@ final class AssignmentChanges {
                         placed);
             }
         }
-        List<Action> changes = fitnessChanges(before.view(), after);
+        List<Action> changes = fitnessChanges(before, after);
         // The first plan after a start has an old revision.
         if (before.view().isFormed()
                 && isRevised(before, after)
@@ -72,38 +75,34 @@ final class AssignmentChanges {
         return changes;
     }
 
-    private static List<Action> fitnessChanges(View before, Plan plan) {
+    private static List<Action> fitnessChanges(Plan before, Plan plan) {
         View after = plan.view();
         List<Action> changes = new ArrayList<>();
-        for (ServerId server : Sets.filter(after.serverStates().keySet(), after::isUp)) {
-            ServerConditions former = before.conditionsOf(server);
-            ServerConditions present = after.conditionsOf(server);
-            for (String system :
-                    Sets.union(former.health().keySet(), present.health().keySet())) {
-                HealthCondition was = former.healthOf(system);
-                HealthCondition health = present.healthOf(system);
-                if (health.fitness() != was.fitness()
+        for (SystemSpec spec : plan.systems().values()) {
+            Map<ServerId, HealthCondition> former =
+                    Obstacles.conditions(before.systems().getOrDefault(spec.name(), spec), before.view());
+            Maps.filterKeys(Obstacles.conditions(spec, after), after::isUp).forEach((server, health) -> {
+                HealthCondition was = former.getOrDefault(server, HealthCondition.FIT);
+                if (!health.word().equals(was.word())
                         || health.role() != was.role()
                         || health.penalty() != was.penalty()
                         || !health.reason().equals(was.reason())) {
-                    changes.add(new Action.Publish(fitness(server, system, health, plan)));
+                    changes.add(new Action.Publish(fitness(server, spec.name(), health, plan)));
                 }
-                if (isHeldDown(health) && !isHeldDown(was)) {
-                    changes.add(
-                            new Action.Publish(new Notice.Told(Notice.Code.HELD_DOWN, HoldDown.sentence(server, system))
+                if (health.has(Flag.HOLD_DOWN) && !was.has(Flag.HOLD_DOWN)) {
+                    changes.add(new Action.Publish(
+                            new Notice.Told(Notice.Code.HELD_DOWN, HoldDown.sentence(server, spec.name()))
                                     .with("server", server)
-                                    .with("system", system)));
+                                    .with("system", spec.name())));
                 }
-            }
-            for (Fence fence : Sets.difference(present.fenced(), former.fenced())) {
-                changes.add(new Action.Publish(fenceEnded(server, fence)));
-            }
+            });
         }
+        after.conditions()
+                .forEach((server, present) -> Sets.difference(
+                                present.fenced(),
+                                before.view().conditionsOf(server).fenced())
+                        .forEach(fence -> changes.add(new Action.Publish(fenceEnded(server, fence)))));
         return changes;
-    }
-
-    private static boolean isHeldDown(HealthCondition health) {
-        return health.has(HealthCondition.Flag.HOLD_DOWN_OWNER);
     }
 
     private static Notice fitness(ServerId server, String system, HealthCondition health, Plan plan) {
@@ -112,7 +111,7 @@ final class AssignmentChanges {
         return new Notice.Told(unfit ? Notice.Code.SERVER_UNFIT : Notice.Code.SERVER_FIT, sentence)
                 .with("server", server)
                 .with("system", system)
-                .with("fitness", Ascii.toLowerCase(health.fitness().name()))
+                .with("fitness", health.word())
                 .with("reason", health.reason());
     }
 
@@ -139,7 +138,23 @@ final class AssignmentChanges {
                             ? " is not known yet"
                             : " is on " + owner);
         }
+        // Rule 1 or 2, unless the former owner could have stayed, and the new one is no better.
+        boolean isVoluntary = previous.size() == 1
+                && placed.owners().size() == 1
+                && placed.spec().servers().contains(previous.get(0))
+                && after.view().isAvailable(previous.get(0))
+                && Candidates.isAble(placed.spec(), after.view(), previous.get(0), placed.group());
+        boolean goesHome = isVoluntary
+                && !Candidates.health(
+                                placed.spec(), after.view(), placed.owners().get(0))
+                        .now()
+                        .isBetterThan(Candidates.health(placed.spec(), after.view(), previous.get(0))
+                                .now());
+        String rule = isVoluntary
+                ? ", and " + (goesHome ? "is preferred" : placed.owners().get(0) + " is fitter")
+                : "";
         Stream<String> left = previous.stream()
+                .filter(it -> !goesHome)
                 .filter(it -> !placed.owners().contains(it))
                 .flatMap(it -> obstacle(after, it, placed).map(why -> it + " is " + why).stream());
         Stream<String> came = placed.owners().stream()
@@ -149,6 +164,7 @@ final class AssignmentChanges {
                         .stream());
         return Stream.concat(left, came)
                 .findFirst()
+                .map(why -> why + rule)
                 .orElse(
                         isRevised(before, after)
                                 ? "the orders or the configuration changed"
@@ -160,8 +176,8 @@ final class AssignmentChanges {
     }
 
     private static Optional<String> obstacle(Plan plan, ServerId server, PlacedGroup placed) {
-        PlacedGroup there = plan.groups().getOrDefault(placed.name(), placed);
-        return Placement.obstacle(there.spec(), plan.view(), server, there.group());
+        return Optional.ofNullable(plan.groups().get(placed.name()))
+                .flatMap(it -> Obstacles.of(it.spec(), plan.view(), server, it.group()));
     }
 
     private static String stays(ServerId server, String system, Plan plan) {

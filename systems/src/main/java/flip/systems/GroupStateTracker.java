@@ -32,7 +32,7 @@ final class GroupStateTracker {
     private final DesiredState desiredState;
     private final Holdings holdings;
     private final PendingGroups pendingGroups;
-    private final WantedExclusions wantedExclusions;
+    private final HealthReporter healthReporter;
     private final List<Action> actions;
     private final Map<DataGroupName, Tracked> groups = new TreeMap<>();
 
@@ -60,12 +60,12 @@ final class GroupStateTracker {
             DesiredState desiredState,
             Holdings holdings,
             PendingGroups pendingGroups,
-            WantedExclusions wantedExclusions,
+            HealthReporter healthReporter,
             List<Action> actions) {
         this.desiredState = desiredState;
         this.holdings = holdings;
         this.pendingGroups = pendingGroups;
-        this.wantedExclusions = wantedExclusions;
+        this.healthReporter = healthReporter;
         this.actions = actions;
     }
 
@@ -140,7 +140,7 @@ final class GroupStateTracker {
         }
         boolean isExcluded = pendingGroups.isExcluded(now, tracked.placed);
         Fitness fitness =
-                wantedExclusions.fitness(tracked.placed.spec().name()).health().fitness();
+                healthReporter.fitness(tracked.placed.spec().name()).health().fitness();
         if (isOwner(tracked)) {
             // New settings, or a failed check of a datum, release it and acquire it again.
             boolean returns = isMember && !isExcluded && tracked.placed.owners().contains(desiredState.self());

@@ -24,6 +24,7 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.election.NodeState;
 import flip.systems.health.LinkProbe;
+import flip.systems.placement.PlacementRules;
 import flip.systems.placement.Plan;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -109,6 +110,8 @@ public final class Node {
                 version,
                 file.configuration(),
                 text -> catalogCache.read(text).configuration(),
+                (former, before, configuration, next) -> PlacementRules.place(
+                        catalogCache.read(former.text()), before, catalogCache.read(configuration.text()), next),
                 persistentState,
                 random,
                 now,
@@ -262,6 +265,8 @@ public final class Node {
             install(now, install.view());
         } else if (effect instanceof Effect.ReleaseAll) {
             reconciler.releaseAll(membership.incarnation().number());
+        } else if (effect instanceof Effect.Stalled) {
+            reconciler.awaitMaturity(now.plus(plan().timing().mature()));
         } else if (effect instanceof Effect.Depart) {
             end(new NodeExit.Left(), "", world);
         } else if (effect instanceof Effect.StartAnew anew) {

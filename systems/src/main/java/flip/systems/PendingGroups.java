@@ -6,9 +6,9 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.SystemSpec;
@@ -57,8 +57,10 @@ final class PendingGroups {
         return placed.spec().kind() != SystemSpec.Kind.REPLICATE
                 && servers.stream()
                         .filter(server -> !server.equals(self) && view.isAvailable(server))
-                        .filter(server -> view.fitness(server, placed.spec().name()) != Fitness.UNFIT)
-                        .filter(server -> !view.isStandby(server, placed.spec().name()))
+                        .filter(server ->
+                                !view.health(server, placed.spec().name()).isOutOfService())
+                        .filter(server ->
+                                view.health(server, placed.spec().name()).role() != ServiceRole.STANDBY)
                         .anyMatch(server -> !view.isExcluded(
                                 server, placed.spec().name(), placed.group().name()));
     }

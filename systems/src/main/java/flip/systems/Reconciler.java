@@ -3,11 +3,13 @@ package flip.systems;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.NodeStatus.HoldingState;
@@ -49,6 +51,7 @@ final class Reconciler {
     private final RunResults results;
     private final Fences fences;
     private final Links links = new Links();
+    private final HealthReporter healthReporter;
     private final WantedExclusions wantedExclusions;
     private final GroupStateTracker states;
     private final List<Action> actions = new ArrayList<>();
@@ -56,6 +59,7 @@ final class Reconciler {
     /** Tools of everything that is held, or planned for this server, at the last reconciliation. */
     private ImmutableSet<ResourceAgent> resourceAgents = ImmutableSet.of();
 
+    private Action.Exclude requested = new Action.Exclude(ImmutableList.of(), ServerConditions.NONE);
     private boolean swept;
     private boolean releasingAll;
     private boolean leaving;
@@ -86,9 +90,10 @@ final class Reconciler {
         releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, actions);
         lastWill = new LastWillTracker(rules);
         settlement = new Settlement(desiredState, holdings);
+        healthReporter = new HealthReporter(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
         fences = new Fences(self, actions);
-        states = new GroupStateTracker(desiredState, holdings, pendingGroups, wantedExclusions, actions);
+        states = new GroupStateTracker(desiredState, holdings, pendingGroups, healthReporter, actions);
         acquirer = new Acquirer(
                 self,
                 desiredState,
@@ -99,14 +104,14 @@ final class Reconciler {
                 runs,
                 lastWill,
                 fences,
-                wantedExclusions,
+                healthReporter,
                 actions);
         conflictResolver = new ConflictResolver(rules, actions);
         trigger = new ReconcileTrigger(now);
         results =
                 new RunResults(desiredState, holdings, rollbacks, pendingGroups, acquirer, releaser, trigger, actions);
         holdings.sweep(leftBehind, foreign);
-        wantedExclusions.configureChecks(true);
+        healthReporter.configureChecks(true);
         states.planned();
     }
 
@@ -131,17 +136,16 @@ final class Reconciler {
         Plan before = desiredState.plan();
         for (String system : plan.systemNames()) {
             if (before.view().isFormed() && plan.revision().hasFailbackSince(before.revision(), system)) {
-                wantedExclusions.fitness(system).forceFailback();
-                health(system).endPause();
+                healthReporter.fitness(system).forceFailback();
                 pendingGroups.forgetFailures(system);
                 rollbacks.retry(system);
             }
-            wantedExclusions.fitness(system).planned(now, before, plan);
         }
+        healthReporter.planned(now, before, plan);
         settlement.planned(plan);
         actions.addAll(desiredState.planned(plan));
         if (!before.view().configVersion().equals(plan.view().configVersion())) {
-            wantedExclusions.configureChecks(!before.view().isFormed());
+            healthReporter.configureChecks(!before.view().isFormed());
         }
         pendingGroups.planned(now, plan);
         holdings.planned(plan);
@@ -159,7 +163,7 @@ final class Reconciler {
 
     /** Leaves data to other servers until that moment, although this one is up. */
     void awaitMaturity(Moment matureAt) {
-        wantedExclusions.awaitMaturity(matureAt);
+        healthReporter.awaitMaturity(matureAt);
         trigger.change();
     }
 
@@ -207,7 +211,7 @@ final class Reconciler {
                 && health(probed.system()).probed(now, probed.check(), probed.failure())) {
             trigger.change();
         } else if (event instanceof Event.LocksChanged locks) {
-            wantedExclusions.locksChanged(locks.paths());
+            healthReporter.locksChanged(locks.paths());
             trigger.change();
         } else if (event instanceof Event.FenceEnded end) {
             fences.tryEnded(now, end);
@@ -292,15 +296,8 @@ final class Reconciler {
             }
             settlement.progress(now, snapshot).map(Action.ReportProgress::new).ifPresent(actions::add);
             boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
-            Moment wakeAt =
-                    leaving ? Moment.FOREVER : wantedExclusions.weighFitness(now, up, snapshot.knownEpoch(), links);
-            if (wantedExclusions.update(now, swept, fences.reported())) {
-                // Before the next incarnation begins, which must know its exclusions.
-                int released = actions.indexOf(new Action.ReportReleased());
-                actions.add(
-                        released < 0 ? actions.size() : released,
-                        new Action.Exclude(wantedExclusions.latest(), wantedExclusions.conditions()));
-            }
+            Moment wakeAt = leaving ? Moment.FOREVER : healthReporter.update(now, up, links);
+            requestExclusions(now);
             wakeAt = Moment.earlier(wakeAt, states.update(now, up && snapshot.isLeased(now), swept, leaving || ending));
             Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
             wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
@@ -341,6 +338,23 @@ final class Reconciler {
         } else {
             acquirer.startNext(now, snapshot, isLiving(snapshot), ended);
             ended.forEach(name -> forgetOldFailure(now, name));
+        }
+    }
+
+    /** Tells the voters of this server's exclusions and conditions, if they have changed. */
+    private void requestExclusions(Moment now) {
+        wantedExclusions.update(now, swept);
+        Action.Exclude request = new Action.Exclude(
+                wantedExclusions.latest(),
+                new ServerConditions(
+                        healthReporter.reports(),
+                        wantedExclusions.failed(),
+                        ImmutableSortedSet.copyOf(fences.reported())));
+        if (!request.equals(requested)) {
+            requested = request;
+            // Before the next incarnation begins, which must know its exclusions.
+            int released = actions.indexOf(new Action.ReportReleased());
+            actions.add(released < 0 ? actions.size() : released, request);
         }
     }
 
@@ -496,11 +510,11 @@ final class Reconciler {
     }
 
     ImmutableListMultimap<String, HealthCondition> healthProblems() {
-        return wantedExclusions.healthProblems();
+        return healthReporter.healthProblems();
     }
 
     SystemHealth health(String system) {
-        return wantedExclusions.fitness(system).health();
+        return healthReporter.fitness(system).health();
     }
 
     Links links() {

@@ -263,7 +263,7 @@ final class Releaser {
             return ReleaseReason.FAILED;
         }
         return switch (view.fitness(self, system)) {
-            case FIT, WAITING, FALLING, AVOIDED -> ReleaseReason.MOVED;
+            case FIT, FALLING, AVOIDED -> ReleaseReason.MOVED;
             case RISING, UNFIT -> ReleaseReason.UNFIT;
         };
     }

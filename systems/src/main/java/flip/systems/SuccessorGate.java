@@ -7,6 +7,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Primaries;
@@ -67,8 +68,7 @@ final class SuccessorGate {
         View view = desiredState.view();
         ServerId self = desiredState.self();
         SystemSpec spec = placed.spec();
-        Fitness fitness = view.fitness(self, spec.name());
-        return (fitness == Fitness.FIT || fitness == Fitness.WAITING)
+        return Candidates.health(spec, view, self).fitness() == Fitness.FIT
                 && !view.isExcluded(self, spec.name(), placed.group().name())
                 && !Primaries.lacksRole(spec, view, self)
                 && !Leadership.lacksLock(spec, view, self);

@@ -16,7 +16,6 @@ import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -85,7 +84,7 @@ class FitnessTest {
                 .extracting(Notice::sentence)
                 .contains(
                         "c is unfit for ip: the reason; it keeps what it has while no other server is known to be fit")
-                .anyMatch(it -> it.endsWith("from a to c, because a is unfit"));
+                .anyMatch(it -> it.endsWith("from a to c, because a is unfit, and c is fitter"));
     }
 
     @Test
@@ -270,26 +269,5 @@ class FitnessTest {
 
         assertThat(all.until(() -> all.table().equals(List.of("x a"))))
                 .isBetween(Duration.ofSeconds(5), Duration.ofSeconds(6));
-    }
-
-    /**
-     * Seed 405: a retry ended the exclusion while it was being agreed to, and the datum came back to a failing server.
-     */
-    @Test
-    void anExclusionDoesNotEndWhileACheckBeginsToFail() {
-        start(Supervision.NONE);
-        become(Fitness.FALLING, "a");
-        List<Message.ExclusionRequest> requests = new ArrayList<>();
-        all.testNode("b").gets = body -> !(body instanceof Message.ExclusionRequest it) || requests.add(it);
-        all.testNode("b").diskStalled = true;
-        all.testNode("c").diskStalled = true;
-
-        tell("a", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
-        tell("a", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
-
-        assertOn("a");
-        assertThat(requests.get(requests.size() - 1).exclusions()).hasSize(1);
-        become(Fitness.FIT, "a");
-        assertThat(requests.get(requests.size() - 1).exclusions()).isEmpty();
     }
 }

@@ -9,7 +9,6 @@ import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
-import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
@@ -29,6 +28,8 @@ class FollowTest {
     private static final Duration A_WHILE = Duration.ofSeconds(10);
     private static final SystemSpec PLAIN = Given.stopping(Given.spec(List.of("a", "b"), "x"));
     private static final SystemSpec FOLLOWING = PLAIN.with(Supervision.NONE.following("/db"));
+    private static final HealthCheck CHECK = new HealthCheck(
+            HealthCheck.Kind.TCP, ImmutableList.of("localhost:1"), true, A_MOMENT, A_MOMENT, 1, 1, Fitness.UNFIT);
 
     private final Map<String, ClusterSpec> documents = new HashMap<>();
     private ClusterSpec file = Given.documented();
@@ -113,12 +114,9 @@ class FollowTest {
 
     @Test
     void aHealthCheckCountsOnlyOnTheLeader() {
-        HealthCheck check = new HealthCheck(
-                HealthCheck.Kind.TCP, ImmutableList.of("localhost:1"), true, A_MOMENT, A_MOMENT, 1, 1, Fitness.UNFIT);
-        start(PLAIN.with(Supervision.of(ImmutableList.of(check), true, Duration.ZERO, Program.NONE)
-                .following("/db")));
+        start(FOLLOWING.with(FOLLOWING.supervision().withHealth(ImmutableList.of(CHECK))));
 
-        tell("b", new Event.Probed("ip", check.id(), Optional.of("refused")));
+        tell("b", new Event.Probed("ip", CHECK.id(), Optional.of("refused")));
         assertThat(node("b").healthProblems().values()).isEmpty();
         assertThat(node("c").view().fitness(Given.id("b"), "ip")).isEqualTo(Fitness.FIT);
 
@@ -126,8 +124,50 @@ class FollowTest {
         assertThat(acquisitions("b")).isZero();
         assertThat(whyUnowned()).endsWith("whose leader is on b, but b is unfit");
 
-        tell("b", new Event.Probed("ip", check.id(), Optional.empty()));
+        tell("b", new Event.Probed("ip", CHECK.id(), Optional.empty()));
         assertThat(all.table()).containsExactly("x b");
+    }
+
+    @Test
+    void aCheckDeposesALeaderOnlyAfterItHasPassedInThisLead() {
+        startLeaderWithoutService();
+        all.passes(Duration.ofSeconds(70));
+        assertThat(node("b").plan().unservedPaths()).isEmpty();
+
+        tell("b", new Event.Probed("ip", CHECK.id(), Optional.empty()));
+        assertThat(all.table()).containsExactly("x b");
+        tell("b", new Event.Probed("ip", CHECK.id(), Optional.of("refused")));
+        assertThat(node("b").plan().unservedPaths()).containsExactly("/db");
+
+        locks("b");
+        locks("b", "/db");
+        assertThat(node("b").plan().unservedPaths()).isEmpty();
+    }
+
+    @Test
+    void aServiceThatNeverStartsDeposesItsLeaderAfterFiveMinutes() {
+        startLeaderWithoutService();
+
+        all.passes(Duration.ofSeconds(299));
+        assertThat(node("b").plan().unservedPaths()).isEmpty();
+        all.passes(Duration.ofSeconds(1));
+
+        assertThat(node("b").plan().unservedPaths()).containsExactly("/db");
+    }
+
+    @Test
+    void aFaultOfTheHostDeposesALeaderWhoseServiceStillStarts() {
+        startLeaderWithoutService();
+
+        tell("b", new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
+
+        assertThat(node("b").plan().unservedPaths()).containsExactly("/db");
+    }
+
+    private void startLeaderWithoutService() {
+        start(FOLLOWING.with(FOLLOWING.supervision().withHealth(ImmutableList.of(CHECK))));
+        tell("b", new Event.Probed("ip", CHECK.id(), Optional.of("refused")));
+        locks("b", "/db");
     }
 
     @Test

@@ -25,6 +25,7 @@ import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.PlacementRules;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -222,6 +223,11 @@ public final class Given {
                 clusterSpec.configuration().quorum(),
                 ImmutableSortedMap.copyOf(serverStates),
                 ImmutableSortedSet.of());
+    }
+
+    /** Returns the view with the owners that its reports give, if each group was on its first available server. */
+    public static View placed(ClusterSpec document, View view) {
+        return view.with(PlacementRules.place(document, view, document, view));
     }
 
     public static View excluding(View view, Exclusion... exclusions) {

@@ -202,9 +202,9 @@ class MovesIntoFaultsTest {
         phases.remove("a");
         run(10_000);
         assertThat(moves).as("after one good try").containsExactly("b");
-        assertThat(all.testNode("c").node().view().fitness(Given.id("a"), "ip"))
+        assertThat(all.testNode("c").node().view().health(Given.id("a"), "ip").word())
                 .as("that is no fault")
-                .isEqualTo(Fitness.WAITING);
+                .isEqualTo("waiting");
 
         crash("b");
         run(5000);
@@ -266,7 +266,7 @@ class MovesIntoFaultsTest {
     }
 
     private boolean isHeldDown() {
-        return all.testNode("c").node().view().health(Given.id(owner), "ip").has(HealthCondition.Flag.HOLD_DOWN_OWNER);
+        return all.testNode("c").node().view().health(Given.id(owner), "ip").has(HealthCondition.Flag.HOLD_DOWN);
     }
 
     @Test

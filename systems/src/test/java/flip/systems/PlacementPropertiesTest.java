@@ -99,8 +99,9 @@ class PlacementPropertiesTest {
                     .toArray(SystemSpec[]::new);
             ClusterSpec clusterSpec = clusterSpec(servers, specs);
             int upBits = random.nextInt(1 << count);
-            View view =
-                    excluding(new Carriers(servers).view(clusterSpec, upBits), exclusions(random, clusterSpec, count));
+            View view = Given.placed(
+                    clusterSpec,
+                    excluding(new Carriers(servers).view(clusterSpec, upBits), exclusions(random, clusterSpec, count)));
 
             Exclusion[] ofTheUp = view.exclusions().stream()
                     .filter(each -> view.isUp(each.server()))
@@ -119,7 +120,7 @@ class PlacementPropertiesTest {
                             .allMatch(owner -> mayHave(owner, spec, group, view));
                 }
                 assertThat(now).hasSameSizeAs(spec.groups());
-                assertThat(Placement.of(spec, excluding(view, ofTheUp)))
+                assertThat(Placement.of(spec, Given.placed(clusterSpec, excluding(view, ofTheUp))))
                         .as("without what servers asked for that are not up")
                         .isEqualTo(now);
             }

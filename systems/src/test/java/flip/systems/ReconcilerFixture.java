@@ -141,7 +141,7 @@ final class ReconcilerFixture {
     }
 
     void installs(View installed, ClusterSpec clusterSpec) {
-        installs(installed);
+        installs(Given.placed(clusterSpec, installed));
         plans(clusterSpec);
     }
 

@@ -168,7 +168,7 @@ class RoleAndPenaltyTest {
         }
 
         assertOn("b");
-        assertThat(acquisitions("b")).isEqualTo(2);
+        assertThat(acquisitions("b")).isOne();
         all.passes(A_WHILE);
         assertOn("a");
     }

@@ -101,7 +101,7 @@ class StepsTest {
         acquireAll();
         ClusterSpec config = config(2, "b", "1", "2");
         ServerConditions conditions = new ServerConditions(
-                ImmutableSortedMap.of("ip", new HealthCondition(fitness, "a check", true)),
+                ImmutableSortedMap.of("ip", HealthCondition.of(fitness, "a check")),
                 ImmutableSortedSet.of(),
                 ImmutableSortedSet.of());
 

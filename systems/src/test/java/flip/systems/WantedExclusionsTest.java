@@ -9,8 +9,10 @@ import static flip.systems.Given.spec;
 import static flip.systems.Given.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.PlacedGroup;
@@ -34,7 +36,8 @@ class WantedExclusionsTest {
             new WantedExclusions(new DesiredState(id("a"), clusterSpec), new Holdings(), pendingGroups);
 
     private Plan plan(Exclusion... exclusions) {
-        return new Plan(clusterSpec, excluding(view(1, clusterSpec, "a", "b"), exclusions), id("a"));
+        return new Plan(
+                clusterSpec, Given.placed(clusterSpec, excluding(view(1, clusterSpec, "a", "b"), exclusions)), id("a"));
     }
 
     private void fail(PlacedGroup placed) {
@@ -46,17 +49,24 @@ class WantedExclusionsTest {
     @Test
     void aServerOnWhichManyGroupsFailAsksForNothingOfTheSystem() {
         plan().ours().forEach(this::fail);
-        wanted.update(at(1), true, List.of());
+        wanted.update(at(1), true);
 
         assertThat(wanted.latest()).isEmpty();
-        View next = plan().view().with(ImmutableSortedSet.of(), Map.of(id("a"), wanted.conditions()));
-        assertThat(new Plan(clusterSpec, next, id("a")).ours()).isEmpty();
+        View next = plan().view()
+                .with(
+                        ImmutableSortedSet.of(),
+                        Map.of(
+                                id("a"),
+                                new ServerConditions(
+                                        ImmutableSortedMap.of(), wanted.failed(), ImmutableSortedSet.of())));
+        assertThat(new Plan(clusterSpec, Given.placed(clusterSpec, next), id("a")).ours())
+                .isEmpty();
     }
 
     @Test
     void aServerOnWhichAFewGroupsFailKeepsTheOthers() {
         plan().ours().stream().limit(3).forEach(this::fail);
-        wanted.update(at(1), true, List.of());
+        wanted.update(at(1), true);
 
         Plan next = plan(wanted.latest().toArray(Exclusion[]::new));
         assertThat(next.ours()).hasSize(MANY / 2 - 3);

@@ -2,215 +2,160 @@ package flip.lab.check;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
-import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
-import flip.systems.NodeStatus;
-import flip.systems.ReleaseReason;
-import flip.systems.Run;
-import flip.systems.ScriptEnvironment;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.placement.Leadership;
+import flip.systems.placement.Candidates;
+import flip.systems.placement.Move;
 import flip.systems.placement.Placement;
-import flip.systems.placement.Primaries;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * I13: while a fit server is there, no datum is acquired by one that is known to be unfit for it, or released for such
- * a one. Under {@code keep}, no datum is released for nobody. A standby by its role gets nothing, and among avoided
- * servers the least penalty wins. The owner of a hold-down counts as fit. No failback goes to a server that the view
- * shows as failing, unless two reports have crossed.
+ * I13: each move has a reason, and no group stays without one. The checker reads two chosen views in a row. It does not
+ * run the rules of placement.
+ *
+ * <ul>
+ *   <li>A group has an owner whenever a server can hold it, and each new owner can hold it.
+ *   <li>No owner stays beside a server that is surely better, except in a hold-down. No new owner is worse than another
+ *       candidate.
+ *   <li>A group leaves an owner that can hold it only for a server that is surely better, or to go home.
+ *   <li>A view whose placement is due has the owners of the one before.
+ * </ul>
  */
 final class FitComesFirst implements Invariant {
-    /** Time that a report may take to get into a view, with a lost packet or two. */
-    private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
-
     private final GroundTruth truth;
-
-    /** The views on which each server may have based a report that is still on its way, oldest first. */
-    private final Map<ServerId, List<Installed>> installed = new TreeMap<>();
-
-    private record Installed(Duration at, View view) {}
 
     FitComesFirst(GroundTruth truth) {
         this.truth = truth;
     }
 
     @Override
-    public void started(ServerId server) {
-        installed.remove(server);
-    }
-
-    @Override
-    public void installed(ServerId server, NodeStatus status) {
-        recentViews(server).add(new Installed(truth.elapsed(), status.view()));
-    }
-
-    private List<Installed> recentViews(ServerId server) {
-        List<Installed> views = installed.computeIfAbsent(server, it -> new ArrayList<>());
-        while (views.size() > 1 && truth.elapsed().minus(views.get(1).at()).compareTo(REPORT_DELAY) > 0) {
-            views.remove(0);
-        }
-        return views;
-    }
-
-    @Override
     public void chosen(ChosenView choice) {
         View view = choice.view();
-        Optional<View> before = choice.before().filter(it -> it.configVersion().equals(view.configVersion()));
-        if (before.isEmpty() || !choice.anew() || view.conditions().isEmpty()) {
+        if (!choice.anew() || choice.before().isEmpty()) {
             return;
         }
-        for (SystemSpec spec : truth.document(view.configVersion()).systems().values()) {
-            List<ServerId> failing = spec.servers().stream()
-                    .filter(it -> isFailing(view.fitness(it, spec.name())))
+        View before = choice.before().get();
+        ClusterSpec document = truth.document(view.configVersion());
+        ClusterSpec former = truth.document(before.configVersion());
+        Map<DatumName, Move> previous = Maps.uniqueIndex(Move.ofAll(former, before), Move::datum);
+        for (SystemSpec spec : document.systems().values()) {
+            Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, view);
+            for (DataGroup group : spec.groups()) {
+                Optional<Move> was = group.data().stream()
+                        .flatMap(it -> Stream.ofNullable(previous.get(new DatumName(spec.name(), it.id()))))
+                        .findFirst();
+                boolean isOrdered = document.revision().hasFailbackSince(former.revision(), spec.name())
+                        || was.flatMap(it -> Objects.requireNonNull(
+                                                former.systems().get(spec.name()))
+                                        .groupOf(it.datum().datum()))
+                                .filter(it -> !it.move().equals(group.move())
+                                        || !it.preferenceList().stream()
+                                                .findFirst()
+                                                .equals(group.preferenceList().stream()
+                                                        .findFirst()))
+                                .isPresent();
+                List<ServerId> from = was.map(Move::to).orElse(ImmutableList.of());
+                List<ServerId> to = Objects.requireNonNull(owners.get(group.name()));
+                new Transition(spec, group, before, view, isOrdered)
+                        .fault(from, to)
+                        .ifPresent(fault -> {
+                            throw new Violation(
+                                    "I13",
+                                    "%s/%s goes from %s to %s, but %s: %s"
+                                            .formatted(spec.name(), group.name(), from, to, fault, view));
+                        });
+            }
+        }
+    }
+
+    private record Transition(SystemSpec spec, DataGroup group, View before, View view, boolean isOrdered) {
+        Optional<String> fault(List<ServerId> from, List<ServerId> to) {
+            if (view.owners().isDue()) {
+                return Optional.of("its proposer lacked the document").filter(it -> !from.equals(to));
+            }
+            List<ServerId> able = able();
+            if (able.isEmpty()) {
+                return Optional.of("no server can hold it")
+                        .filter(why -> !to.stream()
+                                .allMatch(it -> from.contains(it)
+                                        && isUsable(it)
+                                        && health(it).role() == ServiceRole.UNKNOWN));
+            }
+            if (to.isEmpty() || !able.containsAll(to)) {
+                return Optional.of(able + " can hold it");
+            }
+            for (ServerId owner : to) {
+                HealthCondition health = health(owner);
+                Grade limit = from.contains(owner) ? health.best() : health.worst();
+                if (!(from.contains(owner) && health.has(Flag.HOLD_DOWN))
+                        && able.stream().anyMatch(it -> health(it).worst().isBetterThan(limit))) {
+                    return Optional.of("another server is fitter");
+                }
+            }
+            boolean isReplicated = spec.kind() == SystemSpec.Kind.REPLICATE;
+            return from.stream()
+                    .filter(owner -> able.contains(owner) && !to.contains(owner) && (isReplicated || from.size() == 1))
+                    .filter(owner -> able.stream()
+                            .noneMatch(it -> health(it)
+                                    .worst()
+                                    .isBetterThan(health(owner).best())))
+                    .filter(owner -> isReplicated || !goesHome(owner, to.get(0)))
+                    .map(owner -> "no rule takes it from " + owner)
+                    .findFirst();
+        }
+
+        private boolean goesHome(ServerId owner, ServerId home) {
+            List<ServerId> order = Placement.candidates(spec, group);
+            HealthCondition health = health(home);
+            boolean isFirstStart = before.stateOf(home)
+                    .filter(it -> it.incarnation().number() == 0)
+                    .isPresent();
+            boolean isAutomatic =
+                    health.worst().isOk() && !spec.supervision().failback().equals(Supervision.MANUAL);
+            boolean isDue = isFirstStart
+                    || (health.ready() && (isAutomatic || before.isExcluded(home, spec.name(), group.name())));
+            return order.indexOf(home) < order.indexOf(owner)
+                    && !health.worst().isFailed()
+                    && !health(owner).best().isBetterThan(health.worst())
+                    && (isOrdered || (isDue && !needsRole()));
+        }
+
+        private List<ServerId> able() {
+            List<ServerId> allowed = spec.servers().stream()
+                    .filter(it -> isUsable(it) && (!needsRole() || health(it).role() == ServiceRole.PRIMARY))
                     .toList();
-            if (!failing.isEmpty()
-                    && spec.kind() != SystemSpec.Kind.REPLICATE
-                    && !spec.isFollower()
-                    && !spec.hasRoleCheck()) {
-                checkFailbacks(before.get(), view, spec, failing);
-            }
+            List<ServerId> included = allowed.stream()
+                    .filter(it -> !view.isExcluded(it, spec.name(), group.name()))
+                    .toList();
+            return included.isEmpty() ? allowed : included;
         }
-    }
 
-    private static boolean isFailing(Fitness fitness) {
-        return fitness.compareTo(Fitness.FALLING) >= 0;
-    }
-
-    private void checkFailbacks(View before, View view, SystemSpec spec, List<ServerId> failing) {
-        Map<String, ImmutableList<ServerId>> former = Placement.of(spec, before);
-        Map<String, ImmutableList<ServerId>> present = Placement.of(spec, view);
-        for (DataGroup group : spec.groups()) {
-            List<ServerId> from = Objects.requireNonNull(former.get(group.name()));
-            List<ServerId> to = Objects.requireNonNull(present.get(group.name()));
-            boolean couldStay = from.stream()
-                    .anyMatch(it -> view.isAvailable(it)
-                            && Placement.isAble(spec, view, it, group)
-                            && view.fitness(it, spec.name()).isBetterThan(Fitness.UNFIT));
-            // An avoided owner of shards may hand over to a failing server that serves others. That is no failback.
-            boolean isFailback =
-                    from.stream().allMatch(it -> view.fitness(it, spec.name()).isBetterThan(Fitness.AVOIDED))
-                            || to.stream().anyMatch(it -> !before.isAvailable(it) || stoodBy(before, spec, former, it));
-            if (couldStay
-                    && isFailback
-                    && !from.equals(to)
-                    && to.stream().anyMatch(failing::contains)
-                    && !isHeldDown(view, spec, to)
-                    && !haveReportsCrossed(spec, to)) {
-                throw new Violation(
-                        "I13",
-                        "%s/%s goes from %s to %s, which is failing, in view %d: %s after %s"
-                                .formatted(
-                                        spec.name(),
-                                        group.name(),
-                                        from,
-                                        to,
-                                        view.epoch(),
-                                        conditions(view, spec),
-                                        conditions(before, spec)));
-            }
+        private boolean needsRole() {
+            return spec.isFollower() || spec.hasRoleCheck();
         }
-    }
 
-    /**
-     * Returns whether the failing server has only just learned that others have the data, if at all. It then reports on
-     * the plan before, in which it had data, or in which no server was up. The plan has no other memory, so the data
-     * move once more.
-     */
-    private boolean haveReportsCrossed(SystemSpec spec, List<ServerId> to) {
-        return to.stream()
-                .allMatch(server -> recentViews(server).stream()
-                        .map(Installed::view)
-                        .anyMatch(view -> spec.servers().stream().noneMatch(view::isAvailable)
-                                || Placement.of(spec, view).values().stream().anyMatch(it -> it.contains(server))));
-    }
-
-    /** A server that has just got its first data is still marked as a standby. */
-    private static boolean stoodBy(
-            View view, SystemSpec spec, Map<String, ImmutableList<ServerId>> placement, ServerId server) {
-        return view.isStandby(server, spec.name())
-                && placement.values().stream().noneMatch(it -> it.contains(server));
-    }
-
-    private static Map<ServerId, String> conditions(View view, SystemSpec spec) {
-        return Maps.toMap(
-                spec.servers(),
-                it -> view.isAvailable(it)
-                        ? view.fitness(it, spec.name()).word() + (view.isStandby(it, spec.name()) ? " standby" : "")
-                        : "away");
-    }
-
-    private static boolean isHeldDown(View view, SystemSpec spec, List<ServerId> owners) {
-        return owners.stream().anyMatch(it -> view.health(it, spec.name()).has(HealthCondition.Flag.HOLD_DOWN_OWNER));
-    }
-
-    @Override
-    public void running(ServerId server, Run run, NodeStatus status) {
-        if (ReleaseReason.CLEANUP.word().equals(run.environment().get(ScriptEnvironment.REASON))) {
-            return; // A start sweep may run before any plan is in force.
+        private boolean isUsable(ServerId server) {
+            return view.isAvailable(server)
+                    && !ConfirmedChangesSurvive.isForbidden(spec, group, server)
+                    && !(spec.supervision().releasesWhenAllFail()
+                            && health(server).now().isFailed());
         }
-        long version = status.view().configVersion().version();
-        NodeStatus.SystemStatus system = status.systems().get(run.system());
-        if (system == null || !status.view().isFormed() || version != status.configurationVersion()) {
-            return;
-        }
-        for (SystemSpec spec :
-                truth.document(status.view().configVersion()).systems().values()) {
-            if (spec.name().equals(run.system())) {
-                spec.groups().stream()
-                        .filter(group -> group.find(run.datum()).isPresent())
-                        .forEach(group -> check(
-                                status.view(),
-                                spec,
-                                group,
-                                Objects.requireNonNull(system.groups().get(group.name()))
-                                        .owners()));
-            }
-        }
-    }
 
-    private static void check(View view, SystemSpec spec, DataGroup data, List<ServerId> owners) {
-        String group = data.name();
-        if (spec.hasRoleCheck()
-                && owners.stream().anyMatch(it -> view.health(it, spec.name()).role() == ServiceRole.STANDBY)) {
-            throw new Violation("I13", spec.name() + "/" + group + " goes to a standby in " + view);
-        }
-        if (isHeldDown(view, spec, owners)) {
-            return;
-        }
-        List<ServerId> up = spec.servers().stream()
-                .filter(it ->
-                        view.isAvailable(it) && data.blockingConstraint(it).isEmpty())
-                .filter(it -> !Primaries.lacksRole(spec, view, it))
-                .toList();
-        List<ServerId> able = up.stream()
-                .filter(it -> !Leadership.lacksLock(spec, view, it))
-                .filter(it -> !view.isExcluded(it, spec.name(), group))
-                .filter(it -> view.fitness(it, spec.name()) != Fitness.UNFIT)
-                .toList();
-        boolean anyFit = able.stream()
-                .anyMatch(it -> view.fitness(it, spec.name()) == Fitness.WAITING
-                        || view.fitness(it, spec.name()) == Fitness.FIT);
-        boolean kept = !up.isEmpty() && !spec.supervision().releasesWhenAllFail();
-        int least = able.stream()
-                .mapToInt(it -> view.health(it, spec.name()).penalty())
-                .filter(it -> it > 0)
-                .min()
-                .orElse(Integer.MAX_VALUE);
-        boolean outweighed =
-                owners.stream().anyMatch(it -> view.health(it, spec.name()).penalty() > least);
-        if (outweighed || (owners.isEmpty() ? anyFit || kept : anyFit && !able.containsAll(owners))) {
-            throw new Violation("I13", spec.name() + "/" + group + " goes to " + owners + " in " + view);
+        private HealthCondition health(ServerId server) {
+            return Candidates.health(spec, view, server);
         }
     }
 }

@@ -39,14 +39,10 @@ public enum KnownOutage {
             Kind.FAULT,
             "All voters restart or are voted down, while a server or a disk is missing",
             "Nobody knows the longest ttl, so no leader is elected for two minutes"),
-    LEADER_IS_DRAINED(
+    HOLD_DOWN(
             Kind.FAULT,
-            "A server is drained whose leader an address follows",
-            "The address goes at once, although the leader still works"),
-    SERVICE_HAS_FLAPPED(
-            Kind.FAULT,
-            "The owner's service fails after services have flapped",
-            "Flap damping or a hold-down keeps the address from the server that works"),
+            "An address has moved four times in five minutes for a failed check, and the check fails again",
+            "It stays for up to a minute, because the check may fail wherever the address is"),
     DISK_HANGS(
             Kind.FAULT,
             "The disk of a server hangs, and its agent still answers",

@@ -2,8 +2,8 @@ package flip.lab.check;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
@@ -13,7 +13,6 @@ import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
-import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Collection;
 import java.util.List;
@@ -64,6 +63,9 @@ public final class NoLoss {
             return Optional.of("no cluster is formed");
         }
         View view = highest.get();
+        if (view.owners().isDue()) {
+            return Optional.of("a placement is still due");
+        }
         for (Constraint constraint :
                 truth.document(view.configVersion()).revision().constraints()) {
             if (constraint.note().untilMillis() != 0) {
@@ -120,36 +122,25 @@ public final class NoLoss {
         for (ServerId server : view.conditions().keySet()) {
             ServerConditions conditions = view.conditionsOf(server);
             if (!conditions.failed().stream().allMatch(it -> isServedElsewhere(server, it, group -> true, status))
-                    || !conditions.health().keySet().stream()
-                            .allMatch(it -> view.health(server, it).flags().stream()
-                                            .allMatch(HealthCondition.Flag.CHECK_FAILS::equals)
-                                    && (waitsForOperator(view, server, it)
-                                            || reportsOnlyItsRole(view, server, it)
-                                            || failsOnlyWithPenalties(view.health(server, it))))) {
+                    || !conditions.health().keySet().stream().allMatch(it -> isLasting(view, server, it))) {
                 return Optional.of(server + " still reports " + conditions);
             }
         }
         return Optional.empty();
     }
 
-    /** Such checks may fail for good, but a pause of flap damping must end. */
-    private static boolean failsOnlyWithPenalties(HealthCondition health) {
-        return health.penalty() > 0 && !health.reason().contains("held back");
-    }
-
-    /** Each server says whether it has the followed lock, or passes the role check. */
-    private boolean reportsOnlyItsRole(View view, ServerId server, String system) {
+    /** A role and a penalty may last, but each wait must end. */
+    private boolean isLasting(View view, ServerId server, String system) {
         SystemSpec spec = truth.document(view.configVersion()).systems().get(system);
-        return view.fitness(server, system) == Fitness.FIT
-                && spec != null
-                && (spec.isFollower() || spec.hasRoleCheck());
-    }
-
-    private boolean waitsForOperator(View view, ServerId server, String system) {
-        SystemSpec spec = truth.document(view.configVersion()).systems().get(system);
-        return view.fitness(server, system) == Fitness.WAITING
-                && spec != null
-                && spec.supervision().failback().equals(Supervision.MANUAL);
+        HealthCondition health = view.health(server, system);
+        return spec != null
+                && health.ready()
+                && health.now().equals(health.next())
+                && health.with(Flag.CHECK_FAILS, false)
+                                .with(Flag.ALL_CHECKS_FAIL, false)
+                                .flagBits()
+                        == 0
+                && (health.penalty() > 0 || (health.now().isOk() && (spec.isFollower() || spec.hasRoleCheck())));
     }
 
     /** Throws if anything is wrong now. */

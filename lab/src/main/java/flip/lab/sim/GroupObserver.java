@@ -258,12 +258,9 @@ final class GroupObserver {
                                     .toNanos();
         }
 
-        /** The two limits of docs/guides/health.md: the better servers are held back, or the data are held down. */
-        private boolean keepsAfterFlapping(SimHost holder) {
-            return (gradeOf(holder) == Grade.DEGRADED
-                            && best.stream().allMatch(it -> it.health().hasFlapped(spec.name())))
-                    || (holder.health().failsCheck(spec)
-                            && simulation.nowNanos() < heldDownUntil.getOrDefault(spec.name(), Disturbances.NEVER));
+        private boolean isHeldDown(SimHost holder) {
+            return holder.health().failsCheck(spec)
+                    && simulation.nowNanos() < heldDownUntil.getOrDefault(spec.name(), Disturbances.NEVER);
         }
 
         /** Counts the moves away from a server with a failed check. */
@@ -288,11 +285,7 @@ final class GroupObserver {
             if (!Collections.disjoint(stuck, data)) {
                 return Optional.of(KnownOutage.RELEASE_FAILS);
             }
-            if (spec.isFollower()
-                    && best.stream()
-                            .anyMatch(it -> group.blockingConstraint(it.id()).isPresent())) {
-                return Optional.of(KnownOutage.LEADER_IS_DRAINED);
-            }
+
             if (awaited().stream().map(cluster::host).anyMatch(this::isAwaitedForItsDisk)) {
                 return Optional.of(KnownOutage.DISK_HANGS);
             }
@@ -302,8 +295,8 @@ final class GroupObserver {
                             .anyMatch(it -> cluster.hasFailedToAdd(it.id(), datum)))) {
                 return Optional.of(KnownOutage.NEW_ADDRESS_FAILS);
             }
-            if (!isServed() && holders.stream().anyMatch(this::keepsAfterFlapping)) {
-                return Optional.of(KnownOutage.SERVICE_HAS_FLAPPED);
+            if (!isServed() && holders.stream().anyMatch(this::isHeldDown)) {
+                return Optional.of(KnownOutage.HOLD_DOWN);
             }
             return Optional.empty();
         }

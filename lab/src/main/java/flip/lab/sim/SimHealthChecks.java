@@ -3,8 +3,6 @@ package flip.lab.sim;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import flip.lab.check.Violation;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
@@ -50,7 +48,6 @@ final class SimHealthChecks {
     /** Verdicts of the monitor that are not fit. They hide the findings that are made up. */
     private final Map<String, HealthCondition> verdicts = new TreeMap<>();
 
-    private final Multiset<String> faults = TreeMultiset.create();
     private final Map<String, Long> changedAt = new TreeMap<>();
     private boolean hasHadVerdict;
 
@@ -141,7 +138,6 @@ final class SimHealthChecks {
         changed(system, check);
 
         failures.merge(system, 1, Integer::sum);
-        faults.add(system);
     }
 
     void recover(String system, HealthCheck check) {
@@ -188,7 +184,6 @@ final class SimHealthChecks {
     void hostBecomes(String system, Fitness fitness) {
         Event.Checked finding = new Event.Checked(system, fitness, "by chance");
         hostFindings.put(system, finding);
-        faults.add(system, fitness == Fitness.FIT ? 0 : 1);
         disturb(system, Duration.ZERO);
         failures.merge(system, fitness == Fitness.FIT ? 0 : 1, Integer::sum);
         if (!verdicts.containsKey(system)) {
@@ -243,12 +238,6 @@ final class SimHealthChecks {
     boolean hasFailedCheck(SystemSpec spec) {
         return simulation.nowNanos() < changedAtNanos(spec.name()) + SimHostMonitor.PERIOD.toNanos()
                 || failsCheck(spec);
-    }
-
-    /** Returns whether the service or the interface has failed so often, and so lately, that flip avoids this host. */
-    boolean hasFlapped(String system) {
-        int count = faults.count(system) + monitor.faultCount(system);
-        return simulation.nowNanos() < changedAtNanos(system) + flapPause(count).toNanos();
     }
 
     /** The documented pause after so many failures. */

@@ -1,8 +1,6 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Multiset;
-import com.google.common.collect.TreeMultiset;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.SystemSpec;
@@ -37,7 +35,6 @@ final class SimHostMonitor {
     private final BiConsumer<String, HealthCondition> verdicts;
     private final Set<String> withoutCarrier = new TreeSet<>();
     private final Set<String> withoutRoute = new TreeSet<>();
-    private final Multiset<String> faults = TreeMultiset.create();
     private HostFitness fitness = new HostFitness();
 
     /** Plan of the process; empty while none runs. */
@@ -69,7 +66,6 @@ final class SimHostMonitor {
 
     void setCarrier(String system, boolean present) {
         if (present ? withoutCarrier.remove(system) : withoutCarrier.add(system)) {
-            faults.add(system, present ? 0 : 1);
             host.health().disturb(system, CONFIRM_DELAY);
             scanWithin(NOTICE_NANOS);
         }
@@ -78,7 +74,6 @@ final class SimHostMonitor {
     /** Takes the interface's own address away, with its route, or gives it back. Only a regular scan sees that. */
     void setRoute(String system, boolean present) {
         if (present ? withoutRoute.remove(system) : withoutRoute.add(system)) {
-            faults.add(system, present ? 0 : 1);
             host.health().disturb(system, PERIOD.plus(CONFIRM_DELAY));
             scanWithin(PERIOD.toNanos() - simulation.nowNanos() % PERIOD.toNanos());
         }
@@ -90,11 +85,6 @@ final class SimHostMonitor {
 
     boolean hasRoute(String system) {
         return !withoutRoute.contains(system);
-    }
-
-    /** Number of times that the interface of a system has lost its carrier or route. */
-    int faultCount(String system) {
-        return faults.count(system);
     }
 
     void recoverAll() {

@@ -4,6 +4,9 @@ import static flip.lab.e2e.ClusterExtension.FIRST;
 import static flip.lab.e2e.ClusterExtension.SECOND;
 
 import java.time.Duration;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,5 +55,33 @@ class BlockedTransferTest {
 
         cutOff.run("nft", "delete table inet cut");
         fixture.awaitTable(ClusterExtension.ALL_UP);
+    }
+
+    @Test
+    void aCrashWithAHundredAddressesFailsOverWithoutTcp() {
+        ClusterFile file = fixture.documented(Timings.TOLERANT);
+        String[] addresses =
+                IntStream.range(0, 100).mapToObj(it -> "10.77.0." + (it + 1)).toArray(String[]::new);
+        file.addresses(addresses);
+        file.driver("ip_driver");
+        fixture.agents().startAll();
+        awaitCount("flip", 50);
+        awaitCount("flip1", 50);
+        fixture.lab().hosts().servers().forEach(it -> it.namespace().run("nft", FILTER));
+
+        fixture.crash("flip1");
+
+        awaitCount("flip", 100);
+    }
+
+    private void awaitCount(String server, int count) {
+        Awaitility.await()
+                .atMost(ClusterExtension.TIMEOUT)
+                .until(() -> fixture.host(server)
+                                .namespace()
+                                .run("ip", "-o", "addr", "show", "to", "10.77.0.0/24")
+                                .lines()
+                                .count()
+                        == count);
     }
 }

@@ -64,8 +64,7 @@ class HealthTest {
                             "from %1$s to %2$s, because %1$s is unfit".formatted(order.get(0), order.get(1)),
                             "alive of ip/192.168.0.1 took");
             web.mend(trouble, order.get(0));
-            fixture.awaitStatus(
-                    "flip2", status -> status.problems().stream().allMatch(it -> it.contains("is held back")));
+            fixture.awaitStatus("flip2", status -> status.problems().isEmpty());
             Collections.reverse(order);
         }
         web.cause(Trouble.KILLED, "flip1");
@@ -76,6 +75,18 @@ class HealthTest {
         fixture.assertNeverOnTwoSince(begun);
         assertThat(fixture.ask("flip", "events", "--details"))
                 .containsSubsequence("is held back for 5 s", "is held back for 10 s");
+    }
+
+    @Test
+    void aServiceWithOnlyAPenaltyThatIsDeadEverywhereIsCritical() {
+        fixture.documented(Timings.TOLERANT).with("ip", "{'health': [{'process': 'no-such-proxy', 'penalty': 2}]}");
+
+        fixture.agents().startAll();
+
+        fixture.awaitProblem("flip2", "it is on flip, which fails all its checks");
+        fixture.awaitProblem("flip2", "it is on flip1, which fails all its checks");
+        fixture.awaitStatus(
+                "flip2", status -> status.json().get("failures_tolerated").getAsInt() == 0);
     }
 
     @Test

@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Upgrade of a running cluster, server by server, and back. The later version adds something to each part that may
- * grow: headers, pings, kinds of messages, reasons of votes, and the state file.
+ * grow: headers, pings, kinds of messages, reasons of votes, views, and the state file. It also has another rule of
+ * health: it ignores penalties.
  */
 @NeedsNamespaces
 class UpgradeTest {
@@ -48,6 +50,43 @@ class UpgradeTest {
             }
         }
 
+        fixture.assertNeverOnTwoSince(begun);
+    }
+
+    @Test
+    void allVersionsObeyTheRuleOfHealthOfTheProposer() throws IOException {
+        fixture.documented(Timings.TOLERANT)
+                .policy("stop")
+                .with("ip", "{'health': [{'interface': 'up0', 'penalty': 5, 'interval': '200 ms'}]}");
+        Path later = laterVersion(
+                Repository.root().resolve("agent/target/flip.jar"),
+                fixture.agents().folder());
+        for (String server : List.of("flip", "flip1")) {
+            fixture.host(server)
+                    .namespace()
+                    .run("sh", "-c", "ip link add up0 up type veth peer name up1 && ip link set up1 up");
+        }
+        fixture.agents().startAll();
+        fixture.awaitAllUp();
+        long begun = System.nanoTime();
+        // The first voter by id proposes.
+        restart("flip", later);
+
+        fixture.host("flip1").namespace().run("ip", "link", "set", "up1", "down");
+        fixture.awaitProblem("flip2", "flip1 is avoided");
+        fixture.awaitTable(ALL_UP);
+
+        fixture.host("flip")
+                .namespace()
+                .run(
+                        "nft",
+                        "add table inet cut; add chain inet cut in { type filter hook input priority 0; policy drop; }");
+        fixture.awaitStatus("flip2", status -> status.stateOf("flip").equals("down"));
+        fixture.awaitAnswer(ClusterExtension.SECOND, "flip1");
+        fixture.host("flip").namespace().run("nft", "delete table inet cut");
+
+        // This version has proposed the return, and it counts the penalty.
+        fixture.awaitTable(ClusterExtension.FLIP_HAS_BOTH);
         fixture.assertNeverOnTwoSince(begun);
     }
 
@@ -111,6 +150,14 @@ class UpgradeTest {
                         "void ping(Moment now, Member member, Effects effects) {",
                         "void ping(Moment now, Member member, Effects effects) {"
                                 + " effects.send(member.id(), new Message.Unknown(99));")
+                .and(
+                        "flip.membership.ViewBuilder",
+                        "base.extensions()",
+                        "new ViewExtensions(1, ImmutableSortedMap.of(99L, ImmutableList.of((byte) base.epoch())))")
+                .and(
+                        "flip.systems.placement.PlacementRules",
+                        "if (isSurelyBetter(first, owner))",
+                        "if (isSurelyBetter(first, owner) && candidates.health(owner).penalty() == 0)")
                 .compile(classes);
         Path later = FlipJar.copy(jar, folder.resolve("later.jar"), "1.99.0");
         try (FileSystem inside = FileSystems.newFileSystem(later);

@@ -192,11 +192,11 @@ class MutantControlsTest {
                         () -> SMALL.always(Fault.UNFIT),
                         15),
                 of(
-                        "a failing server without data that does not stand by",
+                        "a failback to a server that is not ready",
                         Mutant.of(
-                                "flip.systems.health.LocalFitness",
-                                "standby |= !plan.owners(system).contains(self);",
-                                "standby = false;"),
+                                "flip.systems.placement.PlacementRules",
+                                "isPreferred && isReadyBeside(first, owner)",
+                                "isPreferred"),
                         () -> SMALL.always(Fault.UNFIT),
                         6),
                 of(

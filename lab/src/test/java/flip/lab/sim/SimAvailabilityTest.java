@@ -8,6 +8,7 @@ import flip.lab.check.KnownOutage;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.Event;
 import flip.systems.catalog.DataGroup;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -152,6 +154,49 @@ public class SimAvailabilityTest {
         }
     }
 
+    @Test
+    void anAddressStaysWithADrainedLeaderUntilThatHasLeft() {
+        assertMovedWithoutExcuse(
+                new Stage(SimConfigs.following(WITH_ARBITER, PATH))
+                        .then(5, it -> it.compete(it.a).stopTime(Duration.ofSeconds(8)))
+                        .then(5, it -> it.compete(it.b))
+                        .then(20, it -> it.drain(it.a)),
+                "b");
+    }
+
+    @Test
+    void aServerThatHasFlappedTakesOverFromADeadService() {
+        assertMovedWithoutExcuse(flappedSixTimes().then(5, it -> it.setCheck(it.b, false)), "a");
+    }
+
+    @Test
+    void aServerThatPausesGetsNothingBackUntilItIsMatureAgain() {
+        Stage stage = pausingAgainAndAgain();
+        assertThat(stage.cluster.holds().byServer(stage.b.id())).hasSize(1);
+
+        stage.sim.run(3000);
+
+        assertMovedWithoutExcuse(stage, "a");
+    }
+
+    @Test
+    void aServerThatPausesStillTakesOverFromAFailedOwner() {
+        assertMovedWithoutExcuse(pausingAgainAndAgain().then(1, it -> it.setCheck(it.b, false)), "a");
+    }
+
+    private static Stage pausingAgainAndAgain() {
+        Stage stage = new Stage(withCheck(Fitness.UNFIT));
+        for (int left = 3; left > 0; left--) {
+            stage.then(2, it -> it.a.pause(true)).then(3, it -> it.a.resume());
+        }
+        return stage;
+    }
+
+    private static void assertMovedWithoutExcuse(Stage stage, String owner) {
+        assertThat(stage.cluster.holds().byServer(new ServerId(owner))).hasSize(1);
+        assertThat(stage.monitor.summary().excused()).isEmpty();
+    }
+
     /** Scenario with an outage that only this entry of the list excuses. */
     private record StoredCase(KnownOutage excuse, int outageSeconds, Supplier<Stage> scenario) {
         @Override
@@ -197,13 +242,6 @@ public class SimAvailabilityTest {
                         KnownOutage.FAILING_SERVER_WINS,
                         25,
                         () -> new Stage(WITH_STORE).then(30, SimAvailabilityTest::ownerStallsAndDies)),
-                new StoredCase(
-                        KnownOutage.LEADER_IS_DRAINED,
-                        7,
-                        () -> new Stage(SimConfigs.following(WITH_ARBITER, PATH))
-                                .then(5, it -> it.compete(it.a).stopTime(Duration.ofSeconds(8)))
-                                .then(5, it -> it.compete(it.b))
-                                .then(20, it -> it.drain(it.a))),
                 new StoredCase(
                         KnownOutage.ALL_AGENTS_RESTART,
                         120,
@@ -259,11 +297,7 @@ public class SimAvailabilityTest {
                         KnownOutage.NEW_ADDRESS_FAILS,
                         25,
                         () -> new Stage(WITH_ARBITER).then(30, SimAvailabilityTest::addFailingAddress)),
-                new StoredCase(
-                        KnownOutage.SERVICE_HAS_FLAPPED,
-                        70,
-                        () -> flappedSixTimes().then(100, it -> it.setCheck(it.b, false))),
-                new StoredCase(KnownOutage.SERVICE_HAS_FLAPPED, 50, SimAvailabilityTest::checkFailsWhereTheAddressIs));
+                new StoredCase(KnownOutage.HOLD_DOWN, 50, SimAvailabilityTest::checkFailsWhereTheAddressIs));
     }
 
     private static Stage secondWinnerIsLeftAlone() {

@@ -2,12 +2,14 @@ package flip.membership.protocol;
 
 import com.google.common.base.Ascii;
 
-/** How well a server can serve a system, by its own checks. The best comes first. */
+/**
+ * Summary of a {@link HealthCondition}, or of one finding. Placement compares {@link Grade}s instead. The best comes
+ * first.
+ */
 public enum Fitness {
     FIT(0),
-    /** The server is fit, and waits for the failback. */
-    WAITING(0),
-    /** A minor check fails, or the server has failed too often. */
+
+    /** A minor check fails. */
     AVOIDED(1),
     /** A check has begun to fail. The server keeps its data, but no unfit server hands data over to it. */
     FALLING(-1),
@@ -26,10 +28,7 @@ public enum Fitness {
         return rank >= 0;
     }
 
-    /**
-     * Returns whether data move here from a server of the other fitness. Both must be decided: a fault that all servers
-     * share reaches them at slightly different times.
-     */
+    /** Returns whether both are decided, and this one is better. */
     public boolean isBetterThan(Fitness other) {
         return isDecided() && rank < other.rank;
     }

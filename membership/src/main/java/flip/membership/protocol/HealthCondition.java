@@ -1,96 +1,149 @@
 package flip.membership.protocol;
 
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Comparators;
 import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 
 /**
- * Result of the checks of one server for one system.
+ * Facts that one server reports about itself, for one system. None depends on the plan, except {@link Flag#HOLD_DOWN}.
  *
- * @param reason why the server is not fit, or else why it is no primary; cut to {@link #MAX_REASON_BYTES}
- * @param standby whether the server leaves the data to the others, unless it is fitter than they are. For a system that
- *     follows an election: whether the server lacks the lock
- * @param penalty sum of the penalties of an avoided server. It is 0 if a cause has no penalty, or if the server is not
- *     avoided
- * @param role result of the role checks
- * @param flags further facts that placement needs
+ * @param now present grade
+ * @param next grade if the pending tries go on as they began. Just after a recovery, it is the former grade
+ * @param role result of the role checks. In a system that follows an election, the primary is the server with the lock
+ * @param ready true when {@code rise}, {@code mature}, the delay of {@code failback} and any pause after flapping are
+ *     over
+ * @param flagBits one bit for each {@link Flag}. Those of later versions are kept
+ * @param reason why the server is not fit, no primary, or not ready; cut to {@link #MAX_REASON_BYTES}
  */
-public record HealthCondition(
-        Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role, ImmutableSet<Flag> flags) {
-    /** A fact about a server and a system. The order is part of the wire format. */
+public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean ready, long flagBits, String reason) {
+
+    /** A fact about a server and a system. */
     public enum Flag {
         /** No route leads out of the interface of an address, apart from those that flip adds. */
-        NO_ROUTE,
-        /** A health check fails or has begun to, while the host and its links work. */
-        CHECK_FAILS,
-        /** The data have moved too often. For now they stay on this server, whatever its checks say. */
-        HOLD_DOWN_OWNER,
-        /** This server has no data, and takes none while another one is the {@link #HOLD_DOWN_OWNER}. */
-        HOLD_DOWN_STANDBY,
+        NO_ROUTE(1),
         /** A configured route cannot be set. Never beside {@link #NO_ROUTE}. */
-        UNSET_ROUTE
-    }
+        UNSET_ROUTE(2),
+        /** A health check fails or has begun to, while the host and its links work. */
+        CHECK_FAILS(4),
+        /** All checks of the service fail, whatever their penalty. */
+        ALL_CHECKS_FAIL(8),
+        /** {@code next} is worse than {@code now} only because a check has just recovered. */
+        RECOVERED(16),
+        /** A failed check has chased the data round. For now they stay on this server. */
+        HOLD_DOWN(32),
+        /** The server has a new leader, whose service may still be starting. */
+        STARTING(64);
 
-    /** Highest sum of penalties. */
-    public static final int MAX_PENALTY = 32_000;
+        private final long bit;
+
+        Flag(long bit) {
+            this.bit = bit;
+        }
+    }
 
     /** Longest reason, in bytes of UTF-8. */
     public static final int MAX_REASON_BYTES = 240;
 
     /** Condition of a server that reports nothing. */
-    public static final HealthCondition FIT = new HealthCondition(Fitness.FIT, "", false);
-
-    /** Order by fitness, and then by the weight of the failures. */
-    public static final Comparator<HealthCondition> BEST_FIRST =
-            Comparator.comparing(HealthCondition::fitness).thenComparingInt(HealthCondition::weight);
+    public static final HealthCondition FIT = of(Grade.OK, Grade.OK, "");
 
     public HealthCondition {
-        if (penalty < 0 || penalty > MAX_PENALTY) {
-            throw new IllegalArgumentException("a penalty must be from 0 to " + MAX_PENALTY + ", not " + penalty);
-        }
         reason = truncate(reason, MAX_REASON_BYTES);
     }
 
-    /** Makes a condition without a penalty or a role. */
-    public HealthCondition(Fitness fitness, String reason, boolean standby) {
-        this(fitness, reason, standby, 0, ServiceRole.UNKNOWN);
+    /** Makes the condition of a ready server, without a role or flags. */
+    public static HealthCondition of(Grade now, Grade next, String reason) {
+        return new HealthCondition(now, next, ServiceRole.UNKNOWN, true, 0, reason);
     }
 
-    /** Makes a condition without flags. */
-    public HealthCondition(Fitness fitness, String reason, boolean standby, int penalty, ServiceRole role) {
-        this(fitness, reason, standby, penalty, role, ImmutableSet.of());
+    /** Makes the condition of a finding without a penalty. */
+    public static HealthCondition of(Fitness fitness, String reason) {
+        return switch (fitness) {
+            case FIT -> of(Grade.OK, Grade.OK, reason);
+            case AVOIDED -> of(Grade.AVOIDED, Grade.AVOIDED, reason);
+            case FALLING -> of(Grade.OK, Grade.FAILED, reason);
+            case RISING -> of(Grade.FAILED, Grade.OK, reason);
+            case UNFIT -> of(Grade.FAILED, Grade.FAILED, reason);
+        };
     }
 
-    public HealthCondition withPenalty(int sum) {
-        return new HealthCondition(fitness, reason, standby, sum, role, flags);
+    public HealthCondition withGrades(Grade otherNow, Grade otherNext) {
+        return new HealthCondition(otherNow, otherNext, role, ready, flagBits, reason);
     }
 
-    /** The same condition with exactly these flags. */
-    public HealthCondition withFlags(Iterable<Flag> others) {
-        return new HealthCondition(fitness, reason, standby, penalty, role, Sets.immutableEnumSet(others));
+    public HealthCondition withRole(ServiceRole other) {
+        return new HealthCondition(now, next, other, ready, flagBits, reason);
+    }
+
+    public HealthCondition withReady(boolean isReady) {
+        return new HealthCondition(now, next, role, isReady, flagBits, reason);
+    }
+
+    public HealthCondition withReason(String other) {
+        return new HealthCondition(now, next, role, ready, flagBits, other);
+    }
+
+    /** The same condition with these flags added. */
+    public HealthCondition withFlags(Iterable<Flag> added) {
+        long bits = flagBits;
+        for (Flag flag : added) {
+            bits |= flag.bit;
+        }
+        return new HealthCondition(now, next, role, ready, bits, reason);
+    }
+
+    /** The same condition with a flag set or cleared. */
+    public HealthCondition with(Flag flag, boolean isSet) {
+        return new HealthCondition(now, next, role, ready, isSet ? flagBits | flag.bit : flagBits & ~flag.bit, reason);
     }
 
     public boolean has(Flag flag) {
-        return flags.contains(flag);
+        return (flagBits & flag.bit) != 0;
     }
 
-    /** Weight of the failures; 0 if there are none. A failure without a penalty outweighs any sum. */
-    public int weight() {
-        if (fitness != Fitness.AVOIDED && fitness != Fitness.UNFIT) {
-            return 0;
+    /** The better of {@code now} and {@code next}. */
+    public Grade best() {
+        return Comparators.min(now, next);
+    }
+
+    /** The worse of {@code now} and {@code next}. */
+    public Grade worst() {
+        return Comparators.max(now, next);
+    }
+
+    /** Sum of the penalties of the failed checks; 0 if a cause has none. */
+    public int penalty() {
+        return now.penalty();
+    }
+
+    /** Returns whether clients would get no service on this server. */
+    public boolean isOutOfService() {
+        return now.isFailed() || has(Flag.ALL_CHECKS_FAIL);
+    }
+
+    /** Sums both grades up in one word. */
+    public Fitness fitness() {
+        if (now.isFailed()) {
+            return next.isFailed() ? Fitness.UNFIT : Fitness.RISING;
         }
-        return penalty > 0 ? penalty : MAX_PENALTY + 1;
+        if (now.isBetterThan(next) && !has(Flag.RECOVERED)) {
+            return Fitness.FALLING;
+        }
+        return now.isOk() ? Fitness.FIT : Fitness.AVOIDED;
     }
 
-    /** Returns whether data move here from a server in the other condition. A tie moves nothing. */
-    public boolean isBetterThan(HealthCondition other) {
-        return fitness == other.fitness ? weight() < other.weight() : fitness.isBetterThan(other.fitness);
+    /** Returns whether the server is fit, but not ready. */
+    public boolean isWaiting() {
+        return !ready && fitness() == Fitness.FIT;
+    }
+
+    /** Name of the fitness for people, or "waiting". */
+    public String word() {
+        return isWaiting() ? "waiting" : fitness().word();
     }
 
     /** The same condition with a reason of at most so many bytes. */
     public HealthCondition truncated(int maxBytes) {
-        return new HealthCondition(fitness, truncate(reason, maxBytes), standby, penalty, role, flags);
+        return withReason(truncate(reason, maxBytes));
     }
 
     static String truncate(String text, int maxBytes) {
@@ -104,24 +157,29 @@ public record HealthCondition(
 
     /** The reason for readers on any server: it names the host that it speaks of. */
     public String reasonOf(ServerId server) {
-        return reason.replace("this host", server.value()) + (penalty > 0 ? " (total penalty " + penalty + ")" : "");
+        return reason.replace("this host", server.value())
+                + (penalty() > 0 ? " (total penalty " + penalty() + ")" : "");
     }
 
     /** Sentence for people. */
     public String sentence(ServerId server, String system) {
         return server
-                + switch (fitness) {
-                    case FIT ->
-                        role == ServiceRole.PRIMARY
-                                ? " is a primary of "
-                                : standby ? " stands by for " : " is fit for ";
+                + switch (fitness()) {
+                    case FIT -> ready ? roleWords() : " waits for the failback of ";
                     case FALLING -> " may become unfit for ";
-                    case WAITING -> " waits for the failback of ";
                     case AVOIDED -> " is avoided for ";
                     case RISING -> " is not yet fit for ";
                     case UNFIT -> " is unfit for ";
                 }
                 + system
                 + (reason.isEmpty() ? "" : ": " + reasonOf(server));
+    }
+
+    private String roleWords() {
+        return switch (role) {
+            case PRIMARY -> " is a primary of ";
+            case STANDBY -> " stands by for ";
+            case UNKNOWN -> " is fit for ";
+        };
     }
 }

@@ -7,7 +7,7 @@ import com.google.common.collect.ImmutableSortedSet;
  * All that one server reports about its systems. A view takes the report as a whole, so any number of systems move in
  * one round.
  *
- * @param health condition of each system for which the server is not fit, or which follows an election
+ * @param health condition of each system for which the server is not fit, is not ready, or has a role
  * @param failed systems of which so many groups fail there that the server is given none
  * @param fenced fences that have succeeded or timed out, so that nobody waits for them any more
  */

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Agreed facts of a cluster: which servers are up, and which configuration is in force. A quorum of voters chooses each
- * view. It is the value of a CASPaxos register (Rystsov 2018, §2).
+ * Agreed facts of a cluster: which servers are up, which configuration is in force, and who owns what. A quorum of
+ * voters chooses each view. It is the value of a CASPaxos register (Rystsov 2018, §2).
  *
  * @param clusterId random number that a cluster gets when it forms; 0 before
  * @param generation number of the voter set; grows when the voters, the identity of one, the quorum or the witness
@@ -26,6 +26,7 @@ import java.util.function.BiPredicate;
  * @param conditions conditions of each server that is up and reports any
  * @param recoveryHistory former cluster ids, and vacant seats
  * @param witness digest of the {@link Witness} of this generation; 0 without one. Only two voters have one (W1)
+ * @param owners owners of the groups of that configuration
  * @param extensions what later versions have added
  */
 public record View(
@@ -40,6 +41,7 @@ public record View(
         ImmutableSortedMap<ServerId, ServerConditions> conditions,
         RecoveryHistory recoveryHistory,
         long witness,
+        Owners owners,
         ViewExtensions extensions) {
     /**
      * Most servers that a view can remember: more than a roster has, because a view keeps servers that later
@@ -76,6 +78,7 @@ public record View(
                 ImmutableSortedMap.of(),
                 RecoveryHistory.NONE,
                 0,
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -93,6 +96,25 @@ public record View(
                 ImmutableSortedMap.copyOf(otherConditions),
                 recoveryHistory,
                 witness,
+                owners,
+                extensions);
+    }
+
+    /** The same view with other owners. */
+    public View with(Owners others) {
+        return new View(
+                clusterId,
+                generation,
+                epoch,
+                configVersion,
+                longestBinding,
+                quorum,
+                serverStates,
+                exclusions,
+                conditions,
+                recoveryHistory,
+                witness,
+                others,
                 extensions);
     }
 
@@ -144,11 +166,6 @@ public record View(
 
     public ServerConditions conditionsOf(ServerId server) {
         return conditions.getOrDefault(server, ServerConditions.NONE);
-    }
-
-    /** Returns whether the server leaves the data of a system to others that are as fit. */
-    public boolean isStandby(ServerId server, String system) {
-        return conditionsOf(server).healthOf(system).standby();
     }
 
     /** Agreed fitness of a server for a system. */

@@ -3,9 +3,9 @@ package flip.membership.wire;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Sets;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerConditions;
@@ -19,12 +19,7 @@ import java.util.function.Function;
 /** Writes and reads the conditions of servers as bytes, and tells their size. */
 public final class ConditionCodec {
     /** The index in this list is what is written. */
-    private static final ImmutableList<Fitness> FITNESS = ImmutableList.copyOf(Fitness.values());
-
     private static final ImmutableList<ServiceRole> ROLES = ImmutableList.copyOf(ServiceRole.values());
-
-    private static final ImmutableList<HealthCondition.Flag> FLAGS =
-            ImmutableList.copyOf(HealthCondition.Flag.values());
 
     private static final WireList<Map.Entry<String, HealthCondition>> HEALTH = new WireList<>(
             "health conditions",
@@ -69,7 +64,7 @@ public final class ConditionCodec {
         write(
                 out,
                 new ServerConditions(
-                        ImmutableSortedMap.of(system, HealthCondition.FIT.withPenalty(HealthCondition.MAX_PENALTY)),
+                        ImmutableSortedMap.of(system, HealthCondition.of(Fitness.UNFIT, "")),
                         ImmutableSortedSet.of(system),
                         hasFence ? ImmutableSortedSet.of(fence) : ImmutableSortedSet.of()));
         return out.toBytes().length + 1; // The length of a long reason takes a second byte.
@@ -90,48 +85,42 @@ public final class ConditionCodec {
 
     private static void writeHealth(WireWriter out, Map.Entry<String, HealthCondition> entry) {
         writeSystem(out, entry.getKey());
-        out.octet(FITNESS.indexOf(entry.getValue().fitness()));
-        out.text(entry.getValue().reason(), HealthCondition.MAX_REASON_BYTES);
-        out.octet(marks(entry.getValue()));
-        out.number(entry.getValue().penalty());
-        out.octet(ROLES.indexOf(entry.getValue().role()));
-    }
-
-    /** The lowest bit is {@code standby}. The flags follow. */
-    private static int marks(HealthCondition condition) {
-        int marks = condition.standby() ? 1 : 0;
-        for (HealthCondition.Flag flag : condition.flags()) {
-            marks |= mark(flag);
-        }
-        return marks;
-    }
-
-    private static int mark(HealthCondition.Flag flag) {
-        return 2 << FLAGS.indexOf(flag);
+        HealthCondition health = entry.getValue();
+        writeGrade(out, health.now());
+        writeGrade(out, health.next());
+        out.octet(2 * ROLES.indexOf(health.role()) + (health.ready() ? 1 : 0));
+        out.number(health.flagBits());
+        out.text(health.reason(), HealthCondition.MAX_REASON_BYTES);
     }
 
     private static Map.Entry<String, HealthCondition> readHealth(WireReader in) throws WireException {
         String system = readSystem(in);
-        Fitness fitness = FITNESS.get(in.choice(FITNESS.size() - 1, "a fitness"));
-        String reason = in.text("a condition's reason", HealthCondition.MAX_REASON_BYTES);
-        int marks = in.choice((2 << FLAGS.size()) - 1, "a condition's flags");
+        Grade now = readGrade(in);
+        Grade next = readGrade(in);
+        int marks = in.choice(2 * ROLES.size() - 1, "a role with its readiness");
         return Map.entry(
                 system,
                 new HealthCondition(
-                        fitness,
-                        reason,
-                        (marks & 1) != 0,
-                        readPenalty(in),
-                        ROLES.get(in.choice(ROLES.size() - 1, "a role")),
-                        FLAGS.stream().filter(it -> (marks & mark(it)) != 0).collect(Sets.toImmutableEnumSet())));
+                        now,
+                        next,
+                        ROLES.get(marks / 2),
+                        marks % 2 == 1,
+                        in.number("a condition's flags"),
+                        in.text("a condition's reason", HealthCondition.MAX_REASON_BYTES)));
     }
 
-    private static int readPenalty(WireReader in) throws WireException {
-        long penalty = in.number("a penalty");
-        if (penalty > HealthCondition.MAX_PENALTY) {
-            throw in.refusal("a penalty must be at most " + HealthCondition.MAX_PENALTY + ", not " + penalty);
+    /** Two bytes, so that the largest report is as short as possible. */
+    private static void writeGrade(WireWriter out, Grade grade) {
+        out.octet(grade.weight() >> 8);
+        out.octet(grade.weight());
+    }
+
+    private static Grade readGrade(WireReader in) throws WireException {
+        int weight = in.octet("a grade") << 8 | in.octet("a grade");
+        if (weight > Grade.FAILED.weight()) {
+            throw in.refusal("a grade must be at most " + Grade.FAILED.weight() + ", not " + weight);
         }
-        return (int) penalty;
+        return new Grade(weight);
     }
 
     private static void writeFence(WireWriter out, Fence fence) {

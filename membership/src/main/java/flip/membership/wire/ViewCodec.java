@@ -7,6 +7,7 @@ import com.google.common.primitives.Ints;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -76,6 +77,9 @@ public final class ViewCodec {
     private static final Section<Long> LEVEL_SECTION = new Section<>(
             6, ViewExtensions.NONE.level(), WireWriter::number, in -> in.number("a view's protocol level"));
 
+    private static final Section<Owners> OWNER_SECTION =
+            new Section<>(7, Owners.DEFAULT, OwnersCodec::write, OwnersCodec::read);
+
     /** Known kind of section. A view without it has the value {@code absent}. */
     private record Section<T>(long tag, T absent, BiConsumer<WireWriter, T> writer, WireList.Reader<T> reader) {
         void put(Map<Long, WireWriter> sections, T value) {
@@ -114,6 +118,7 @@ public final class ViewCodec {
         HISTORY_SECTION.put(sections, view.recoveryHistory());
         WITNESS_SECTION.put(sections, view.witness());
         LEVEL_SECTION.put(sections, view.extensions().level());
+        OWNER_SECTION.put(sections, view.owners());
         view.extensions().sections().forEach((tag, bytes) -> {
             WireWriter section = new WireWriter();
             bytes.forEach(section::octet);
@@ -181,6 +186,7 @@ public final class ViewCodec {
                 CONDITION_SECTION.take(sections),
                 HISTORY_SECTION.take(sections),
                 WITNESS_SECTION.take(sections),
+                OWNER_SECTION.take(sections),
                 new ViewExtensions(
                         LEVEL_SECTION.take(sections),
                         ImmutableSortedMap.copyOf(Maps.transformValues(sections, WireReader::rest))));

@@ -10,13 +10,14 @@ import flip.membership.protocol.Change;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fence;
-import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryHistory;
@@ -175,6 +176,7 @@ final class RandomMessages {
                 ImmutableSortedMap.of(id(), conditions()),
                 recoveryHistory(),
                 0,
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -309,16 +311,17 @@ final class RandomMessages {
     }
 
     private ServerConditions conditions() {
-        Fitness fitness = oneOf(Fitness.values());
+
         return new ServerConditions(
                 ImmutableSortedMap.of(
                         text(9),
                         new HealthCondition(
-                                fitness,
-                                text(200),
+                                new Grade(random.nextInt(Grade.FAILED.weight() + 1)),
+                                new Grade(random.nextInt(Grade.FAILED.weight() + 1)),
+                                oneOf(ServiceRole.values()),
                                 random.nextBoolean(),
-                                random.nextInt(HealthCondition.MAX_PENALTY + 1),
-                                List.of(ServiceRole.values()).get(random.nextInt(ServiceRole.values().length)))),
+                                number(),
+                                text(200))),
                 ImmutableSortedSet.copyOf(list(3, () -> text(9))),
                 ImmutableSortedSet.copyOf(list(
                         3, () -> new Fence(text(9), id(), new Incarnation(random.nextLong(), number())))));

@@ -14,12 +14,14 @@ import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
 import flip.membership.protocol.RecoveryHistory;
@@ -37,6 +39,7 @@ import flip.membership.protocol.Vote;
 import flip.membership.protocol.WitnessState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -131,6 +134,7 @@ public final class Samples {
                 it.conditions(),
                 it.recoveryHistory(),
                 it.witness(),
+                Owners.DEFAULT,
                 new ViewExtensions(level, ImmutableSortedMap.of(99L, ImmutableList.of((byte) 7, (byte) -1))));
     }
 
@@ -158,6 +162,7 @@ public final class Samples {
                 ImmutableSortedMap.of(),
                 new RecoveryHistory(ImmutableList.of(0x1122334455667788L), 7, ImmutableSortedSet.of(FLIP1)),
                 0,
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -247,11 +252,11 @@ public final class Samples {
     private static View viewWithConditions() {
         ServerConditions conditions = new ServerConditions(
                 ImmutableSortedMap.of(
-                        "a", new HealthCondition(Fitness.FIT, "", false, 0, ServiceRole.PRIMARY),
-                        "b", new HealthCondition(Fitness.WAITING, "b", false),
-                        "c", new HealthCondition(Fitness.FALLING, "c", false),
-                        "d", new HealthCondition(Fitness.RISING, "d", true),
-                        "e", new HealthCondition(Fitness.UNFIT, "é", false)),
+                        "a", HealthCondition.FIT.withRole(ServiceRole.PRIMARY),
+                        "b", HealthCondition.FIT.withReady(false),
+                        "c", HealthCondition.of(Fitness.FALLING, "c"),
+                        "d", HealthCondition.of(Fitness.RISING, "d"),
+                        "e", HealthCondition.of(Fitness.UNFIT, "é")),
                 ImmutableSortedSet.of(),
                 ImmutableSortedSet.of());
         return new View(
@@ -268,6 +273,7 @@ public final class Samples {
                 ImmutableSortedMap.of(FLIP, conditions(), FLIP1, conditions),
                 View.NONE.recoveryHistory(),
                 0,
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -300,6 +306,7 @@ public final class Samples {
                 ImmutableSortedMap.of(),
                 RecoveryHistory.NONE,
                 7,
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -354,6 +361,8 @@ public final class Samples {
                 .put("refused", new Message.Refused(ROUND, new Ballot(9, "flip2")))
                 .put("chosen", new Message.Chosen(view()))
                 .put("chosen-with-extensions", new Message.Chosen(extended(view(), 2)))
+                .put("chosen-with-owners", new Message.Chosen(view().with(owners())))
+                .put("chosen-with-due-owners", new Message.Chosen(view().with(owners().copiedFrom(view()))))
                 .put("view-wanted", new Message.ViewWanted())
                 .put("configuration-wanted", new Message.ConfigurationWanted(new ConfigVersion(2, 3)))
                 .put("configuration-offered", new Message.ConfigurationOffered(new ConfigVersion(2, 9), "{}"))
@@ -399,8 +408,20 @@ public final class Samples {
 
     private static ServerConditions conditions() {
         return new ServerConditions(
-                ImmutableSortedMap.of("ip", new HealthCondition(Fitness.AVOIDED, "no", true, 300, ServiceRole.STANDBY)),
+                ImmutableSortedMap.of(
+                        "ip",
+                        new HealthCondition(new Grade(300), Grade.AVOIDED, ServiceRole.STANDBY, true, 1L << 40, "no")),
                 ImmutableSortedSet.of("web"),
                 ImmutableSortedSet.of(new Fence("ip", FLIP, new Incarnation(11, 2))));
+    }
+
+    private static Owners owners() {
+        return new Owners(
+                ImmutableSortedMap.of(
+                        "ip",
+                        new Owners.Overrides(
+                                ImmutableSortedSet.of(1),
+                                ImmutableSortedMap.of(0, ImmutableSortedSet.of(), 300, ImmutableSortedSet.of(0, 254)))),
+                Optional.empty());
     }
 }

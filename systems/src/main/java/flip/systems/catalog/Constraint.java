@@ -28,7 +28,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
         MOVE,
         /** No server runs a script, unless it must release its data. */
         PAUSE,
-        /** Each server ends its wait for a failback, once. */
+        /** The data go home, once. Unless the order names a group, each server also ends its waits. */
         FAILBACK,
         /** A ban by which a rolling drain has moved one group. The drain ends it. */
         DRAIN_STEP,
@@ -86,7 +86,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
             case DRAIN, PAUSE -> system.isEmpty() && group.isEmpty();
             case BAN -> !system.isEmpty();
             case MOVE, DRAIN_STEP, DRILL -> !system.isEmpty() && !group.isEmpty();
-            case FAILBACK -> group.isEmpty();
+            case FAILBACK -> group.isEmpty() || !system.isEmpty();
         };
         if (!fits || hasServer == server.isEmpty()) {
             throw new IllegalArgumentException("an order to " + kind + " lacks a name, or has one too many");

@@ -3,6 +3,8 @@ package flip.systems.catalog;
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.wire.Wire;
 import java.time.Duration;
 import java.util.List;
@@ -107,6 +109,18 @@ public record HealthCheck(
                         http,
                         user.map(RunAs::toString).orElse(""))
                 .toString());
+    }
+
+    /** Grade of a server on which only this check fails. */
+    public Grade grade() {
+        return penalty > 0
+                ? new Grade(penalty)
+                : HealthCondition.of(failure, "").now();
+    }
+
+    /** Returns whether a failure only steers the data away, and says nothing about the service. */
+    public boolean isAdvisory() {
+        return failure == Fitness.AVOIDED && (kind == Kind.PING || kind == Kind.FILE || kind == Kind.INTERFACE);
     }
 
     /** The URL, address, name or path. */

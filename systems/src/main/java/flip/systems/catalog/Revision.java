@@ -1,6 +1,7 @@
 package flip.systems.catalog;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 
 /**
  * Part of the agreed document that no file has, apart from the homes of the groups.
@@ -32,11 +33,18 @@ public record Revision(
         return !constraints.isEmpty() && constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
     }
 
-    /** Returns whether an operator has ordered a failback of the system since that revision. */
+    /** Returns whether an operator has ordered a failback of the whole system since that revision. */
     public boolean hasFailbackSince(Revision before, String system) {
+        return failbacksSince(before, system).contains("");
+    }
+
+    /** Returns the groups of a system whose failback was ordered since that revision. The empty name stands for all. */
+    public ImmutableSet<String> failbacksSince(Revision before, String system) {
         return constraints.stream()
                 .filter(it -> it.kind() == Constraint.Kind.FAILBACK && !before.constraints.contains(it))
-                .anyMatch(it -> it.system().isEmpty() || it.system().equals(system));
+                .filter(it -> it.system().isEmpty() || it.system().equals(system))
+                .map(Constraint::group)
+                .collect(ImmutableSet.toImmutableSet());
     }
 
     /** The last change, for people. */

@@ -139,6 +139,11 @@ public record SystemSpec(
         return supervision.health().stream().anyMatch(HealthCheck::role);
     }
 
+    /** Returns whether a leader or a primary decides where the data are. They then go home only on an order. */
+    public boolean followsRole() {
+        return isFollower() || (hasRoleCheck() && kind != Kind.REPLICATE);
+    }
+
     /** Finds the group that has this name, or a datum with this id. */
     public Optional<DataGroup> groupOf(String datum) {
         return groups.stream()

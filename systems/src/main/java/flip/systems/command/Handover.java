@@ -9,7 +9,6 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Move;
-import flip.systems.placement.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -73,15 +72,13 @@ public record Handover(ClusterSpec document, View before, List<Move> moves) {
     private boolean isExcluded(Move move, View view) {
         String system = move.datum().system();
         ServerId to = move.to().get(0);
-        return view.isStandby(to, system)
-                || (!view.exclusions().isEmpty()
-                        && view.isExcluded(to, system, move.group(document).group()));
+        return !view.exclusions().isEmpty()
+                && view.isExcluded(to, system, move.group(document).group());
     }
 
     /** Finds a move whose datum belongs elsewhere by now. */
     public Optional<Move> diverted(ClusterSpec inForce, View now) {
-        Map<DatumName, Move> planned =
-                Maps.uniqueIndex(Move.ofAll(inForce, Placement.withoutHoldDowns(now)), Move::datum);
+        Map<DatumName, Move> planned = Maps.uniqueIndex(Move.ofAll(inForce, now), Move::datum);
         return moves.stream()
                 .filter(Move::isHandover)
                 .filter(it -> !new Move(it.datum(), ImmutableList.of(), it.to()).equals(planned.get(it.datum())))

@@ -35,9 +35,6 @@ final class Coordinator {
     /** Shortest time between two requests to resign, for one path. */
     private static final Duration RESIGN_INTERVAL = Duration.ofMinutes(1);
 
-    /** Time in which a new leader's checks may fail, because its service still starts. */
-    private static final Duration START_TIME = Duration.ofSeconds(15);
-
     /** Most records that wait for one member. It bounds the memory while that member takes none. */
     private static final int MAX_BACKLOG = 4 * ElectionLimits.MAX_REFS_PER_CLUSTER;
 
@@ -76,14 +73,10 @@ final class Coordinator {
         /** Record that the members were sent last, without the time of a reservation. */
         Optional<LockRecord> published = Optional.empty();
 
-        /** The holder is not asked to resign before this moment. */
-        Moment startEndsAt = Moment.NEVER;
-
         void assign(@Nullable Claimant newHolder, long newToken) {
             holder = newHolder;
             token = newToken;
             leader = Optional.empty();
-            startEndsAt = Moment.NEVER;
         }
 
         Stream<Claimant> waiting() {
@@ -192,7 +185,6 @@ final class Coordinator {
         boolean isHolder = claimant == lock.holder;
         if (claim.token() != Leader.VACANT && !(isHolder && claim.token() == lock.token)) {
             assign(claim.path(), lock, claimant, claim.token());
-            lock.startEndsAt = now.plus(START_TIME); // It may have won just before this term.
         } else if (claim.token() == Leader.VACANT && isHolder && claimant.ticket != claim.ticket()) {
             assign(claim.path(), lock, null, Leader.VACANT);
         }
@@ -318,7 +310,7 @@ final class Coordinator {
         }
         for (Claimant claimant : lock.waiting().toList()) {
             if (claimant.formerToken != Leader.VACANT) {
-                resume(now, path, lock, claimant);
+                resume(path, lock, claimant);
             }
         }
         grant(now, path, lock);
@@ -335,14 +327,13 @@ final class Coordinator {
      * Without a record, the candidate's word counts. It takes the answer only while its former permit is valid, and
      * until then nobody else can have got the lock (E1).
      */
-    private void resume(Moment now, String path, Lock lock, Claimant claimant) {
+    private void resume(String path, Lock lock, Claimant claimant) {
         boolean isOwn = lock.reservation
                 .map(Reservation::lock)
                 .map(it -> it.token() == claimant.formerToken && it.candidacy().isResumedBy(claimant.candidacy))
                 .orElse(awaitsUnknownPermits);
         if (isOwn && lock.holder == null) {
             lock.assign(claimant, claimant.formerToken);
-            lock.startEndsAt = now.plus(START_TIME); // Its agent has no results of checks yet.
             replicating.add(path);
         } else {
             channels.apply(claimant.server).put(path, new Update.Deny(claimant.ticket));
@@ -363,7 +354,6 @@ final class Coordinator {
         Claimant winner = first.get();
         // E2: each later term has only higher epochs.
         lock.assign(winner, Math.multiplyExact(epoch, ElectionLimits.TOKENS_PER_EPOCH) + ++grantsInEpoch);
-        lock.startEndsAt = winner.canServe ? now.plus(START_TIME) : Moment.NEVER;
         winner.knownToken = Leader.UNKNOWN;
         replicating.add(path);
         if (grantsInEpoch == maxGrantsPerEpoch / 2 + 1) {
@@ -414,7 +404,7 @@ final class Coordinator {
     private void planResignation(String path, Lock lock) {
         if (isMisplaced(lock)) {
             Moment allowedAt = askedAt.getOrDefault(path, Moment.NEVER).plus(RESIGN_INTERVAL);
-            resignations.put(path, Moment.later(allowedAt, lock.startEndsAt));
+            resignations.put(path, allowedAt);
         } else {
             resignations.remove(path);
         }

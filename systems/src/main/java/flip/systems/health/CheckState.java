@@ -1,13 +1,14 @@
 package flip.systems.health;
 
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.HealthCheck;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Turns the tries of one health check into a fitness, by {@code rise} and {@code fall}. */
+/** Turns the tries of one health check into its present and next grade, by {@code rise} and {@code fall}. */
 final class CheckState {
     /**
      * Equal results in a row after which a check may be undecided again. So one that fails now and then does not cause
@@ -47,6 +48,7 @@ final class CheckState {
     /** Last good try while the check passed; the first try if it never has. */
     private Moment lastGoodAt = Moment.NEVER;
 
+    private Moment passedAt = Moment.NEVER;
     private Moment recoveredEverywhereAt = Moment.NEVER;
 
     private HealthCondition condition;
@@ -60,11 +62,20 @@ final class CheckState {
     CheckState(HealthCheck check, Fitness initial, boolean isAdded) {
         repeatsFirstFailure = isAdded && !check.role();
         this.check = check;
-        condition = new HealthCondition(initial, check + ": not checked yet", false);
+        condition = conditionOf(initial == Fitness.FALLING, true, check + ": not checked yet");
     }
 
     HealthCondition condition() {
         return condition;
+    }
+
+    HealthCheck check() {
+        return check;
+    }
+
+    /** Returns whether the check has passed a try at or after that moment. */
+    boolean hasPassedSince(Moment moment) {
+        return !passedAt.isBefore(moment);
     }
 
     boolean isRoleCheck() {
@@ -128,27 +139,29 @@ final class CheckState {
         if (!tried || (passing && failure.isEmpty())) {
             lastGoodAt = now;
         }
+        if (passing && failure.isEmpty()) {
+            passedAt = now;
+        }
         if (wasFailing && passing) {
-            // An unfit server is undecided after one good try. An avoided one stays avoided until it has had all.
-            recoveredEverywhereAt = check.failure() == Fitness.UNFIT
-                    ? Moment.earlier(
-                            firstPassAt.plus(check.interval()).plus(RECOVERY_SKEW), now.plus(MAX_UNSERVED_WAIT))
-                    : now.plus(check.interval()).plus(RECOVERY_SKEW);
+            // One good try shows the recovery of another server.
+            Moment shownAt = firstPassAt.plus(check.interval()).plus(RECOVERY_SKEW);
+            recoveredEverywhereAt =
+                    check.failure() == Fitness.UNFIT ? Moment.earlier(shownAt, now.plus(MAX_UNSERVED_WAIT)) : shownAt;
         }
         tried = true;
-        Fitness fitness = fitness();
-        String words = fitness == Fitness.RISING ? check + ": it has begun to pass" : reason;
-        condition = fitness == Fitness.FIT
+        boolean isTurning = !check.role() && against > 0 && steady == STABLE_RESULTS;
+        condition = passing && !isTurning
                 ? HealthCondition.FIT
-                : new HealthCondition(fitness, words, false)
-                        .withPenalty(fitness == Fitness.AVOIDED ? check.penalty() : 0);
+                : conditionOf(passing, isTurning, !passing && isTurning ? check + ": it has begun to pass" : reason);
     }
 
-    private Fitness fitness() {
-        boolean undecided = !check.role() && against > 0 && steady == STABLE_RESULTS;
-        if (passing) {
-            return undecided ? Fitness.FALLING : Fitness.FIT;
-        }
-        return undecided && check.failure() == Fitness.UNFIT ? Fitness.RISING : check.failure();
+    private HealthCondition conditionOf(boolean passesNow, boolean isTurning, String words) {
+        return HealthCondition.of(
+                passesNow ? Grade.OK : check.grade(), passesNow == isTurning ? check.grade() : Grade.OK, words);
+    }
+
+    /** A check that has just recovered keeps its former grade here. So the end of a shared fault moves nothing. */
+    Grade next(Moment now) {
+        return passing && recoveredEverywhereAt.isAfter(now) ? check.grade() : condition.next();
     }
 }

@@ -4,7 +4,7 @@ import com.google.common.collect.Comparators;
 import flip.membership.protocol.Moment;
 import java.time.Duration;
 
-/** Time for which a server that flaps is avoided. It doubles with each failure. */
+/** Time for which a server that flaps is not ready. It doubles with each failure. */
 final class FlapDamping {
     private static final Duration INITIAL_PAUSE = Duration.ofSeconds(5);
     private static final Duration MAX_PAUSE = Duration.ofMinutes(10);

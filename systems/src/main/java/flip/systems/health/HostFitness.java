@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>An upper row hides a lower one. A missing route always sets the flag of its {@link Routing}. It makes the server
- * avoided only if another one is better, and {@link LocalFitness} decides that.
+ * avoided only if another one is better, and placement decides that.
  *
  * <p>In the first scan, the first row and the routes need no confirmation: this server is not up yet, and the others
  * must not release data for it.
@@ -157,7 +157,7 @@ public final class HostFitness {
     private Map<String, HealthCondition> verdicts() {
         Map<String, HealthCondition> all = new TreeMap<>();
         for (Map<String, Finding> row : List.of(unset, unroutable, unprotected, unusable)) {
-            row.forEach((system, it) -> all.put(system, new HealthCondition(it.fitness(), it.reason(), false)));
+            row.forEach((system, it) -> all.put(system, HealthCondition.of(it.fitness(), it.reason())));
         }
         all.replaceAll((system, it) -> it.withFlags(routing(system).flags()));
         return all;

@@ -1,6 +1,7 @@
 package flip.systems.health;
 
 import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServiceRole;
 import java.time.Duration;
 
 /** Role of this server for one system that follows a path. */
@@ -11,17 +12,14 @@ final class LockFollower {
     /** Time that the elector has to report the lock of a path that is newly followed. */
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
-    enum Role {
-        /** The server had the data before they followed this path, and may have the lock. */
-        UNKNOWN,
-        STANDBY,
-        LEADER
-    }
+    /** Time in which the service of a new leader may start. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     private final String path;
     private final Moment reportDueAt;
-    private Role role = Role.UNKNOWN;
+    private ServiceRole role = ServiceRole.UNKNOWN;
     private Moment nextClaimAt = Moment.NEVER;
+    private Moment leadsSince = Moment.FOREVER;
     private Moment wakeAt = Moment.FOREVER;
 
     LockFollower(Moment now, String path) {
@@ -30,38 +28,46 @@ final class LockFollower {
     }
 
     /**
-     * Decides the role.
-     *
-     * @param isOwner whether the plan gives this server data of the system
+     * Decides the role. It is unknown just after the path is followed, so that an owner with the lock keeps its data.
      */
-    void update(Moment now, boolean hasLock, boolean isOwner) {
+    void update(Moment now, boolean hasLock, boolean isUp) {
         wakeAt = Moment.FOREVER;
-        if (hasLock) {
+        leadsSince = hasLock ? Moment.earlier(leadsSince, now) : Moment.FOREVER;
+        if (hasLock && isUp) {
             claim(now);
-        } else if (role == Role.UNKNOWN && isOwner && reportDueAt.isAfter(now)) {
+        } else if (role == ServiceRole.UNKNOWN && isUp && reportDueAt.isAfter(now)) {
             wakeAt = reportDueAt;
         } else {
-            role = Role.STANDBY;
+            role = ServiceRole.STANDBY;
         }
     }
 
     private void claim(Moment now) {
-        if (role == Role.LEADER) {
+        if (role == ServiceRole.PRIMARY) {
             return;
         }
         if (nextClaimAt.isAfter(now)) {
             wakeAt = nextClaimAt;
         } else {
-            role = Role.LEADER;
+            role = ServiceRole.PRIMARY;
             nextClaimAt = now.plus(MIN_CLAIM_INTERVAL);
         }
+    }
+
+    /** Returns whether the failed checks must not depose the leader yet: they have not passed in this lead. */
+    boolean isStarting(Moment now, SystemHealth health) {
+        return startEndsAt().isAfter(now) && health.isStartingSince(leadsSince);
+    }
+
+    Moment startEndsAt() {
+        return role == ServiceRole.PRIMARY ? leadsSince.plus(START_TIMEOUT) : Moment.NEVER;
     }
 
     String path() {
         return path;
     }
 
-    Role role() {
+    ServiceRole role() {
         return role;
     }
 

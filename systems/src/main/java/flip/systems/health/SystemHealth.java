@@ -2,46 +2,36 @@ package flip.systems.health;
 
 import com.google.common.collect.Streams;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.HealthCheck;
-import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Health of this server for one system: the worst of its checks, its host and flap damping. Role checks count only for
+ * Health of this server for one system: the findings of its checks, its host and its links. Role checks count only for
  * its role.
  */
 public final class SystemHealth {
-    /** Start of the reason of a server that flap damping keeps away. */
-    public static final String HELD_BACK = "it failed again, and is held back for ";
 
     /** State of each configured check, by {@link HealthCheck#id}. */
     private final Map<Long, CheckState> checks = new LinkedHashMap<>();
 
-    private final FlapDamping damping = new FlapDamping();
     private HealthCondition host = HealthCondition.FIT;
     private HealthCondition link = HealthCondition.FIT;
 
-    /** The verdict about the host, as it came. A missing route leaves it fit. */
-    private HealthCondition hostVerdict = HealthCondition.FIT;
-
     private Routing routing = Routing.COMPLETE;
+    private Routing confirmedRouting = Routing.COMPLETE;
     private Moment hostFitUntil = Moment.NEVER;
     private Moment linkFitUntil = Moment.NEVER;
-    private HealthCondition pause = HealthCondition.FIT;
-    private Moment pauseEndsAt = Moment.FOREVER;
 
-    /** The findings when they last got worse; fit once they have improved. */
-    private HealthCondition failure = HealthCondition.FIT;
-
-    private int lastWeight;
     private ServiceRole role = ServiceRole.UNKNOWN;
     private boolean ignoresChecks;
 
@@ -53,7 +43,7 @@ public final class SystemHealth {
      */
     public void configure(List<HealthCheck> configured, boolean isStarting) {
         // No server may release data for one whose service is not known to run.
-        boolean unproven = isStarting || ignoresChecks || worst().fitness().compareTo(Fitness.RISING) >= 0;
+        boolean unproven = isStarting || ignoresChecks || sum().now().isFailed();
         checks.keySet().retainAll(configured.stream().map(HealthCheck::id).toList());
         for (HealthCheck check : configured) {
             Fitness initial = unproven && check.failure() == Fitness.UNFIT ? Fitness.RISING : Fitness.FALLING;
@@ -120,30 +110,12 @@ public final class SystemHealth {
 
     /** Takes the verdict about the host. */
     public void hostChecked(Moment now, Fitness fitness, String reason, Routing routing) {
-        if (hostVerdict.fitness().isBetterThan(Fitness.UNFIT)) {
+        if (host.fitness().isBetterThan(Fitness.UNFIT)) {
             hostFitUntil = now;
         }
-        hostVerdict = new HealthCondition(fitness, reason, false);
-        host = hostVerdict;
+        host = HealthCondition.of(fitness, reason);
+        confirmedRouting = fitness == Fitness.FALLING ? confirmedRouting : routing;
         this.routing = routing;
-    }
-
-    Routing routing() {
-        return routing;
-    }
-
-    /** Lets a fit condition name a configured route that cannot be set. That is a fault even if all servers have it. */
-    HealthCondition withUnsetRoute(HealthCondition own) {
-        return own.fitness() == Fitness.FIT && own.reason().isEmpty() && routing == Routing.INCOMPLETE
-                ? new HealthCondition(Fitness.FIT, hostVerdict.reason(), own.standby(), own.penalty(), own.role())
-                : own;
-    }
-
-    /** Sets whether a missing route counts. It does not where no server has one: flip may not see how they route. */
-    void weighRoute(boolean counts) {
-        host = counts && routing != Routing.COMPLETE && hostVerdict.fitness() == Fitness.FIT
-                ? new HealthCondition(Fitness.AVOIDED, hostVerdict.reason(), false)
-                : hostVerdict;
     }
 
     /** Returns whether the host has its interfaces, carriers and routes. */
@@ -151,24 +123,21 @@ public final class SystemHealth {
         return routing != Routing.MISSING && host.fitness().isBetterThan(Fitness.UNFIT);
     }
 
-    /** Returns whether the host, a link or a route speaks for a move, whatever the checks say. */
+    /** Returns whether the host or a link speaks for a move, whatever the checks say. */
     boolean isHostFailing() {
-        return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT || !host.equals(hostVerdict);
+        return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT;
     }
 
-    /** Returns whether a check fails or has begun to, while host and links work. */
-    boolean failsOnlyChecks() {
-        return !isHostFailing() && serviceChecks().anyMatch(CheckState::isInTrouble);
+    /** Returns whether the server is unfit only by checks that have not passed since that moment. */
+    boolean isStartingSince(Moment moment) {
+        return sum().now().isFailed()
+                && !host.now().isFailed()
+                && serviceChecks().noneMatch(it -> it.condition().now().isFailed() && it.hasPassedSince(moment));
     }
 
     /** Returns whether each check that passes has had {@code rise} good tries in a row. */
     boolean isProven() {
         return serviceChecks().noneMatch(CheckState::isUnproven);
-    }
-
-    /** Moment by which each server that has shared the last recovery has shown that. */
-    Moment recoveredEverywhereAt() {
-        return serviceChecks().map(CheckState::recoveredEverywhereAt).reduce(Moment.NEVER, Moment::later);
     }
 
     /** Moment until which this server was able to serve; empty unless it is unfit. */
@@ -180,69 +149,60 @@ public final class SystemHealth {
                 .reduce(Moment::earlier);
     }
 
-    /**
-     * Applies flap damping, and returns the worst finding.
-     *
-     * @param isOwner whether this server has kept its data. Then a pause would only move them
-     */
-    HealthCondition update(Moment now, BooleanSupplier isOwner) {
-        HealthCondition found = sum(findings().filter(it -> it.weight() > 0).toList());
-        if (found.weight() > lastWeight) {
-            failure = found;
-        }
-        lastWeight = found.weight();
-
-        if (found.weight() < failure.weight()
-                && findings().allMatch(it -> it.fitness() == Fitness.FIT || it.penalty() > 0)) {
-            Duration length = damping.recovered(now);
-            if (!length.isZero() && !isOwner.getAsBoolean()) {
-                // With a lower penalty, the data would return from another avoided server at once.
-                String reason = HELD_BACK + length.toSeconds() + " s";
-                pause = new HealthCondition(Fitness.AVOIDED, reason, false).withPenalty(failure.penalty());
-                pauseEndsAt = now.plus(length);
-            }
-            failure = HealthCondition.FIT;
-        }
-        if (role == ServiceRole.STANDBY || found.weight() >= pause.weight() || !pauseEndsAt.isAfter(now)) {
-            endPause();
-        }
-        return worst();
+    /** Weight of the confirmed failures. It falls with each recovery. */
+    int severity() {
+        Grade failed = serviceChecks()
+                .filter(CheckState::isFailing)
+                .map(it -> it.condition().now())
+                .reduce(host.now().plus(link.now()), Grade::plus);
+        return failed.weight() + (failed.isFailed() || confirmedRouting == Routing.COMPLETE ? 0 : 1);
     }
 
-    public void endPause() {
-        pause = HealthCondition.FIT;
-        pauseEndsAt = Moment.FOREVER;
+    /** Returns the grades, the flags and the heaviest reason. */
+    HealthCondition report(Moment now) {
+        HealthCondition found = sum();
+        Grade next = found.now().isFailed()
+                ? found.next()
+                : serviceChecks().map(it -> it.next(now)).reduce(host.next().plus(link.next()), Grade::plus);
+        return found.withGrades(found.now(), next)
+                .withFlags(routing.flags())
+                .with(Flag.RECOVERED, found.next().isBetterThan(next) && found.fitness() != Fitness.FALLING)
+                .with(Flag.CHECK_FAILS, !isHostFailing() && serviceChecks().anyMatch(CheckState::isInTrouble))
+                .with(Flag.ALL_CHECKS_FAIL, failsAllChecks());
     }
 
-    /** Moment at which {@link #update} is due. */
-    Moment wakeAt() {
-        return pauseEndsAt;
+    private boolean failsAllChecks() {
+        return serviceChecks().anyMatch(it -> !it.check().isAdvisory())
+                && checks.values().stream().allMatch(it -> it.check().isAdvisory() || it.isFailing());
+    }
+
+    /** Moment at which the {@link #report} changes by itself. */
+    Moment wakeAt(Moment now) {
+        return serviceChecks()
+                .map(CheckState::recoveredEverywhereAt)
+                .filter(now::isBefore)
+                .reduce(Moment.FOREVER, Moment::earlier);
     }
 
     /** All reasons why this server is not fit. */
     public Stream<HealthCondition> problems() {
-        return Stream.concat(findings(), Stream.of(pause)).filter(it -> it.fitness() != Fitness.FIT);
+        return findings().filter(it -> it.fitness() != Fitness.FIT);
     }
 
     /** Fitness by this server's own findings, whatever the others are doing. */
     public Fitness fitness() {
-        return worst().fitness();
+        return sum().fitness();
     }
 
-    HealthCondition worst() {
-        HealthCondition found =
-                sum(findings().filter(it -> it.fitness() != Fitness.FIT).toList());
-        return HealthCondition.BEST_FIRST.compare(found, pause) < 0 ? pause : found;
-    }
-
-    /** Returns the worst of these findings. If that has a penalty, the others add theirs. */
-    private static HealthCondition sum(List<HealthCondition> findings) {
-        HealthCondition worst =
-                findings.stream().max(HealthCondition.BEST_FIRST).orElse(HealthCondition.FIT);
-        return worst.penalty() == 0
-                ? worst
-                : worst.withPenalty(
-                        findings.stream().mapToInt(HealthCondition::penalty).sum());
+    private HealthCondition sum() {
+        List<HealthCondition> found = problems().toList();
+        return HealthCondition.of(
+                found.stream().map(HealthCondition::now).reduce(Grade.OK, Grade::plus),
+                found.stream().map(HealthCondition::next).reduce(Grade.OK, Grade::plus),
+                found.stream()
+                        .max(Comparator.comparing(HealthCondition::fitness).thenComparing(HealthCondition::worst))
+                        .map(HealthCondition::reason)
+                        .orElse(routing == Routing.COMPLETE ? "" : host.reason()));
     }
 
     private Stream<HealthCondition> findings() {

@@ -274,10 +274,10 @@ final class Balancer {
     /** A group that cannot be at home stays where it is: its holder becomes the first stand-in. */
     private void keepAway(PreviousPlacement former, View view) {
         for (String system : slots.keySet()) {
-            Placement placement =
-                    new Placement(Objects.requireNonNull(next.systems().get(system)), view);
+            Candidates candidates =
+                    new Candidates(Objects.requireNonNull(next.systems().get(system)), view);
             for (Slot slot : Objects.requireNonNull(slots.get(system)).values()) {
-                if (slot.preferenceList.stream().noneMatch(placement.eligible(slot.group)::contains)) {
+                if (slot.preferenceList.stream().noneMatch(candidates.fittest(candidates.able(slot.group))::contains)) {
                     former.owner(slot.spec, slot.group)
                             .filter(owner ->
                                     slot.spec.servers().contains(owner) && !slot.preferenceList.contains(owner))

@@ -7,7 +7,6 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.ClusterConfig;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
@@ -92,13 +91,16 @@ public final class DocumentDraft {
             throw new RefusedChangeException(why);
         });
         constraints.removeIf(constraint::replaces);
+        // The failback of one group has acted, and must not use up the room for orders.
+        constraints.removeIf(
+                it -> it.kind() == Constraint.Kind.FAILBACK && !it.group().isEmpty());
         constraints.add(constraint);
         given.add(constraint);
         if ((constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.DRILL)
                 && inForce.revision().isPaused()) {
             throw new RefusedChangeException("flip is paused, so nothing would move: first run `flip resume`");
         }
-        if (constraint.kind() == Constraint.Kind.FAILBACK) {
+        if (constraint.kind() == Constraint.Kind.FAILBACK && constraint.group().isEmpty()) {
             failbacks = system ->
                     constraint.system().isEmpty() || constraint.system().equals(system);
             removeIf(it -> it.isMove() && failbacks.test(it.system()));
@@ -224,14 +226,14 @@ public final class DocumentDraft {
             }
             ServerId to = new ServerId(constraint.server());
             DataGroup group = group(spec, constraint).orElseThrow();
-            if (!new Placement(spec, Placement.withoutHoldDowns(view))
-                    .eligible(group)
+            if (!new Placement(spec, viewUnder(next))
+                    .owners(spec.groups().indexOf(group))
                     .contains(to)) {
                 throw new RefusedChangeException(to
                         + " cannot take "
                         + spec.label(group.name())
                         + " now, because it is "
-                        + Placement.obstacle(spec, view, to, group).orElse("not known to be fit"));
+                        + Obstacles.of(spec, viewUnder(next), to, group).orElse("not known to be fit"));
             }
         } else if (constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.BAN) {
             requireSuccessors(next);
@@ -264,45 +266,40 @@ public final class DocumentDraft {
             return false;
         }
         ServerId leader = move.from().get(0);
-        boolean isDeposed = !next.configuration().roster().ids().contains(leader)
-                || constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.DRAIN && it.drains(leader.value()));
+        boolean isDeposed = !next.configuration().roster().ids().contains(leader) || isDrained(leader);
         DataGroup group = spec.groupOf(move.datum().datum()).orElseThrow();
         List<ServerId> standbys = spec.servers().stream()
-                .filter(it -> view.isAvailable(it) && Placement.isAble(spec, view, it, group))
+                .filter(it -> view.isAvailable(it) && Candidates.isAble(spec, view, it, group))
                 .toList();
         return isDeposed && isAnyFit(standbys, spec.name());
     }
 
     private boolean isAnyFit(List<ServerId> servers, String system) {
-        return servers.stream().anyMatch(it -> view.fitness(it, system).compareTo(Fitness.RISING) < 0);
+        return servers.stream().anyMatch(it -> !view.health(it, system).isOutOfService());
     }
 
     /** Moves that follow when that document comes into force, and the servers have acted on it. */
     public ImmutableList<Move> moves(ClusterSpec next) {
+        return Move.between(inForce, view, next, viewUnder(next));
+    }
+
+    private View viewUnder(ClusterSpec next) {
         View later = view.with(
                 ImmutableSortedSet.copyOf(Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
-                Maps.transformValues(view.conditions(), this::afterFailbacks));
-        return Move.between(inForce, view, next, Placement.withoutHoldDowns(later)).stream()
-                .filter(it -> !isGuess(it, next))
-                .collect(ImmutableList.toImmutableList());
+                Maps.transformEntries(view.conditions(), this::afterOrders));
+        return later.with(PlacementRules.place(inForce, view, next, later));
     }
 
-    /** Returns whether the target is only a guess, because the leader or the primary is not known yet. */
-    private boolean isGuess(Move move, ClusterSpec next) {
-        SystemSpec spec = next.systems().get(move.datum().system());
-        return spec != null
-                && move.to().stream()
-                        .anyMatch(it -> Leadership.lacksLock(spec, view, it) || Primaries.lacksRole(spec, view, it));
-    }
-
-    private ServerConditions afterFailbacks(ServerConditions before) {
+    /** A failback forgives failures, and a drained server gives its locks up. */
+    private ServerConditions afterOrders(ServerId server, ServerConditions before) {
         return new ServerConditions(
-                ImmutableSortedMap.copyOf(Maps.filterEntries(
-                        before.health(),
-                        it -> !failbacks.test(it.getKey())
-                                || it.getValue().fitness() != Fitness.WAITING
-                                || it.getValue().role() != ServiceRole.UNKNOWN)),
+                ImmutableSortedMap.copyOf(Maps.transformValues(
+                        before.health(), it -> isDrained(server) ? it.withRole(ServiceRole.STANDBY) : it)),
                 ImmutableSortedSet.copyOf(Sets.filter(before.failed(), it -> !failbacks.test(it))),
                 before.fenced());
+    }
+
+    private boolean isDrained(ServerId server) {
+        return constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.DRAIN && it.drains(server.value()));
     }
 }

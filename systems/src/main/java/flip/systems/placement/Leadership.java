@@ -1,8 +1,9 @@
 package flip.systems.placement;
 
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
@@ -11,8 +12,8 @@ import java.util.Optional;
 /**
  * Reads from a view where the leader is that a system follows.
  *
- * <p>Each server of such a system reports a {@link HealthCondition}, even while it is fit. The server with the lock is
- * the one that does not stand by. That server also reports if it does not carry the system, so that all can say why the
+ * <p>Each server of such a system reports a {@link HealthCondition}, even while it is fit. The server with the lock
+ * reports the role of a primary. That server also reports if it does not carry the system, so that all can say why the
  * data are on no server.
  *
  * <p>Just after {@code follow} is configured, the reports are missing. Until a leader is known, a server without a
@@ -29,15 +30,15 @@ public final class Leadership {
     /** Returns whether the plan must give the server nothing, because it does not lead. */
     static boolean rulesOut(SystemSpec spec, View view, ServerId server) {
         return lacksLock(spec, view, server)
-                && (view.isStandby(server, spec.name()) || leader(spec, view).isPresent());
+                && (view.health(server, spec.name()).role() == ServiceRole.STANDBY
+                        || leader(spec, view).isPresent());
     }
 
     /** Returns whether the server could hold all data of the system, if it had the leader. */
     static boolean canServe(SystemSpec spec, View view, ServerId server) {
-        Fitness fitness = view.fitness(server, spec.name());
+        HealthCondition health = view.health(server, spec.name());
         return spec.servers().contains(server)
-                && fitness != Fitness.UNFIT
-                && fitness != Fitness.RISING
+                && (!health.now().isFailed() || health.has(Flag.STARTING))
                 && spec.groups().stream()
                         .allMatch(group -> group.blockingConstraint(server).isEmpty()
                                 && !view.isExcluded(server, spec.name(), group.name()));
@@ -55,7 +56,7 @@ public final class Leadership {
         }
         ServerId server = leader.get();
         String obstacle = spec.servers().contains(server)
-                ? "is " + Placement.obstacle(spec, view, server, group).orElse("not ready")
+                ? "is " + Obstacles.of(spec, view, server, group).orElse("not ready")
                 : "does not carry system " + spec.name();
         return "whose leader is on %s, but %s %s".formatted(server, server, obstacle);
     }
@@ -67,7 +68,6 @@ public final class Leadership {
     }
 
     private static boolean hasLock(SystemSpec spec, View view, ServerId server) {
-        HealthCondition report = view.conditionsOf(server).health().get(spec.name());
-        return report != null && !report.standby();
+        return view.health(server, spec.name()).role() == ServiceRole.PRIMARY;
     }
 }

@@ -29,7 +29,7 @@ final class PreviousPlacement {
                 .flatMap(was -> was.owners().stream().findFirst());
     }
 
-    private Optional<PlacedGroup> find(SystemSpec spec, DataGroup group) {
+    Optional<PlacedGroup> find(SystemSpec spec, DataGroup group) {
         return group.data().stream()
                 .flatMap(datum -> plan.find(new DatumName(spec.name(), datum.id())).stream())
                 .findFirst();

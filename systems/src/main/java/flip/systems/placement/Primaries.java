@@ -44,7 +44,7 @@ public final class Primaries {
                 .map(it -> "the primary "
                         + it
                         + " is "
-                        + Placement.obstacle(spec, view, it, group).orElse("not ready"))
+                        + Obstacles.of(spec, view, it, group).orElse("not ready"))
                 .orElse("no server that is up passes the role check");
     }
 }

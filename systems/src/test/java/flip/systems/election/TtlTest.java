@@ -293,36 +293,6 @@ class TtlTest {
         assertThat(b.endReasons).containsExactly(EndReason.UNFIT);
     }
 
-    @Test
-    void aNewLeaderHasTimeToStartItsService() {
-        Client next = c.candidate("next");
-
-        cannotServe(b);
-        keepAlive(14_000, leader, next);
-        assertThat(leader.eventsOf(ClientEvent.Resign.class)).isEmpty();
-        keepAlive(1000, leader, next);
-
-        assertThat(leader.eventsOf(ClientEvent.Resign.class)).hasSize(1);
-    }
-
-    @Test
-    void neitherANewTermNorAResumeCutsTheTimeToStartShort() {
-        Client next = c.candidate("next");
-        cannotServe(b);
-
-        cluster.restart(a);
-        keepAlive(1000, leader, next);
-        assertThat(leader.eventsOf(ClientEvent.Resign.class)).isEmpty();
-
-        cluster.restart(b);
-        Client again = b.connect().resume(token, SECRET);
-        keepAlive(15_000, again, next);
-        assertThat(again.tokens()).containsExactly(token);
-        assertThat(again.eventsOf(ClientEvent.Resign.class)).isEmpty();
-        keepAlive(1000, again, next);
-        assertThat(again.eventsOf(ClientEvent.Resign.class)).hasSize(1);
-    }
-
     private static void cannotServe(Host host) {
         host.unservedPaths = ImmutableSet.of("/db");
         host.nodeChanged();

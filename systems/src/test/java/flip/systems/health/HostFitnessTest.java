@@ -92,9 +92,9 @@ class HostFitnessTest {
         scan(0);
 
         assertThat(scan(10, Kind.NO_ROUTE)).isEqualTo(Fitness.FALLING);
-        assertThat(verdict.flags()).containsExactly(HealthCondition.Flag.NO_ROUTE);
+        assertThat(Routing.of(verdict)).isEqualTo(Routing.MISSING);
         assertThat(scan(1010, Kind.NO_ROUTE)).isEqualTo(Fitness.FIT);
-        assertThat(verdict.flags()).containsExactly(HealthCondition.Flag.NO_ROUTE);
+        assertThat(Routing.of(verdict)).isEqualTo(Routing.MISSING);
         scan(9000);
         assertThat(verdict).isEqualTo(HealthCondition.FIT);
     }
@@ -102,7 +102,7 @@ class HostFitnessTest {
     @Test
     void aRouteThatWasNeverThereCountsInTheFirstScan() {
         assertThat(scan(0, Kind.NO_ROUTE)).isEqualTo(Fitness.FIT);
-        assertThat(verdict.flags()).containsExactly(HealthCondition.Flag.NO_ROUTE);
+        assertThat(Routing.of(verdict)).isEqualTo(Routing.MISSING);
         assertThat(host.rescanAt()).isEqualTo(Moment.FOREVER);
     }
 

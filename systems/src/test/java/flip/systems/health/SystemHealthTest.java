@@ -21,7 +21,6 @@ class SystemHealthTest {
     private static final HealthCheck MINOR = check(Fitness.AVOIDED);
 
     private final SystemHealth health = new SystemHealth();
-    private boolean isOwner;
 
     private static HealthCheck check(Fitness failure) {
         Duration second = Duration.ofSeconds(1);
@@ -29,7 +28,7 @@ class SystemHealthTest {
     }
 
     private String fitness() {
-        return health.update(new Moment(0), () -> isOwner).fitness().word();
+        return health.report(new Moment(0)).word();
     }
 
     /** Fitness after each try: + passes, - fails. */
@@ -74,12 +73,17 @@ class SystemHealthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, rising fit", "false, rising avoided"})
-    void aSecondFailureHoldsBackOnlyAServerWithoutData(boolean owner, String words) {
-        isOwner = owner;
-        health.configure(List.of(MAJOR), true);
+    @CsvSource({"PING, true", "FILE, true", "INTERFACE, true", "PROCESS, false"})
+    void aPassingCheckThatOnlySteersDoesNotHideADeadService(HealthCheck.Kind kind, boolean isOutOfService) {
+        HealthCheck other = new HealthCheck(
+                        kind, MINOR.words(), true, MINOR.interval(), MINOR.timeout(), 1, 1, Fitness.AVOIDED)
+                .with(false, 5);
+        health.configure(List.of(MINOR, other), true);
 
-        assertThat(probe(MAJOR, "-++---++")).endsWith(words);
+        probe(other, "+");
+        probe(MINOR, "-");
+
+        assertThat(health.report(new Moment(0)).isOutOfService()).isEqualTo(isOutOfService);
     }
 
     @Test

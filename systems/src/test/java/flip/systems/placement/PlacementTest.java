@@ -77,7 +77,7 @@ class PlacementTest {
     }
 
     private static Map<String, ImmutableList<ServerId>> owners(ClusterSpec clusterSpec, View view) {
-        return Placement.of(Given.ip(clusterSpec), view);
+        return Placement.of(Given.ip(clusterSpec), Given.placed(clusterSpec, view));
     }
 
     @Test

@@ -45,6 +45,8 @@ final class RandomCluster {
 
     private final Map<String, SystemSpec.Kind> kinds = new TreeMap<>();
     private ClusterSpec document;
+    private ClusterSpec lastDocument;
+    private View lastView = View.NONE;
 
     /**
      * Draws a cluster.
@@ -74,6 +76,7 @@ final class RandomCluster {
             }
         }
         document = DocumentDraft.first(file());
+        lastDocument = document;
     }
 
     String anyServer() {
@@ -127,7 +130,10 @@ final class RandomCluster {
                         .map(ServerId::value)
                         .filter(it -> !down.contains(it))
                         .toArray(String[]::new));
-        return plain.with(ImmutableSortedSet.copyOf(exclusions), conditions);
+        View facts = plain.with(ImmutableSortedSet.copyOf(exclusions), conditions);
+        lastView = facts.with(PlacementRules.place(lastDocument, lastView, document, facts));
+        lastDocument = document;
+        return lastView;
     }
 
     /** Puts the edited file in force. */

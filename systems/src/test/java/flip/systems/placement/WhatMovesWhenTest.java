@@ -6,7 +6,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Exclusion;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -124,7 +123,7 @@ class WhatMovesWhenTest {
     /** Lets a server come back that waits for its failback, as {@code LocalFitness} says it. */
     private static void comeBackWaiting(RandomCluster cluster, String server) {
         cluster.down.remove(server);
-        HealthCondition waiting = new HealthCondition(Fitness.WAITING, "", true);
+        HealthCondition waiting = HealthCondition.FIT.withReady(false);
         cluster.conditions.put(
                 new ServerId(server),
                 new ServerConditions(

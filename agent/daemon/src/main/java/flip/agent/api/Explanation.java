@@ -2,18 +2,21 @@ package flip.agent.api;
 
 import com.google.common.collect.Lists;
 import flip.agent.os.ShellQuoting;
-import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Obstacles;
 import flip.systems.placement.Placement;
 import flip.systems.placement.Primaries;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -57,7 +60,15 @@ public record Explanation(
         String name = spec.groupOf(datum).isEmpty() && datum.startsWith(spec.name() + "/")
                 ? datum.substring(spec.name().length() + 1)
                 : datum;
-        return new Writer(clusterSpec, view, elections, spec, group, Placement.candidates(spec, group), owners)
+        return new Writer(
+                        clusterSpec,
+                        view,
+                        elections,
+                        spec,
+                        group,
+                        Placement.candidates(spec, group),
+                        owners,
+                        Obstacles.conditions(spec, view))
                 .explanation(name.equals(group.name()) ? selection.datum() : name);
     }
 
@@ -97,7 +108,8 @@ public record Explanation(
             SystemSpec spec,
             DataGroup group,
             List<ServerId> order,
-            List<ServerId> owners) {
+            List<ServerId> owners,
+            Map<ServerId, HealthCondition> conditions) {
         Explanation explanation(String datum) {
             List<Candidate> servers = new ArrayList<>();
             order.forEach(it -> servers.add(new Candidate(it.value(), role(it), obstacle(it))));
@@ -142,10 +154,12 @@ public record Explanation(
                 return ConfigReport.sentence(group.blockingConstraint(server).get(), List.of(spec))
                         .substring((server + " is ").length());
             }
-            String reason = view.conditionsOf(server).healthOf(spec.name()).reasonOf(server);
+            HealthCondition health = conditions.getOrDefault(server, HealthCondition.FIT);
+            String reason = health.isWaiting() && owners.contains(server) ? "" : health.reasonOf(server);
             String detail = reason.isEmpty() ? "" : ": " + reason;
-            return Placement.obstacle(spec, view, server, group)
-                    .or(() -> Optional.of("perhaps becoming unfit").filter(it -> !detail.isEmpty()))
+            return Obstacles.of(spec, view, server, group)
+                    .or(() -> Optional.of(health.isWaiting() ? "waiting for the failback" : "perhaps becoming unfit")
+                            .filter(it -> !detail.isEmpty()))
                     .map(it -> it + detail)
                     .orElse("");
         }
@@ -241,7 +255,7 @@ public record Explanation(
             if (view.health(server, spec.name()).penalty() > 0) {
                 return "when that has the least penalty, or is fit" + wait;
             }
-            return view.fitness(server, spec.name()).compareTo(Fitness.WAITING) > 0
+            return !Candidates.health(spec, view, server).worst().isOk()
                     ? "when that is fit" + wait
                     : "after " + failback;
         }

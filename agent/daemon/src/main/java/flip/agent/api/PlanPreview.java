@@ -16,6 +16,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Leadership;
 import flip.systems.placement.Placement;
+import flip.systems.placement.PlacementRules;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.List;
@@ -115,12 +116,16 @@ public final class PlanPreview {
                 view.conditions(),
                 view.recoveryHistory(),
                 view.witness(),
+                view.owners(),
                 view.extensions());
+        View placed = down.isEmpty() && up.isEmpty()
+                ? view
+                : changed.with(PlacementRules.place(clusterSpec, view, clusterSpec, changed));
         SortedMap<String, SortedMap<String, List<String>>> systems = new TreeMap<>();
         SortedMap<String, String> follows = new TreeMap<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
             spec.supervision().follow().ifPresent(path -> follows.put(spec.name(), path));
-            Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, changed);
+            Map<String, ImmutableList<ServerId>> owners = Placement.of(spec, placed);
             SortedMap<String, List<String>> data = new TreeMap<>();
             for (DataGroup group : spec.groups()) {
                 List<String> names = owners.getOrDefault(group.name(), ImmutableList.of()).stream()

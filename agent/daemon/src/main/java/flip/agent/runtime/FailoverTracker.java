@@ -11,7 +11,7 @@ import flip.agent.api.Failover.Stage;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;
-import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -28,9 +28,10 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Obstacles;
 import flip.systems.placement.PlacedGroup;
-import flip.systems.placement.Placement;
 import flip.systems.placement.Plan;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
@@ -303,10 +304,7 @@ final class FailoverTracker {
                 open.remove(system, part);
             }
         }
-        // A server that came up before its role was known has acquired nothing.
-        boolean hadOwner =
-                assigned.from().stream().anyMatch(it -> !Primaries.lacksRole(sample.spec(), before.view(), it));
-        if (!groups.isEmpty() && hadOwner) {
+        if (!groups.isEmpty() && !assigned.from().isEmpty()) {
             OpenFailover failover = new OpenFailover(
                     sample.spec(),
                     groups,
@@ -353,8 +351,12 @@ final class FailoverTracker {
             if (view.isExcluded(from, assigned.system(), placed.group().name())) {
                 return Cause.DATUM_FAILED;
             }
-            Fitness fitness = view.fitness(from, assigned.system());
-            if (fitness == Fitness.UNFIT || fitness == Fitness.RISING || fitness == Fitness.AVOIDED) {
+            Grade grade = Candidates.health(placed.spec(), view, from).now();
+            if (grade.isFailed()
+                    || assigned.to().stream()
+                            .anyMatch(to -> Candidates.health(placed.spec(), view, to)
+                                    .now()
+                                    .isBetterThan(grade))) {
                 return Cause.UNHEALTHY;
             }
         }
@@ -365,7 +367,7 @@ final class FailoverTracker {
             return Cause.LEADER_CHANGED; // The new leader has reported before the former one.
         }
         boolean isBack = assigned.to().stream()
-                .anyMatch(to -> Placement.obstacle(placed.spec(), before.view(), to, placed.group())
+                .anyMatch(to -> Obstacles.of(placed.spec(), before.view(), to, placed.group())
                         .isPresent());
         return isBack ? Cause.FAILBACK : Cause.REBALANCE;
     }

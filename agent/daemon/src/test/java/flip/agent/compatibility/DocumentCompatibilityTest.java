@@ -13,10 +13,7 @@ import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.membership.protocol.ClusterConfig;
-import flip.membership.protocol.Exclusion;
-import flip.membership.protocol.Fitness;
-import flip.membership.protocol.HealthCondition;
-import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
@@ -30,7 +27,7 @@ import flip.systems.placement.Placement;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -109,24 +106,19 @@ class DocumentCompatibilityTest {
             for (Set<ServerId> down : Sets.powerSet(allUp.serverStates().keySet())) {
                 facts.addAll(plan("down " + down, document, without(down, allUp)));
             }
-            for (ServerId server : allUp.serverStates().keySet()) {
-                for (Fitness fitness :
-                        List.of(Fitness.WAITING, Fitness.AVOIDED, Fitness.FALLING, Fitness.RISING, Fitness.UNFIT)) {
-                    ServerConditions conditions = new ServerConditions(
-                            ImmutableSortedMap.copyOf(Maps.toMap(
-                                    document.systems().keySet(), it -> new HealthCondition(fitness, "", false))),
-                            ImmutableSortedSet.of(),
-                            ImmutableSortedSet.of());
-                    facts.addAll(plan(
-                            server + " " + fitness.word(),
-                            document,
-                            allUp.with(ImmutableSortedSet.of(), Map.of(server, conditions))));
-                }
-                Exclusion exclusion = new Exclusion(server, "ip", "192.0.2.1");
-                facts.addAll(
-                        plan(server + " excluded", document, allUp.with(ImmutableSortedSet.of(exclusion), Map.of())));
+            for (int server = 0; server < allUp.serverStates().size(); server++) {
+                Owners.Overrides overrides = new Owners.Overrides(
+                        ImmutableSortedSet.of(server),
+                        ImmutableSortedMap.of(1, ImmutableSortedSet.of(server), 2, ImmutableSortedSet.of()));
+                Owners owners = new Owners(
+                        ImmutableSortedMap.copyOf(Maps.toMap(document.systems().keySet(), it -> overrides)),
+                        Optional.empty());
+                facts.addAll(plan("overrides of " + server, document, allUp.with(owners)));
+                facts.addAll(plan(
+                        "due overrides of " + server,
+                        document,
+                        without(Set.of(WEB1), allUp).with(owners.copiedFrom(allUp))));
             }
-
             release.assertKept("plans.list", facts);
         }
     }

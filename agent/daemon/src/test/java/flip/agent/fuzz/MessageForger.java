@@ -17,6 +17,7 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.LeaseGrant;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.Owners;
 import flip.membership.protocol.RecoveryHistory;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
@@ -260,6 +261,7 @@ final class MessageForger {
                                 formers(known), 7, ImmutableSortedSet.copyOf(list(2, () -> choices.of(NAMES))))
                         : known.recoveryHistory(),
                 0,
+                Owners.DEFAULT,
                 ViewExtensions.NONE);
     }
 
@@ -275,7 +277,9 @@ final class MessageForger {
         String system = exclusion().system();
         return new ServerConditions(
                 ImmutableSortedMap.of(
-                        system, new HealthCondition(choices.of(List.of(Fitness.values())), "no", choices.once(2))),
+                        system,
+                        HealthCondition.of(choices.of(List.of(Fitness.values())), "no")
+                                .withReady(choices.once(2))),
                 ImmutableSortedSet.copyOf(list(2, () -> system)),
                 ImmutableSortedSet.copyOf(list(
                         2,

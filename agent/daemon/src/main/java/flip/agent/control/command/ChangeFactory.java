@@ -2,6 +2,7 @@ package flip.agent.control.command;
 
 import static flip.agent.os.ShellQuoting.flip;
 
+import com.google.common.collect.ImmutableList;
 import flip.agent.api.AdminCommand;
 import flip.agent.api.AdminCommand.AddData;
 import flip.agent.api.AdminCommand.AddKey;
@@ -35,7 +36,6 @@ import flip.agent.control.file.LocalConfigFile;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.os.IpAddress;
 import flip.agent.runtime.ClusterAccess.Agreed;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
@@ -46,7 +46,10 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.command.ConfigPolicy.Trigger;
 import flip.systems.command.Risk;
 import flip.systems.command.RollingDrain;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Placement;
+import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -397,12 +400,25 @@ final class ChangeFactory {
         View view = agreed.view();
         Optional<ServerId> home = what.groups().get(0).preferenceList().stream().findFirst();
         if (!what.spec().isFollower()
-                && home.filter(it -> view.fitness(it, system) == Fitness.WAITING
-                                || view.isStandby(it, system)
+                && home.filter(it -> !view.health(it, system).ready()
+                                || !Candidates.health(what.spec(), view, it)
+                                        .now()
+                                        .isOk()
+                                || Primaries.lacksRole(what.spec(), view, it)
                                 || view.isExcluded(it, system, what.group()))
                         .isPresent()) {
             throw new RefusedChangeException("its home %s cannot take %s back now: `%s` says why"
                     .formatted(home.get(), what.label(), flip("why", system, what.datum())));
+        }
+        List<ServerId> owners = Placement.of(what.spec(), view).getOrDefault(what.group(), ImmutableList.of());
+        if (!what.spec().isFollower()
+                && what.groups().get(0).movedTo().isEmpty()
+                && home.filter(it -> view.isAvailable(it)
+                                && Candidates.isAble(
+                                        what.spec(), view, it, what.groups().get(0))
+                                && !owners.contains(it))
+                        .isPresent()) {
+            return give(new Constraint(Kind.FAILBACK, "", system, what.group(), note("", "")), "", "");
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
         return new PlannedChange(

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Waits until the servers have carried out an agreed change. */
 final class HandoverMonitor {
@@ -217,8 +218,13 @@ final class HandoverMonitor {
                     .map(HandoverMonitor::lockDelay)
                     .orElse(Duration.ZERO));
             progress.accept("waiting up to %d s for the next leader of %s".formatted(timeout.toSeconds(), path));
-            Predicate<Agreed> isPlaced =
-                    it -> Placement.of(spec, it.view()).values().stream().noneMatch(List::isEmpty);
+            // The data leave a drained server a moment after its lock.
+            Set<ServerId> formerOwners = handover.moves().stream()
+                    .filter(it -> it.unassigns(spec))
+                    .flatMap(it -> it.from().stream())
+                    .collect(Collectors.toSet());
+            Predicate<Agreed> isPlaced = it -> Placement.of(spec, it.view()).values().stream()
+                    .noneMatch(owners -> owners.isEmpty() || formerOwners.containsAll(owners));
             if (!awaitAgreed(isPlaced, timeout.minus(watch.elapsed()))) {
                 return Optional.of("system %s is on no server, because %s has no leader on a fit one"
                         .formatted(spec.name(), path));

@@ -26,9 +26,9 @@ import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.command.Handover;
 import flip.systems.command.RollingDrain;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
-import flip.systems.placement.Placement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,9 +148,10 @@ final class StepRunner {
         for (Selection selection : movable) {
             SystemSpec spec = selection.spec();
             for (DataGroup group : selection.groups()) {
-                if (!moves.addAll(Placement.toStandIn(spec, agreed.view(), group))
+                if (!moves.addAll(Candidates.toStandIn(spec, agreed.view(), group))
                         && spec.kind() != SystemSpec.Kind.REPLICATE) {
-                    warnings.add(spec.label(group.name()) + " has no stand-in that is ready");
+                    warnings.add(
+                            spec.label(group.name()) + " has no stand-in that is ready, or waits for its failback");
                 }
             }
         }

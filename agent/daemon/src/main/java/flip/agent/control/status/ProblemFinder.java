@@ -1,6 +1,7 @@
 package flip.agent.control.status;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.Explanation;
@@ -33,8 +34,8 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.health.AddressPings;
 import flip.systems.health.HoldDown;
 import flip.systems.health.HostFacts;
-import flip.systems.health.SystemHealth;
 import flip.systems.placement.Leadership;
+import flip.systems.placement.Obstacles;
 import flip.systems.placement.Primaries;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +101,9 @@ final class ProblemFinder {
             addServers();
         }
         status.systems().forEach((name, system) -> system.groups().values().forEach(it -> addGroup(name, it)));
+        agent.systems()
+                .forEach(spec -> Obstacles.conditions(spec, status.view())
+                        .forEach((server, health) -> addHealth(server, spec.name(), health)));
         status.view().conditions().forEach(this::addConditions);
         agent.systems().forEach(this::addPrimaries);
         status.view().exclusions().forEach(this::addExclusion);
@@ -306,7 +310,13 @@ final class ProblemFinder {
     private void addService(DatumName name, GroupStatus group) {
         if (faults.isUnfit(name.system(), group)) {
             ServerId holder = group.holders().get(0);
-            add(problem(ProblemCode.OWNER_UNFIT, name, "is not served: it is on " + holder + ", which is unfit")
+            add(problem(
+                            ProblemCode.OWNER_UNFIT,
+                            name,
+                            "is not served: it is on " + holder
+                                    + (status.view().fitness(holder, name.system()) == Fitness.UNFIT
+                                            ? ", which is unfit"
+                                            : ", which fails all its checks"))
                     .with("server", holder));
         } else {
             faults.silence(name, group).ifPresent(this::addSilence);
@@ -487,7 +497,10 @@ final class ProblemFinder {
     }
 
     private void addConditions(ServerId server, ServerConditions conditions) {
-        conditions.health().forEach((system, health) -> addHealth(server, system, health));
+        // The document of the view may not have reached this server.
+        Maps.filterKeys(conditions.health(), it -> !resources.containsKey(it))
+                .forEach((system, health) -> addHealth(server, system, health));
+
         for (String system : conditions.failed()) {
             String message = "%s is not given to %s, which cannot hold it now".formatted(system, server);
             add(Problem.of(ProblemCode.EXCLUDED, message).with("server", server).with("system", system));
@@ -495,7 +508,7 @@ final class ProblemFinder {
     }
 
     private void addHealth(ServerId server, String system, HealthCondition health) {
-        if (health.has(HealthCondition.Flag.HOLD_DOWN_OWNER)) {
+        if (health.has(HealthCondition.Flag.HOLD_DOWN)) {
             add(Problem.of(ProblemCode.FAILBACK_WAITING, HoldDown.sentence(server, system))
                     .with("server", server)
                     .with("system", system)
@@ -507,15 +520,15 @@ final class ProblemFinder {
                     .with("server", server)
                     .with("system", system));
         }
-        if (health.fitness() == Fitness.FIT) {
+        if (health.fitness() == Fitness.FIT && health.ready()) {
             return; // The report only says whether the server is a leader or a primary.
         }
-        ProblemCode code = health.fitness() == Fitness.WAITING ? ProblemCode.FAILBACK_WAITING : ProblemCode.UNFIT;
+        ProblemCode code = health.isWaiting() ? ProblemCode.FAILBACK_WAITING : ProblemCode.UNFIT;
         add(Problem.of(code, health.sentence(server, system))
                 .withRemedy(remedy(code, health))
                 .with("server", server)
                 .with("system", system)
-                .with("fitness", health.fitness().word())
+                .with("fitness", health.word())
                 .with("reason", health.reasonOf(server)));
     }
 
@@ -523,9 +536,7 @@ final class ProblemFinder {
         if (health.fitness() != Fitness.AVOIDED || health.has(HealthCondition.Flag.CHECK_FAILS)) {
             return code.remedy();
         }
-        if (health.reason().startsWith(SystemHealth.HELD_BACK)) {
-            return "That ends by itself. `flip failback` ends it now.";
-        }
+
         if (health.reason().startsWith(HostFacts.UNSET_ROUTE)) {
             return UNSET_ROUTE_REMEDY;
         }
@@ -536,7 +547,7 @@ final class ProblemFinder {
     private void addOwnCheck(String system, HealthCondition check) {
         if (!check.reason()
                 .equals(status.view().conditionsOf(self).healthOf(system).reason())) {
-            addHealth(self, system, check.withPenalty(0));
+            addHealth(self, system, HealthCondition.of(check.fitness(), check.reason()));
         }
     }
 

@@ -11,7 +11,7 @@ import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
-import flip.systems.placement.Placement;
+import flip.systems.placement.Candidates;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class Redundancy {
                     .toList();
             for (DataGroup group : spec.groups()) {
                 long able = working.stream()
-                        .filter(id -> Placement.isAble(spec, status.view(), id, group))
+                        .filter(id -> Candidates.isAble(spec, status.view(), id, group))
                         .count();
                 spare = Math.min(spare, able - 1);
             }
@@ -57,15 +57,13 @@ public final class Redundancy {
 
     private static boolean isWorking(ServerId id, SystemSpec spec, NodeStatus status) {
         NodeStatus.ServerStatus server = status.servers().get(id);
-        Fitness fitness = status.view().fitness(id, spec.name());
+        HealthCondition health = Candidates.health(spec, status.view(), id);
         return status.view().isAvailable(id)
                 && server != null
                 && !server.suspected()
                 && !server.problems().contains(Header.Problem.DISK)
-                && fitness != Fitness.UNFIT
-                && fitness != Fitness.RISING
-                && !(fitness == Fitness.AVOIDED
-                        && status.view().health(id, spec.name()).has(HealthCondition.Flag.NO_ROUTE));
+                && !health.isOutOfService()
+                && !(health.fitness() == Fitness.AVOIDED && health.has(HealthCondition.Flag.NO_ROUTE));
     }
 
     /** Returns a warning for each kind of failure that a new configuration no longer tolerates. */

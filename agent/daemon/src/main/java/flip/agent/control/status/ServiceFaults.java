@@ -22,10 +22,12 @@ final class ServiceFaults {
         }
     }
 
-    /** Returns whether a group is held, and only by unfit servers. */
+    /** Returns whether a group is held, and only by servers that are unfit or fail all their checks. */
     boolean isUnfit(String system, GroupStatus group) {
         return !group.holders().isEmpty()
-                && group.holders().stream().allMatch(it -> view.fitness(it, system) == Fitness.UNFIT);
+                && group.holders().stream()
+                        .map(it -> view.health(it, system))
+                        .allMatch(it -> it.isOutOfService() && it.fitness() != Fitness.RISING);
     }
 
     /** Finds the silence of an address. One of a former owner is over. */

@@ -26,7 +26,6 @@ import flip.agent.os.IpAddress;
 import flip.agent.runtime.NodeSnapshot;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Header;
-import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
@@ -35,6 +34,7 @@ import flip.systems.NodeStatus.Outage;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Obstacles;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -185,7 +185,25 @@ public final class StatusReportBuilder {
 
     private static Map<String, ServerReport> servers(NodeStatus status, AgentPart agentPart) {
         Map<String, ServerReport> servers = new LinkedHashMap<>();
-        status.servers().forEach((id, server) -> servers.put(id.value(), server(id, server, status, agentPart)));
+        Map<ServerId, Map<String, CheckReport>> checks = new TreeMap<>();
+        for (SystemSpec spec : agentPart.systems()) {
+            Obstacles.conditions(spec, status.view()).forEach((id, health) -> {
+                boolean isStandby = health.fitness() == Fitness.FIT
+                        && status.view().health(id, spec.name()).role() == ServiceRole.STANDBY;
+                String role = health.role() == ServiceRole.UNKNOWN ? "" : lower(health.role());
+                checks.computeIfAbsent(id, it -> new TreeMap<>())
+                        .put(
+                                spec.name(),
+                                new CheckReport(
+                                        isStandby ? "standby" : health.word(),
+                                        health.reasonOf(id),
+                                        role,
+                                        health.penalty()));
+            });
+        }
+        status.servers()
+                .forEach((id, server) -> servers.put(
+                        id.value(), server(id, server, checks.getOrDefault(id, Map.of()), status, agentPart)));
         return Collections.unmodifiableMap(servers);
     }
 
@@ -216,19 +234,11 @@ public final class StatusReportBuilder {
     }
 
     private static ServerReport server(
-            ServerId id, NodeStatus.ServerStatus server, NodeStatus status, AgentPart agentPart) {
-        Map<String, CheckReport> checks = new TreeMap<>();
-        for (SystemSpec spec : agentPart.systems()) {
-            if (spec.servers().contains(id)) {
-                HealthCondition health = status.view().conditionsOf(id).healthOf(spec.name());
-                String fitness =
-                        health.fitness() == Fitness.FIT && health.standby() && health.role() != ServiceRole.PRIMARY
-                                ? "standby"
-                                : health.fitness().word();
-                String role = health.role() == ServiceRole.UNKNOWN ? "" : lower(health.role());
-                checks.put(spec.name(), new CheckReport(fitness, health.reasonOf(id), role, health.penalty()));
-            }
-        }
+            ServerId id,
+            NodeStatus.ServerStatus server,
+            Map<String, CheckReport> checks,
+            NodeStatus status,
+            AgentPart agentPart) {
         return new ServerReport(
                 server.state(),
                 server.since().toMillis(),

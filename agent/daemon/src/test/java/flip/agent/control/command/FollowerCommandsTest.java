@@ -13,9 +13,9 @@ import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.api.Explanation;
 import flip.agent.api.PlanPreview;
 import flip.agent.config.AgreedSpecReader;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.placement.DocumentDraft;
 import java.nio.file.Path;
@@ -51,7 +51,8 @@ class FollowerCommandsTest {
 
     private static ServerConditions report(boolean standby) {
         return new ServerConditions(
-                ImmutableSortedMap.of("db", new HealthCondition(Fitness.FIT, "", standby)),
+                ImmutableSortedMap.of(
+                        "db", HealthCondition.FIT.withRole(standby ? ServiceRole.STANDBY : ServiceRole.PRIMARY)),
                 ImmutableSortedSet.of(),
                 ImmutableSortedSet.of());
     }

@@ -26,10 +26,12 @@ import flip.membership.Notice.ProposalEnded;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.command.NewCheck;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
+import flip.systems.placement.PlacementRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +141,9 @@ final class InstantCluster implements ClusterAccess {
     }
 
     Agreed now() {
-        return new Agreed(PlanPreview.allUp(document).with(ImmutableSortedSet.of(), conditions), document, true);
+        ClusterSpec inForce = document;
+        View view = PlanPreview.allUp(inForce).with(ImmutableSortedSet.of(), conditions);
+        return new Agreed(view.with(PlacementRules.place(inForce, view, inForce, view)), inForce, true);
     }
 
     @Override

@@ -25,6 +25,7 @@ import flip.membership.WitnessStatus;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
@@ -512,7 +513,7 @@ class StatusReportBuilderTest {
     }
 
     private void becomes(ServerId server, Fitness fitness, String... systems) {
-        HealthCondition condition = new HealthCondition(fitness, "this host has no carrier on interface eth0", false);
+        HealthCondition condition = HealthCondition.of(fitness, "this host has no carrier on interface eth0");
         conditions.put(
                 server,
                 new ServerConditions(
@@ -635,9 +636,23 @@ class StatusReportBuilderTest {
     }
 
     @Test
+    void anOwnerThatFailsAllItsChecksIsCriticalWhateverTheirPenalty() {
+        HealthCondition dead = HealthCondition.of(new Grade(2), new Grade(2), "no haproxy")
+                .with(HealthCondition.Flag.ALL_CHECKS_FAIL, true);
+        List.of(SELF, OTHER)
+                .forEach(it -> conditions.put(
+                        it,
+                        new ServerConditions(
+                                ImmutableSortedMap.of("ip", dead), ImmutableSortedSet.of(), ImmutableSortedSet.of())));
+
+        assertThat(report().health()).isEqualTo(StatusReport.Health.CRITICAL);
+        assertThat(tree()).contains("owner_unfit");
+    }
+
+    @Test
     void anOwnerWithoutARouteIsSilentForThatReason() {
-        HealthCondition condition = new HealthCondition(Fitness.AVOIDED, "no route", false)
-                .withFlags(List.of(HealthCondition.Flag.NO_ROUTE));
+        HealthCondition condition =
+                HealthCondition.of(Fitness.AVOIDED, "no route").withFlags(List.of(HealthCondition.Flag.NO_ROUTE));
         conditions.put(
                 SELF,
                 new ServerConditions(

@@ -1,0 +1,176 @@
+package flip.systems.placement;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.Exclusion;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Grade;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.health.Routing;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The servers of one system, as a view reports them: which can hold a group, and which of those are the fittest. */
+public final class Candidates {
+    private static final Comparator<HealthCondition> FITTEST_FIRST = Comparator.comparing(HealthCondition::worst)
+            .thenComparing(HealthCondition::now)
+            .thenComparing(it -> !it.ready());
+
+    private final SystemSpec spec;
+    private final View view;
+    private final ImmutableMap<ServerId, HealthCondition> health;
+    private final ImmutableSet<ServerId> allowed;
+
+    /** Groups from which a server is excluded. */
+    private final ImmutableSet<String> excludedGroups;
+
+    /** Result of {@link #able} for each group without an order or an exclusion of its own. */
+    private final ImmutableSet<ServerId> usuallyAble;
+
+    /** Results of {@link #fittest}. Thousands of groups have the same candidates. */
+    private final Map<ImmutableSet<ServerId>, ImmutableSet<ServerId>> fittestAmong = new LinkedHashMap<>();
+
+    /** Reads the reports. The servers that pass the test count as ready, whatever they report. */
+    Candidates(SystemSpec spec, View view, Predicate<ServerId> skipsWait) {
+        this.spec = spec;
+        this.view = view;
+        health = Maps.toMap(
+                spec.servers(),
+                it -> skipsWait.test(it) ? health(spec, view, it).withReady(true) : health(spec, view, it));
+        allowed = only(
+                spec.servers(),
+                it -> isUsable(it) && !Leadership.lacksLock(spec, view, it) && !Primaries.lacksRole(spec, view, it));
+        excludedGroups = view.exclusions().stream()
+                .filter(it -> it.system().equals(spec.name()))
+                .map(Exclusion::group)
+                .collect(ImmutableSet.toImmutableSet());
+        usuallyAble = withoutExcluded(allowed, "");
+    }
+
+    Candidates(SystemSpec spec, View view) {
+        this(spec, view, server -> false);
+    }
+
+    /** Returns the report of a server. A missing route makes it avoided while another server routes better. */
+    public static HealthCondition health(SystemSpec spec, View view, ServerId server) {
+        HealthCondition own = view.health(server, spec.name());
+        Routing routing = Routing.of(own);
+        // A server that is falling has not confirmed its finding, and the others may be about to share it.
+        if (routing == Routing.COMPLETE
+                || spec.isFollower()
+                || own.fitness() == Fitness.FALLING
+                || spec.servers().stream()
+                        .filter(view::isAvailable)
+                        .noneMatch(
+                                it -> Routing.of(view.health(it, spec.name())).compareTo(routing) < 0)) {
+            return own;
+        }
+        return own.withGrades(own.now().plus(Grade.AVOIDED), own.next().plus(Grade.AVOIDED))
+                .with(Flag.HOLD_DOWN, false)
+                .with(Flag.CHECK_FAILS, false)
+                .withReason(own.isWaiting() ? "this host lacks a route that another server has" : own.reason());
+    }
+
+    HealthCondition health(ServerId server) {
+        return Objects.requireNonNull(health.get(server));
+    }
+
+    /** Servers that can hold the group. Exclusions that leave nobody do not count. Orders always do. */
+    ImmutableSet<ServerId> able(DataGroup group) {
+        return group.constraints().isEmpty() && !excludedGroups.contains(group.name())
+                ? usuallyAble
+                : withoutExcluded(only(allowed, it -> !isBlocked(it, group)), group.name());
+    }
+
+    /** Returns whether an owner may stay although it reports no role yet. It may until a primary or leader is known. */
+    boolean mayStayWithoutRole(ServerId owner, DataGroup group) {
+        return (spec.isFollower() || spec.hasRoleCheck())
+                && health.containsKey(owner)
+                && isUsable(owner)
+                && !isBlocked(owner, group)
+                && !Leadership.rulesOut(spec, view, owner)
+                && !Primaries.rulesOut(spec, view, owner);
+    }
+
+    /** Returns those that come first by their worst grade, their present grade, and their readiness. */
+    ImmutableSet<ServerId> fittest(ImmutableSet<ServerId> servers) {
+        return servers.size() <= 1
+                ? servers
+                : fittestAmong.computeIfAbsent(servers, all -> {
+                    HealthCondition best =
+                            all.stream().map(this::health).min(FITTEST_FIRST).orElseThrow();
+                    return only(all, it -> FITTEST_FIRST.compare(health(it), best) == 0);
+                });
+    }
+
+    private boolean isUsable(ServerId server) {
+        return view.isAvailable(server)
+                && !(spec.supervision().releasesWhenAllFail()
+                        && health(server).now().isFailed());
+    }
+
+    /** Data that follow a leader obey the lock. A drain removes the leader, and they leave with it. */
+    private boolean isBlocked(ServerId server, DataGroup group) {
+        return spec.isFollower()
+                ? group.constraints().stream()
+                        .anyMatch(it ->
+                                it.kind() == Constraint.Kind.BAN && it.server().equals(server.value()))
+                : group.blockingConstraint(server).isPresent();
+    }
+
+    private ImmutableSet<ServerId> withoutExcluded(ImmutableSet<ServerId> servers, String group) {
+        ImmutableSet<ServerId> left = only(servers, it -> !view.isExcluded(it, spec.name(), group));
+        return left.isEmpty() ? servers : left;
+    }
+
+    private static ImmutableSet<ServerId> only(Collection<ServerId> servers, Predicate<ServerId> test) {
+        return servers.stream().filter(test).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */
+    public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
+        return group.blockingConstraint(server).isEmpty()
+                && !Primaries.lacksRole(spec, view, server)
+                && !view.isExcluded(server, spec.name(), group.name());
+    }
+
+    /**
+     * Handover of a group to the next server that is as fit; empty if there is none, or if the group would not return.
+     */
+    public static ImmutableList<Move> toStandIn(SystemSpec spec, View view, DataGroup group) {
+        Candidates candidates = new Candidates(spec, view);
+        Set<ServerId> fittest = candidates.fittest(candidates.able(group));
+        ImmutableList<ServerId> order = only(
+                        Placement.candidates(spec, group),
+                        it -> fittest.contains(it)
+                                && candidates.health(it).ready()
+                                && !candidates.health(it).worst().isFailed())
+                .asList();
+        if (spec.kind() == SystemSpec.Kind.REPLICATE
+                || spec.followsRole()
+                || order.size() < 2
+                || !new Placement(spec, view)
+                        .owners(Collections.binarySearch(spec.groups(), group))
+                        .contains(order.get(0))) {
+            return ImmutableList.of();
+        }
+        return group.data().stream()
+                .map(it -> new Move(new DatumName(spec.name(), it.id()), order.subList(0, 1), order.subList(1, 2)))
+                .collect(ImmutableList.toImmutableList());
+    }
+}

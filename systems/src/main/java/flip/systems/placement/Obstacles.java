@@ -1,0 +1,119 @@
+package flip.systems.placement;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.ServiceRole;
+import flip.membership.protocol.View;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Tells people what keeps data away from a server. No decision depends on this. */
+public final class Obstacles {
+    private Obstacles() {}
+
+    /**
+     * Returns the condition of each server of a system, as the status and the log show it. A server also waits if only
+     * an order would bring a group back to it. An owner that lacks nothing does not wait, ready or not.
+     */
+    public static ImmutableMap<ServerId, HealthCondition> conditions(SystemSpec spec, View view) {
+        Set<ServerId> holders = new TreeSet<>();
+        Set<ServerId> passedOver = new TreeSet<>();
+        boolean mayWait = view.owners().systems().containsKey(spec.name())
+                || spec.servers().stream()
+                        .anyMatch(it -> !view.health(it, spec.name()).ready());
+        if (mayWait && !spec.followsRole()) {
+            Placement placement = new Placement(spec, view);
+            for (int at = 0; at < spec.groups().size(); at++) {
+                DataGroup group = spec.groups().get(at);
+                List<ServerId> owners = placement.owners(at);
+                holders.addAll(owners);
+                if (owners.size() == 1 && spec.kind() != SystemSpec.Kind.REPLICATE) {
+                    ServerId first = Placement.first(
+                            spec,
+                            group,
+                            it -> owners.contains(it)
+                                    || (view.isAvailable(it) && Candidates.isAble(spec, view, it, group)));
+                    if (!owners.contains(first)) {
+                        passedOver.add(first);
+                    }
+                }
+            }
+        }
+        return Maps.toMap(
+                spec.servers(),
+                it -> shown(spec, Candidates.health(spec, view, it), holders.contains(it), passedOver.contains(it)));
+    }
+
+    private static HealthCondition shown(
+            SystemSpec spec, HealthCondition report, boolean isHolder, boolean isPassedOver) {
+        HealthCondition health = spec.isFollower() ? report.withRole(ServiceRole.UNKNOWN) : report;
+        if (health.fitness() != Fitness.FIT || health.role() == ServiceRole.STANDBY) {
+            return health;
+        }
+        if (isPassedOver && spec.supervision().failback().equals(Supervision.MANUAL)) {
+            return health.withReady(false).withReason("run `flip failback`");
+        }
+        if (!health.ready()) {
+            return isHolder && !isPassedOver ? health.withReady(true).withReason("") : health;
+        }
+        // If no server has a route, flip may just not see how they route.
+        return health.has(Flag.NO_ROUTE) ? health.withReason("") : health;
+    }
+
+    /** What keeps the group away from a server, to follow "X is"; empty if no report or order does. */
+    public static Optional<String> of(SystemSpec spec, View view, ServerId server, DataGroup group) {
+        if (!view.isUp(server)) {
+            return view.stateOf(server).map(it -> it.state() == ServerState.State.DOWN ? "down" : "out: it has left");
+        }
+        if (!view.isAvailable(server)) {
+            return Optional.of("leaving");
+        }
+        if (group.blockingConstraint(server).isPresent()) {
+            return Optional.of("drained");
+        }
+        if (Leadership.rulesOut(spec, view, server)) {
+            return spec.supervision().follow().map(path -> "not the leader of " + path);
+        }
+        if (Primaries.rulesOut(spec, view, server)) {
+            return Optional.of("a standby");
+        }
+        HealthCondition health = Candidates.health(spec, view, server);
+        if (!health.now().isOk()) {
+            return Optional.of(health.now().isFailed() ? "unfit" : "avoided");
+        }
+        if (view.isExcluded(server, spec.name(), group.name())) {
+            return Optional.of("excluded after a failure");
+        }
+        int index = Collections.binarySearch(spec.groups(), group);
+        List<ServerId> owners = new Placement(spec, view).owners(index);
+        return owners.contains(server) ? Optional.empty() : ofStandby(spec, view, health, owners);
+    }
+
+    private static Optional<String> ofStandby(
+            SystemSpec spec, View view, HealthCondition health, List<ServerId> owners) {
+        if (health.fitness() == Fitness.FALLING) {
+            return Optional.of("not known to be fit");
+        }
+        if (spec.hasRoleCheck() && spec.followsRole() && health.role() == ServiceRole.PRIMARY) {
+            return Optional.of("a second primary");
+        }
+        if (owners.stream().anyMatch(it -> view.health(it, spec.name()).has(Flag.HOLD_DOWN))) {
+            return Optional.of("waiting for the end of a hold-down");
+        }
+        if (!health.ready()) {
+            return Optional.of("waiting for the failback");
+        }
+        return health.has(Flag.RECOVERED) ? Optional.of("recovering") : Optional.empty();
+    }
+}

@@ -1,0 +1,199 @@
+package flip.systems.placement;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.Owners;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Revision;
+import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The one function that moves groups. The proposer of a view runs it on the previous owners, the reports and the
+ * document.
+ *
+ * <ol>
+ *   <li>A group <b>must move</b> if it has no owner that can hold it.
+ *   <li>It moves if another server is <b>surely better</b>: the worst grade of that one beats the best of the owner.
+ *   <li>It <b>goes home</b> to a server that is preferred, ready and no worse, if the failback is automatic or ordered.
+ *   <li>The new owner is the first by worst grade, present grade, readiness and preference.
+ * </ol>
+ *
+ * <p>A second run on the same facts moves nothing. Only the result is agreed, so a later version may have other rules.
+ */
+public final class PlacementRules {
+    private final SystemSpec spec;
+    private final View before;
+    private final View view;
+    private final Revision revision;
+    private final boolean isRevised;
+
+    /** Groups whose failback this view orders. The empty name stands for all. */
+    private final ImmutableSet<String> failbacks;
+
+    private final Candidates candidates;
+
+    private PlacementRules(SystemSpec spec, ClusterSpec former, View before, ClusterSpec document, View view) {
+        this.spec = spec;
+        this.before = before;
+        this.view = view;
+        revision = document.revision();
+        isRevised = !former.configuration()
+                .configVersion()
+                .equals(document.configuration().configVersion());
+        failbacks = isRevised ? revision.failbacksSince(former.revision(), spec.name()) : ImmutableSet.of();
+        candidates = new Candidates(spec, view, it -> failbacks.contains("") || isFounding(it));
+    }
+
+    /**
+     * Returns the owners for a view.
+     *
+     * @param former document of {@code before}
+     * @param before view with the previous owners
+     * @param document document of {@code view}
+     * @param view servers and their reports. Its own owners are not read
+     */
+    public static Owners place(ClusterSpec former, View before, ClusterSpec document, View view) {
+        Supplier<PreviousPlacement> previous = Suppliers.memoize(() -> new PreviousPlacement(former, before));
+        ImmutableSortedMap.Builder<String, Owners.Overrides> systems = ImmutableSortedMap.naturalOrder();
+        for (SystemSpec spec : document.systems().values()) {
+            Owners.Overrides overrides = Placement.encode(
+                    spec, view, new PlacementRules(spec, former, before, document, view).placeAll(previous));
+            if (!overrides.equals(Owners.Overrides.NONE)) {
+                systems.put(spec.name(), overrides);
+            }
+        }
+        return new Owners(systems.buildOrThrow(), Optional.empty());
+    }
+
+    private List<ImmutableList<ServerId>> placeAll(Supplier<PreviousPlacement> previous) {
+        List<ImmutableList<ServerId>> owners = new ArrayList<>();
+        if (isRevised) {
+            for (DataGroup group : spec.groups()) {
+                Optional<PlacedGroup> was = previous.get().find(spec, group);
+                owners.add(placeGroup(
+                        group,
+                        was.map(PlacedGroup::group).orElse(group),
+                        was.map(PlacedGroup::owners).orElse(ImmutableList.of())));
+            }
+        } else {
+            Placement placement = new Placement(spec, before);
+            spec.groups().forEach(group -> owners.add(placeGroup(group, group, placement.owners(owners.size()))));
+        }
+        return owners;
+    }
+
+    private ImmutableList<ServerId> placeGroup(DataGroup group, DataGroup former, List<ServerId> owners) {
+        ImmutableSet<ServerId> able = candidates.able(group);
+        boolean isReplicated = spec.kind() == SystemSpec.Kind.REPLICATE;
+        if (able.isEmpty()) {
+            return owners.stream()
+                    .filter(it -> candidates.mayStayWithoutRole(it, group))
+                    .limit(isReplicated ? owners.size() : 1)
+                    .collect(ImmutableList.toImmutableList());
+        }
+        return isReplicated ? replicas(able, owners) : ImmutableList.of(owner(group, former, able, owners));
+    }
+
+    private ServerId owner(DataGroup group, DataGroup former, ImmutableSet<ServerId> able, List<ServerId> owners) {
+        Set<ServerId> fittest = candidates.fittest(able);
+        ServerId first = Placement.first(spec, group, fittest::contains);
+        if (owners.size() != 1 || !able.contains(owners.get(0))) {
+            return first; // Rule 1.
+        }
+        ServerId owner = owners.get(0);
+        if (owner.equals(first) || (candidates.health(owner).has(Flag.HOLD_DOWN) && !isRevised)) {
+            return owner;
+        }
+        if (isSurelyBetter(first, owner)) {
+            return first; // Rule 2.
+        }
+        boolean isPreferred = Placement.first(spec, group, it -> it.equals(first) || it.equals(owner))
+                .equals(first);
+        boolean goesHome =
+                isPreferred && isReadyBeside(first, owner) && (isAutomatic(first) || isOrdered(first, group, former));
+        return goesHome ? first : owner; // Rule 3.
+    }
+
+    /** A copy stays unless another server is surely better. A further server gets one as by rule 3. */
+    private ImmutableList<ServerId> replicas(ImmutableSet<ServerId> able, List<ServerId> owners) {
+        ImmutableList<ServerId> fittest = candidates.fittest(able).asList();
+        ServerId first = fittest.get(0);
+        Set<ServerId> staying = owners.stream()
+                .filter(it -> able.contains(it) && !isSurelyBetter(first, it))
+                .collect(ImmutableSet.toImmutableSet());
+        Collection<ServerId> holders = staying.isEmpty() ? fittest : staying;
+        return able.stream()
+                .filter(it -> holders.contains(it) || isReadyBeside(it, first))
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    private boolean isSurelyBetter(ServerId server, ServerId owner) {
+        return candidates
+                .health(server)
+                .worst()
+                .isBetterThan(candidates.health(owner).best());
+    }
+
+    /** Returns whether a server is ready, not failing, and no worse than the owner. */
+    private boolean isReadyBeside(ServerId server, ServerId owner) {
+        HealthCondition health = candidates.health(server);
+        return health.ready()
+                && !health.worst().isFailed()
+                && !candidates.health(owner).best().isBetterThan(health.worst());
+    }
+
+    /** A tie of two degraded servers moves nothing by itself. */
+    private boolean isAutomatic(ServerId home) {
+        return !spec.followsRole()
+                && (isFounding(home)
+                        || (!spec.supervision().failback().equals(Supervision.MANUAL)
+                                && candidates.health(home).worst().isOk()));
+    }
+
+    /** The servers of a new cluster may come up in several views. Their order must not decide where the data stay. */
+    private boolean isFounding(ServerId server) {
+        return before.generation() == 1
+                && before.stateOf(server)
+                        .filter(it -> it.incarnation().number() == 0)
+                        .isPresent();
+    }
+
+    /** Returns whether this view brings a failback, the start or end of a move, or another home. */
+    private boolean isOrdered(ServerId server, DataGroup group, DataGroup former) {
+        return failbacks.contains("")
+                || failbacks.contains(group.name())
+                || !group.movedTo().equals(former.movedTo())
+                || !group.move().map(Constraint::note).equals(former.move().map(Constraint::note))
+                || (!spec.followsRole() && (isNewHome(server, group, former) || isForgiven(server, group)));
+    }
+
+    private boolean isNewHome(ServerId server, DataGroup group, DataGroup former) {
+        return group.preferenceList().indexOf(server) == 0
+                && former.preferenceList().stream()
+                        .limit(1)
+                        .anyMatch(it -> !it.equals(server) && spec.servers().contains(it));
+    }
+
+    /** A server ends its exclusions when it hears of a failback, so that part of the order comes a view later. */
+    private boolean isForgiven(ServerId server, DataGroup group) {
+        return before.isExcluded(server, spec.name(), group.name())
+                && !view.isExcluded(server, spec.name(), group.name())
+                && before.stateOf(server).equals(view.stateOf(server))
+                && revision.hasFailbackSince(Revision.FIRST, spec.name());
+    }
+}
