@@ -26,12 +26,17 @@ class PackageDependenciesTest {
             membership.wire     -> membership.protocol
             membership          -> membership.protocol membership.wire
             systems.catalog     -> membership.protocol membership.wire
-            systems.placement   -> membership.protocol membership.wire systems.catalog
-            systems.health      -> membership.protocol membership.wire systems.catalog systems.placement
+            systems.placement   -> membership.protocol membership.wire systems.catalog systems.health
+            systems.health      -> membership.protocol membership.wire systems.catalog
             systems.command     -> membership.protocol systems.catalog systems.placement
             systems.election    -> membership.protocol membership.wire
             systems             -> membership.protocol membership systems.catalog systems.placement
-            systems             -> systems.election systems.health
+            systems             -> systems.election systems.health systems.event systems.reconciler systems.status
+            systems.event       -> membership.protocol membership systems.catalog systems.placement systems.health
+            systems.reconciler  -> membership.protocol membership systems.catalog systems.placement systems.health
+            systems.reconciler  -> systems.event
+            systems.status      -> membership.protocol membership.wire membership systems.catalog systems.placement
+            systems.status      -> systems.reconciler
             """;
 
     /** Each may also use {@code os}, and {@code membership.protocol} for its {@code Moment}. */

@@ -23,9 +23,22 @@ import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.election.NodeState;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
 import flip.systems.health.LinkProbe;
 import flip.systems.placement.PlacementRules;
 import flip.systems.placement.Plan;
+import flip.systems.reconciler.Action;
+import flip.systems.reconciler.DesiredState;
+import flip.systems.reconciler.Holding;
+import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.HoldingsRecorder;
+import flip.systems.reconciler.LastWillTracker;
+import flip.systems.reconciler.MembershipSnapshot;
+import flip.systems.reconciler.Reconciler;
+import flip.systems.reconciler.StartSweep;
+import flip.systems.status.NodeStatus;
+import flip.systems.status.NodeStatusBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -546,7 +559,7 @@ public final class Node {
     }
 
     /** State of a datum on this server. */
-    public NodeStatus.HoldingState stateOf(DatumName name) {
+    public HoldingState stateOf(DatumName name) {
         return reconciler.holdings().state(name);
     }
 

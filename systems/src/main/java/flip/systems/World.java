@@ -5,6 +5,9 @@ import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
+import flip.systems.event.LastWillMessages;
+import flip.systems.event.Run;
+import flip.systems.event.StateChange;
 import java.time.Duration;
 
 /**

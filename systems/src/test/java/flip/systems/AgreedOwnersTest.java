@@ -13,6 +13,7 @@ import flip.systems.catalog.Program;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.HashMap;

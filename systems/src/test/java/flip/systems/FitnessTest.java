@@ -15,6 +15,7 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

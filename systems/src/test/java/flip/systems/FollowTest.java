@@ -12,6 +12,7 @@ import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
 import flip.systems.placement.Leadership;
 import java.time.Duration;
 import java.util.HashMap;

@@ -35,7 +35,7 @@ import java.util.TreeMap;
 
 /** Configurations and views for tests. */
 public final class Given {
-    static final Timing TIMING =
+    public static final Timing TIMING =
             new Timing(Duration.ofMillis(1000), Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
 
     private Given() {}
@@ -102,11 +102,11 @@ public final class Given {
                 Supervision.NONE);
     }
 
-    static SystemSpec stopping(SystemSpec spec) {
+    public static SystemSpec stopping(SystemSpec spec) {
         return with(spec, spec.name(), SystemSpec.NoQuorumPolicy.STOP, spec.parallel());
     }
 
-    static SystemSpec driven(SystemSpec spec, String driver) {
+    public static SystemSpec driven(SystemSpec spec, String driver) {
         return with(
                 spec, spec.name(), spec.policy(), spec.parallel(), new ResourceAgent.Driver(driver), spec.conflict());
     }
@@ -115,7 +115,7 @@ public final class Given {
         return with(spec, name, spec.policy(), spec.parallel());
     }
 
-    static SystemSpec parallel(SystemSpec spec, int parallel) {
+    public static SystemSpec parallel(SystemSpec spec, int parallel) {
         return with(spec, spec.name(), spec.policy(), parallel);
     }
 
@@ -123,7 +123,7 @@ public final class Given {
         return with(spec, name, policy, parallel, spec.firstStep(), spec.conflict());
     }
 
-    static SystemSpec answering(SystemSpec spec, SystemSpec.Conflict conflict) {
+    public static SystemSpec answering(SystemSpec spec, SystemSpec.Conflict conflict) {
         return with(spec, spec.name(), spec.policy(), spec.parallel(), spec.firstStep(), conflict);
     }
 
@@ -242,7 +242,7 @@ public final class Given {
                 ImmutableSortedSet.copyOf(exclusions));
     }
 
-    static View with(View view, String server, ServerState serverState) {
+    public static View with(View view, String server, ServerState serverState) {
         TreeMap<ServerId, ServerState> serverStates = new TreeMap<>(view.serverStates());
         serverStates.put(id(server), serverState);
         return new View(
@@ -256,16 +256,16 @@ public final class Given {
                 view.exclusions());
     }
 
-    static long identity(ServerId server) {
+    public static long identity(ServerId server) {
         return 1000L + server.value().hashCode();
     }
 
     /** Makes the status of a member with incarnation 1 that has settled an epoch. */
-    static MemberStatus member(String server, long settled) {
+    public static MemberStatus member(String server, long settled) {
         return member(new Incarnation(identity(id(server)), 1), settled);
     }
 
-    static MemberStatus member(Incarnation incarnation, long settled) {
+    public static MemberStatus member(Incarnation incarnation, long settled) {
         return new MemberStatus(
                 incarnation,
                 settled,
@@ -283,7 +283,7 @@ public final class Given {
                 AgentVersion.UNKNOWN);
     }
 
-    static SystemSpec withSteps(SystemSpec it, ResourceAgent... steps) {
+    public static SystemSpec withSteps(SystemSpec it, ResourceAgent... steps) {
         return new SystemSpec(
                 it.name(),
                 it.kind(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.event.RunOutcome;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -11,6 +11,8 @@ import flip.membership.Rules;
 import flip.membership.protocol.Header;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
+import flip.systems.event.LastWillMessages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

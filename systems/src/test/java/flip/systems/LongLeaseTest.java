@@ -11,6 +11,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

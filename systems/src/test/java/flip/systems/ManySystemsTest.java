@@ -9,6 +9,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

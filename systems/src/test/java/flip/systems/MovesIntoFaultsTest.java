@@ -12,6 +12,7 @@ import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
 import flip.systems.health.HostFacts;
 import flip.systems.health.Routing;
 import flip.systems.placement.DocumentDraft;

@@ -20,6 +20,10 @@ import flip.membership.protocol.View;
 import flip.membership.protocol.WitnessState;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.event.Event;
+import flip.systems.event.RunOutcome;
+import flip.systems.reconciler.HoldingState;
+import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +76,7 @@ class NodeTest {
                 .extracting(NodeStatus.GroupStatus::data)
                 .extracting(data -> data.get("192.168.0.1"))
                 .extracting(NodeStatus.DatumStatus::state)
-                .isEqualTo(NodeStatus.HoldingState.ALIVE);
+                .isEqualTo(HoldingState.ALIVE);
     }
 
     @Test

@@ -15,6 +15,10 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
+import flip.systems.reconciler.HoldingState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -107,7 +111,7 @@ class PlannedMoveTest {
 
         node("a").step(new Event.Leave());
 
-        all.until(() -> node("a").node().stateOf(ADDRESS) == NodeStatus.HoldingState.RELEASING);
+        all.until(() -> node("a").node().stateOf(ADDRESS) == HoldingState.RELEASING);
         assertThat(all.now()).isEqualTo(leaseEnd);
     }
 
@@ -134,7 +138,7 @@ class PlannedMoveTest {
 
         node("a").step(new Event.LeaveAtOnce());
 
-        assertThat(node("a").node().stateOf(ADDRESS)).isEqualTo(NodeStatus.HoldingState.RELEASING);
+        assertThat(node("a").node().stateOf(ADDRESS)).isEqualTo(HoldingState.RELEASING);
     }
 
     @Test

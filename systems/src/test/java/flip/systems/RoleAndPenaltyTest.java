@@ -12,6 +12,7 @@ import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

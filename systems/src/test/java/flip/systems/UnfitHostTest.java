@@ -7,6 +7,7 @@ import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,8 +8,8 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.event.Event;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class AgentShutdownTest {
     void anAgentWhoseNodeCannotBeToldEndsAtOnce() {
         AgentShutdown agentShutdown = new AgentShutdown(SELF, LONG, () -> now.toNanos());
         agentShutdown.attach(event -> {
-            throw new NoClassDefFoundError("flip/systems/Event$Leave");
+            throw new NoClassDefFoundError("flip/systems/event/Event$Leave");
         });
 
         agentShutdown.asked();

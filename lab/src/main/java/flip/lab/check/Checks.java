@@ -6,10 +6,10 @@ import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
-import flip.systems.NodeStatus;
-import flip.systems.Run;
 import flip.systems.catalog.DatumName;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
+import flip.systems.status.NodeStatus;
 import java.util.List;
 import java.util.function.Consumer;
 

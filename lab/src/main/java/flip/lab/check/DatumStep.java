@@ -1,8 +1,8 @@
 package flip.lab.check;
 
-import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
+import flip.systems.event.Run;
 
 /** One step of a datum: what its driver, its scripts or its job put on a host. */
 public record DatumStep(DatumName datum, Step step) implements Comparable<DatumStep> {

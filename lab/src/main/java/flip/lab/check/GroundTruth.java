@@ -2,10 +2,10 @@ package flip.lab.check;
 
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
-import flip.systems.NodeStatus;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package flip.lab.check;
 
 import flip.membership.protocol.ServerId;
-import flip.systems.NodeStatus;
-import flip.systems.NodeStatus.HoldingState;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.reconciler.HoldingState;
+import flip.systems.status.NodeStatus;
 
 /**
  * I12: what another host claims takes nothing from a server with a lease. Without a lease, under {@code yield}, it ends

@@ -3,12 +3,12 @@ package flip.lab.check;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
 import flip.membership.protocol.ServerId;
-import flip.systems.NodeStatus;
-import flip.systems.Run;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
+import flip.systems.status.NodeStatus;
 import java.util.List;
 import java.util.Objects;
 

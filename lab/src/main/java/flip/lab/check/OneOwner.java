@@ -1,11 +1,11 @@
 package flip.lab.check;
 
 import flip.membership.protocol.ServerId;
-import flip.systems.NodeStatus;
-import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
+import flip.systems.status.NodeStatus;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package flip.lab.check;
 
-import flip.systems.NodeStatus;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
+import flip.systems.status.NodeStatus;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;

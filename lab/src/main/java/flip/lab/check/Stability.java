@@ -5,8 +5,8 @@ import flip.membership.Notice;
 import flip.membership.protocol.Change;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Vote;
-import flip.systems.NodeStatus;
-import flip.systems.Run;
+import flip.systems.event.Run;
+import flip.systems.status.NodeStatus;
 import java.util.Collection;
 
 /**

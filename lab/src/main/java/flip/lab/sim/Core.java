@@ -2,12 +2,12 @@ package flip.lab.sim;
 
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Moment;
-import flip.systems.Event;
-import flip.systems.NodeStatus;
 import flip.systems.World;
 import flip.systems.catalog.DatumName;
 import flip.systems.election.NodeState;
+import flip.systems.event.Event;
 import flip.systems.placement.Plan;
+import flip.systems.status.NodeStatus;
 import java.util.List;
 
 /** Node, as the simulator sees it. */

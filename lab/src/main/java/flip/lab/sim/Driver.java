@@ -5,12 +5,12 @@ import flip.lab.check.DatumStep;
 import flip.lab.check.Holds;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.systems.DriverLease;
-import flip.systems.Event;
-import flip.systems.LastWillMessages;
-import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Event;
+import flip.systems.event.LastWillMessages;
+import flip.systems.event.Run;
+import flip.systems.reconciler.DriverLease;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

@@ -1,8 +1,8 @@
 package flip.lab.sim;
 
-import flip.systems.Event;
-import flip.systems.Run;
-import flip.systems.RunOutcome;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

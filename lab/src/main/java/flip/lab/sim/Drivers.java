@@ -7,11 +7,11 @@ import flip.lab.check.Checks;
 import flip.lab.check.Holds;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
-import flip.systems.LastWillMessages;
-import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
+import flip.systems.event.Event;
+import flip.systems.event.LastWillMessages;
+import flip.systems.event.Run;
 import java.util.List;
 import java.util.random.RandomGenerator;
 

@@ -1,6 +1,6 @@
 package flip.lab.sim;
 
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package flip.lab.sim;
 
 import flip.membership.protocol.Moment;
-import flip.systems.DriverLease;
+import flip.systems.reconciler.DriverLease;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;

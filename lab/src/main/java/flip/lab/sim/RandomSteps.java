@@ -2,12 +2,12 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
 import flip.lab.check.Hold;
-import flip.systems.Event;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

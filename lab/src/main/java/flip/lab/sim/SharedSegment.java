@@ -2,9 +2,9 @@ package flip.lab.sim;
 
 import flip.lab.check.Checks;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
-import flip.systems.NodeStatus;
 import flip.systems.catalog.DatumName;
+import flip.systems.event.Event;
+import flip.systems.status.NodeStatus;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;

@@ -5,10 +5,10 @@ import flip.membership.protocol.Fence;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.systems.DriverLease;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
+import flip.systems.reconciler.DriverLease;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

@@ -1,8 +1,8 @@
 package flip.lab.sim;
 
 import flip.membership.protocol.Fence;
-import flip.systems.Event;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import flip.lab.check.Checks;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
-import flip.systems.LastWillMessages;
+import flip.systems.event.LastWillMessages;
 import java.util.Optional;
 
 /** Last will of a driver, if it has one. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
 import flip.membership.protocol.Timing;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

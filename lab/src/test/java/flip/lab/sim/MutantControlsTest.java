@@ -49,13 +49,15 @@ class MutantControlsTest {
             "known.isFormed() ? known.quorum() : voters.size();",
             "Math.max(1, (known.isFormed() ? known.quorum() : voters.size()) - 1);");
     static final Mutant WILL_COVERS_LESS = Mutant.of(
-                    "flip.systems.LastWillTracker", "|| (!takingBack", "|| true || (!takingBack")
-            .and("flip.systems.LastWillTracker", "held.size() == 1", "!held.isEmpty()");
+                    "flip.systems.reconciler.LastWillTracker", "|| (!takingBack", "|| true || (!takingBack")
+            .and("flip.systems.reconciler.LastWillTracker", "held.size() == 1", "!held.isEmpty()");
     private static final Mutant GRANT_IS_FORGOTTEN = Mutant.of(
             "flip.membership.VotePolicy", "waits.until(leaseGrantor.bindsFor(now, server), Reason.GRANTED);", "");
 
     static final Mutant ALIVE_BEFORE_RELEASE = Mutant.of(
-            "flip.systems.ReleaseGate", "if (placed.spec().kind() == SystemSpec.Kind.REPLICATE)", "if (true)");
+            "flip.systems.reconciler.ReleaseGate",
+            "if (placed.spec().kind() == SystemSpec.Kind.REPLICATE)",
+            "if (true)");
 
     /** Controls of rules of the protocol. */
     static Stream<Control> rules() {
@@ -93,7 +95,7 @@ class MutantControlsTest {
                         2),
                 of(
                         "R11: only servers of the system have to release",
-                        Mutant.of("flip.systems.ReleaseGate", "if (isAsked(other, serverState)", """
+                        Mutant.of("flip.systems.reconciler.ReleaseGate", "if (isAsked(other, serverState)", """
                                 if (placed.spec().servers().contains(other)
                                     && isAsked(other, serverState)
                                 """),
@@ -183,7 +185,7 @@ class MutantControlsTest {
                         11),
                 of(
                         "a fence that failed counts as done",
-                        Mutant.of("flip.systems.Fences", "if (end.succeeded())", "if (true)"),
+                        Mutant.of("flip.systems.reconciler.Fences", "if (end.succeeded())", "if (true)"),
                         () -> SMALL.always(Fault.FENCE, CRASH).only(ISOLATION),
                         3),
                 of(
@@ -221,11 +223,11 @@ class MutantControlsTest {
                 of(
                         "connections that outlive a move of their address",
                         Mutant.of(
-                                        "flip.systems.Releaser",
+                                        "flip.systems.reconciler.Releaser",
                                         "suspended.removeIf(name -> !desiredState.isGivenHere(name));",
                                         "")
-                                .and("flip.systems.Releaser", "suspended.clear();", "")
-                                .and("flip.systems.Releaser", "suspended.remove(holding.name());", ""),
+                                .and("flip.systems.reconciler.Releaser", "suspended.clear();", "")
+                                .and("flip.systems.reconciler.Releaser", "suspended.remove(holding.name());", ""),
                         () -> Swarm.ALL
                                 .sizes(3)
                                 .onlookers(0)
@@ -236,7 +238,7 @@ class MutantControlsTest {
                 of("an alive before the others have released", ALIVE_BEFORE_RELEASE, () -> SMALL, 3),
                 of(
                         "a server that settles before down has ended",
-                        Mutant.of("flip.systems.Settlement", "!holding.isHeld()", "true"),
+                        Mutant.of("flip.systems.reconciler.Settlement", "!holding.isHeld()", "true"),
                         () -> SMALL,
                         2),
                 of(
@@ -250,7 +252,7 @@ class MutantControlsTest {
                 of(
                         "an alive before a durable state lists the datum",
                         Mutant.of(
-                                "flip.systems.HoldingsRecorder",
+                                "flip.systems.reconciler.HoldingsRecorder",
                                 "if (persistentState.knownView().isUp(",
                                 "if (false && persistentState.knownView().isUp("),
                         () -> SMALL,

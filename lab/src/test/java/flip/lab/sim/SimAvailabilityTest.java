@@ -10,12 +10,12 @@ import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
-import flip.systems.Event;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.election.ElectionLimits;
+import flip.systems.event.Event;
 import flip.systems.health.HoldDown;
 import java.time.Duration;
 import java.util.List;
@@ -399,7 +399,9 @@ public class SimAvailabilityTest {
                 new Control(
                         "an address does not follow its leader",
                         Mutant.of(
-                                "flip.systems.Acquirer", "&& hasRole(placed.spec())", "&& !placed.spec().isFollower()"),
+                                "flip.systems.reconciler.Acquirer",
+                                "&& hasRole(placed.spec())",
+                                "&& !placed.spec().isFollower()"),
                         () -> brokenBy(() ->
                                 new Stage(SimConfigs.following(WITH_ARBITER, PATH)).then(10, it -> it.compete(it.a)))));
     }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
 import flip.membership.protocol.Timing;
-import flip.systems.Event;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
+import flip.systems.event.Event;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -10,7 +10,7 @@ import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -9,13 +9,13 @@ import flip.lab.check.Violation;
 import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
-import flip.systems.Event;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import java.io.Serializable;
 import java.util.List;
 import java.util.Optional;
@@ -43,17 +43,20 @@ class SimStepsTest {
                 control(
                         "the job starts before the last script",
                         "I17",
-                        Mutant.of("flip.systems.Acquirer", "candidate.isBefore(next)", "next.isBefore(candidate)"),
+                        Mutant.of(
+                                "flip.systems.reconciler.Acquirer",
+                                "candidate.isBefore(next)",
+                                "next.isBefore(candidate)"),
                         SimStepsTest::move),
                 control(
                         "a move ends all steps side by side",
                         "I17",
-                        Mutant.of("flip.systems.Releaser", "entitled && (leaving || !all)", "false"),
+                        Mutant.of("flip.systems.reconciler.Releaser", "entitled && (leaving || !all)", "false"),
                         SimStepsTest::move),
                 control(
                         "an address waits for a script beyond the lease",
                         "I10",
-                        Mutant.of("flip.systems.Releaser", "entitled && (leaving || !all)", "true"),
+                        Mutant.of("flip.systems.reconciler.Releaser", "entitled && (leaving || !all)", "true"),
                         SimStepsTest::isolateWithHungScript),
                 control(
                         "each datum gets a job",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
 import flip.membership.WitnessStatus;
-import flip.systems.NodeStatus;
+import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

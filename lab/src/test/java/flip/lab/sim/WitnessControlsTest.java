@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Violation;
 import flip.membership.Rules;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

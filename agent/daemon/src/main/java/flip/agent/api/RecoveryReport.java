@@ -1,7 +1,7 @@
 package flip.agent.api;
 
 import com.google.gson.JsonParseException;
-import flip.systems.NodeStatus;
+import flip.systems.status.NodeStatus;
 
 /**
  * Answer to {@code /v1/recover}: the state of an operator's recovery order, as this server knows it.

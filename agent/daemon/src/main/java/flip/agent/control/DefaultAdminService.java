@@ -32,7 +32,7 @@ import flip.agent.runtime.RunningNode;
 import flip.agent.telemetry.EventJournal;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

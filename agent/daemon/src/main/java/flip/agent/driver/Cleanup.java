@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import flip.systems.Run;
+import flip.systems.event.Run;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package flip.agent.driver;
 
-import flip.systems.Run;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package flip.agent.driver;
 
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

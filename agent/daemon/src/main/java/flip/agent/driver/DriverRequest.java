@@ -1,8 +1,8 @@
 package flip.agent.driver;
 
 import flip.agent.os.PercentEncoding;
-import flip.systems.Run;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

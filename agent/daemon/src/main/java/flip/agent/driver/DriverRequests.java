@@ -3,7 +3,7 @@ package flip.agent.driver;
 import com.google.common.collect.Lists;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.script.ScriptRunner;
-import flip.systems.Run;
+import flip.systems.event.Run;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package flip.agent.driver;
 
-import flip.systems.Run;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

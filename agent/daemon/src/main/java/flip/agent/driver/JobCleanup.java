@@ -4,7 +4,7 @@ import flip.agent.helper.io.DriverLock;
 import flip.agent.helper.jobs.JobSweeper;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
-import flip.systems.Run;
+import flip.systems.event.Run;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package flip.agent.dump;
 
 import flip.membership.protocol.Moment;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package flip.agent.health;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;

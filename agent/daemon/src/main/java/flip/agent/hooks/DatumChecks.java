@@ -2,12 +2,12 @@ package flip.agent.hooks;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import flip.systems.Event;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
+import flip.systems.event.RunOutcome;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -2,8 +2,8 @@ package flip.agent.hooks;
 
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.Program;
+import flip.systems.event.RunOutcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

@@ -14,7 +14,7 @@ import flip.agent.os.PercentEncoding;
 import flip.agent.script.ProcessThreads;
 import flip.agent.script.ScriptResolver;
 import flip.agent.telemetry.Events;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

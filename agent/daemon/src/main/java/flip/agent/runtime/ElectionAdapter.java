@@ -3,10 +3,10 @@ package flip.agent.runtime;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.election.NodeBridge;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
 import flip.systems.Node;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.election.NodeState;
+import flip.systems.event.Event;
 import java.util.function.BiConsumer;
 
 /** Tells the elections the state of the node, and carries out their calls. */

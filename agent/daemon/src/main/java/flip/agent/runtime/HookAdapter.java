@@ -4,12 +4,12 @@ import flip.agent.health.HealthChecks;
 import flip.agent.hooks.HookContext;
 import flip.agent.hooks.Hooks;
 import flip.membership.protocol.ServerId;
-import flip.systems.Event;
 import flip.systems.Node;
-import flip.systems.NodeStatus.HoldingState;
-import flip.systems.Run;
-import flip.systems.RunOutcome;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
 import flip.systems.placement.Plan;
+import flip.systems.reconciler.HoldingState;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs the health checks and the hooks of the plan in force. */

@@ -1,7 +1,7 @@
 package flip.agent.runtime;
 
 import com.google.common.collect.ImmutableList;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;

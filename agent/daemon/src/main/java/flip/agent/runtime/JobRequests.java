@@ -2,8 +2,8 @@ package flip.agent.runtime;
 
 import flip.agent.helper.jobs.JobSpec;
 import flip.agent.os.Account;
-import flip.systems.Run;
 import flip.systems.catalog.Supervision;
+import flip.systems.event.Run;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

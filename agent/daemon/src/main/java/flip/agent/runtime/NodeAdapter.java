@@ -1,10 +1,10 @@
 package flip.agent.runtime;
 
 import flip.membership.protocol.Moment;
-import flip.systems.Event;
-import flip.systems.Run;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
 
 /**
  * Connects a node with one part of the agent. {@link NodeLoop} calls each adapter in turn, on the event loop, so no

@@ -1,6 +1,6 @@
 package flip.agent.runtime;
 
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.util.concurrent.Executor;
 
 /** The ways from an adapter to its node. */

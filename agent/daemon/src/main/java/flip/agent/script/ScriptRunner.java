@@ -3,7 +3,7 @@ package flip.agent.script;
 import flip.agent.config.Guarantees;
 import flip.agent.os.TemporaryFolder;
 import flip.agent.process.HostProcesses;
-import flip.systems.RunOutcome;
+import flip.systems.event.RunOutcome;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

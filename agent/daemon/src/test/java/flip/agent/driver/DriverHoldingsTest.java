@@ -3,10 +3,10 @@ package flip.agent.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
-import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;

@@ -6,8 +6,8 @@ import static flip.systems.catalog.Verb.ALIVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import flip.systems.Event;
-import flip.systems.RunOutcome;
+import flip.systems.event.Event;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.script.ScriptResolver;
-import flip.systems.Run;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.agent.driver.ResidentProgram.Directive;
-import flip.systems.Run;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

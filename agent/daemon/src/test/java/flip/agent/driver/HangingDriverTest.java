@@ -6,7 +6,7 @@ import static flip.systems.catalog.Verb.DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import flip.systems.RunOutcome;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

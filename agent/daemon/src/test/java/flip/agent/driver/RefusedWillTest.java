@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

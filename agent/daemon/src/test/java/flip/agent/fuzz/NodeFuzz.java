@@ -4,7 +4,7 @@ import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package flip.agent.hooks;
 
-import static flip.systems.StateChange.State.OWNER;
-import static flip.systems.StateChange.State.STANDBY;
-import static flip.systems.StateChange.State.STOPPED;
-import static flip.systems.StateChange.State.UNFIT;
+import static flip.systems.event.StateChange.State.OWNER;
+import static flip.systems.event.StateChange.State.STANDBY;
+import static flip.systems.event.StateChange.State.STOPPED;
+import static flip.systems.event.StateChange.State.UNFIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
@@ -11,10 +11,10 @@ import flip.agent.api.Problem;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
-import flip.systems.RunOutcome;
-import flip.systems.StateChange;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.RunOutcome;
+import flip.systems.event.StateChange;
 import flip.systems.placement.PlacedGroup;
 import java.nio.file.Path;
 import java.time.Duration;

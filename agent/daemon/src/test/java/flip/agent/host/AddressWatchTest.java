@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import flip.agent.driver.DriverRegistry;
 import flip.agent.script.ScriptResolver;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import flip.agent.driver.DriverStarter;
 import flip.agent.script.ScriptResolver;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.script.ScriptResolver;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

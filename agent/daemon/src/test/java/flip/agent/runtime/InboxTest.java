@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Fitness;
-import flip.systems.Event;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.Step;
+import flip.systems.event.Event;
+import flip.systems.event.RunOutcome;
 import io.netty.channel.EventLoop;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.Future;

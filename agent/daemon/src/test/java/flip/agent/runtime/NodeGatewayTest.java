@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flip.agent.api.AgentUnavailableException;
-import flip.systems.Event;
+import flip.systems.event.Event;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

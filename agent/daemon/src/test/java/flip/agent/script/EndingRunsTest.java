@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.process.HostProcesses;
-import flip.systems.RunOutcome;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

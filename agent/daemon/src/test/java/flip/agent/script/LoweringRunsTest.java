@@ -2,7 +2,7 @@ package flip.agent.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.systems.RunOutcome;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

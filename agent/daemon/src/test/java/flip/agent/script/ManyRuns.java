@@ -1,6 +1,6 @@
 package flip.agent.script;
 
-import flip.systems.RunOutcome;
+import flip.systems.event.RunOutcome;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

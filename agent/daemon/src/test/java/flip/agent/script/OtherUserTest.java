@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import flip.agent.os.ProcFs;
-import flip.systems.RunOutcome;
 import flip.systems.catalog.RunAs;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

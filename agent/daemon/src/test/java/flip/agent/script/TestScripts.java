@@ -1,7 +1,7 @@
 package flip.agent.script;
 
 import flip.agent.os.ProcFs;
-import flip.systems.RunOutcome;
+import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

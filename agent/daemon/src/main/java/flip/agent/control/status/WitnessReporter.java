@@ -9,7 +9,7 @@ import flip.membership.WitnessStatus;
 import flip.membership.WitnessStatus.State;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Witness;
-import flip.systems.NodeStatus;
+import flip.systems.status.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,137 @@
+package flip.systems.event;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.WitnessAnswer;
+import flip.membership.protocol.Fence;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Step;
+import flip.systems.health.LinkProbe;
+import flip.systems.health.Routing;
+import java.util.Optional;
+
+/** Event that a node takes. Events are records, so that they can be queued, logged and replayed. */
+public sealed interface Event {
+    /** A message arrived. It was sealed with a key of this cluster, and could be decoded. */
+    record Received(Message message) implements Event {}
+
+    /** The moment {@link Node#wakeAt} has come. */
+    record Ticked() implements Event {}
+
+    /** All states up to that number are durable. */
+    record Persisted(long number) implements Event {}
+
+    /** A run has ended. */
+    record RunEnded(long run, RunOutcome runOutcome) implements Report {}
+
+    /** News from this host about its data or systems. Thousands may come at once. */
+    sealed interface Report extends Event {}
+
+    /** Reports have come, in this order. The node checks what to do next only once for all. */
+    record Reported(ImmutableList<Report> reports) implements Event {}
+
+    /** A datum may be gone from this server: its driver ended, or released it. */
+    record Lost(String system, String datum, Step step, String reason) implements Report {}
+
+    /** Somebody else removed a held datum from this host. */
+    record Removed(String system, String datum) implements Report {}
+
+    /** A datum is on this host, and may belong to another server. Somebody else put it here. */
+    record Found(String system, String datum) implements Report {}
+
+    /**
+     * One try of a health check of {@link Node#plan} has ended.
+     *
+     * @param check id of the check
+     * @param failure why the try failed; empty if it passed
+     */
+    record Probed(String system, long check, Optional<String> failure) implements Report {}
+
+    /** {@link flip.systems.health.HostFitness} has another verdict for a system. */
+    record Checked(String system, Fitness fitness, String reason, Routing routing) implements Report {
+        public Checked(String system, Fitness fitness, String reason) {
+            this(system, fitness, reason, Routing.COMPLETE);
+        }
+
+        public Checked(String system, HealthCondition verdict) {
+            this(system, verdict.fitness(), verdict.reason(), Routing.of(verdict));
+        }
+    }
+
+    /**
+     * This host was checked against a document. Held data get new settings only after that.
+     *
+     * @param unusable systems whose interface is missing here, or has no carrier
+     */
+    record Validated(long revision, ImmutableSortedSet<String> unusable) implements Report {}
+
+    /**
+     * A held datum does not work: its job has ended, or its check has failed. A check is about the scripts. A step that
+     * the system lacks stands for its first one.
+     */
+    record Failed(String system, String datum, Step step, String reason) implements Report {}
+
+    /** These are now the followed paths whose leader is on this server. */
+    record LocksChanged(ImmutableSortedSet<String> paths) implements Event {}
+
+    /** A leader on this server wants to resume its lock. It cannot wait until the server is mature. */
+    record LeaderReturned() implements Event {}
+
+    /** A try of one of {@link Node#dueFences} has ended. */
+    record FenceEnded(Fence fence, boolean succeeded) implements Event {}
+
+    /** A request of {@link World#askWitness} has ended. */
+    record WitnessAnswered(WitnessAnswer answer) implements Event {}
+
+    /** A round of link probes is over. An interface that is not listed is not probed any more. */
+    record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
+
+    /** The agent has a report for other servers. */
+    record SendReport(ImmutableList<ServerId> to, Message.Report report) implements Event {}
+
+    /** This host knows neighbours or clients that the other servers should know, too. */
+    record ContactsFound(String text) implements Event {}
+
+    /**
+     * Another host claims a datum.
+     *
+     * @param rival that host, as far as it is known, so that an operator can find it
+     */
+    record Contested(String system, String datum, String rival) implements Report {}
+
+    /** A process of the driver takes requests. */
+    record DriverStarted(String driver) implements Event {}
+
+    /** A process of the driver is ready, and can keep a last will. */
+    record DriverReady(String driver) implements Event {}
+
+    /**
+     * The process of the driver has ended, or is about to be ended. It may have sent its last will, or may still send
+     * it.
+     */
+    record DriverEnded(String driver) implements Event {}
+
+    /** The driver returned its last will, and never sent it. */
+    record WillTakenBack(String driver) implements Event {}
+
+    /** The wall clock ran ahead of the monotonic clock by more than half of {@code guard}. */
+    record ClockJumped() implements Event {}
+
+    /** This server has read its file again. The text is the first document of that file. */
+    record ConfigRead(String text) implements Event {}
+
+    /** An operator proposes a document, which was made from revision {@code base}. */
+    record Propose(long base, String text) implements Event {}
+
+    /** An operator states that these voters are lost for good. The new epochs are higher than {@code above}. */
+    record Recover(ImmutableSortedSet<ServerId> lost, long above) implements Event {}
+
+    /** An operator wants this server to hand everything over, and to leave. */
+    record Leave() implements Event {}
+
+    /** The agent is about to fail. It releases everything before the vote, and leaves. */
+    record LeaveAtOnce() implements Event {}
+}

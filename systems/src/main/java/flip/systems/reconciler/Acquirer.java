@@ -1,0 +1,368 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.MemberStatus;
+import flip.membership.Notice;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import flip.systems.placement.Leadership;
+import flip.systems.placement.PlacedGroup;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Acquires the groups that this server should hold and does not. Only this class starts {@code alive}, and only while
+ * all of I4 holds. {@link MembershipSnapshot#mayHold} checks the part of this server, {@link ReleaseGate} that of the
+ * others (R11).
+ */
+final class Acquirer {
+    private final ServerId self;
+    private final DesiredState desiredState;
+    private final ReleaseGate releaseGate;
+    private final Holdings holdings;
+    private final Rollbacks rollbacks;
+    private final PendingGroups pendingGroups;
+    private final ActiveRuns runs;
+    private final LastWillTracker lastWill;
+    private final Fences fences;
+    private final HealthReporter healthReporter;
+    private final List<Action> actions;
+
+    /** Groups of this server that are not completely held. */
+    private final Map<DataGroupName, PlacedGroup> missing = new TreeMap<>();
+
+    /** Since when each of them is missing, the oldest first. */
+    private final Map<DataGroupName, Moment> missingSince = new LinkedHashMap<>();
+
+    /** Missing groups that wait only for a free run. */
+    private final TreeMap<DataGroupName, PlacedGroup> ready = new TreeMap<>();
+
+    /** Acquired steps whose effect is gone. */
+    private final Set<Holding> removed = new TreeSet<>(Holding.ORDER);
+
+    /** A step of a datum, with the settings for its {@code alive}. */
+    private record NextStep(ConfiguredDatum datum, int position) {
+        ResourceAgent resourceAgent() {
+            return datum.spec().steps().get(position);
+        }
+
+        boolean isBefore(NextStep other) {
+            return resourceAgent().step().isBefore(other.resourceAgent().step());
+        }
+    }
+
+    Acquirer(
+            ServerId self,
+            DesiredState desiredState,
+            ReleaseGate releaseGate,
+            Holdings holdings,
+            Rollbacks rollbacks,
+            PendingGroups pendingGroups,
+            ActiveRuns runs,
+            LastWillTracker lastWill,
+            Fences fences,
+            HealthReporter healthReporter,
+            List<Action> actions) {
+        this.self = self;
+        this.desiredState = desiredState;
+        this.releaseGate = releaseGate;
+        this.holdings = holdings;
+        this.rollbacks = rollbacks;
+        this.pendingGroups = pendingGroups;
+        this.runs = runs;
+        this.lastWill = lastWill;
+        this.fences = fences;
+        this.healthReporter = healthReporter;
+        this.actions = actions;
+    }
+
+    /**
+     * Checks every group, and starts every {@code alive} that may start.
+     *
+     * @param living false before the start sweep is over, and while this incarnation is being released; then nothing
+     *     may be acquired
+     */
+    void start(Moment now, MembershipSnapshot snapshot, boolean living) {
+        missing.clear();
+        ready.clear();
+        check(now, snapshot, living, desiredState.plan().ours());
+        missingSince.keySet().retainAll(missing.keySet());
+    }
+
+    /**
+     * Checks only the groups that ended runs can affect, when nothing else happened. They are the groups of these data,
+     * groups of other systems with the same id, and groups that had no free run.
+     */
+    void startNext(Moment now, MembershipSnapshot snapshot, boolean living, Collection<DatumName> ended) {
+        check(
+                now,
+                snapshot,
+                living,
+                ended.stream()
+                        .flatMap(name -> desiredState.plan().groupsWith(name.datum()).stream())
+                        .filter(placed -> placed.owners().contains(self))
+                        .toList());
+    }
+
+    private void check(Moment now, MembershipSnapshot snapshot, boolean living, List<PlacedGroup> concerned) {
+        for (PlacedGroup placed : concerned) {
+            ready.remove(placed.name());
+            if (isAlive(placed)) {
+                missing.remove(placed.name());
+                missingSince.remove(placed.name());
+            } else {
+                missing.put(placed.name(), placed);
+                missingSince.putIfAbsent(placed.name(), now);
+            }
+        }
+        if (missing.isEmpty()) {
+            return;
+        }
+        if (desiredState.isPlanMissing() || desiredState.isPaused() || !snapshot.isUp(self)) {
+            pendingGroups.stopWaiting(); // Such time does not count.
+            return;
+        }
+        Terms terms = new Terms(
+                now,
+                snapshot,
+                living && snapshot.mayHold(now, self),
+                snapshot.members().get());
+        for (PlacedGroup placed : concerned) {
+            if (missing.containsKey(placed.name()) && mayStart(placed, terms)) {
+                ready.put(placed.name(), placed);
+            }
+        }
+        // All systems, because any of them may have made room for another configuration.
+        desiredState.plan().systemNames().forEach(system -> startReady(system, terms));
+    }
+
+    void requestRepair(Holding holding) {
+        removed.add(holding);
+    }
+
+    /**
+     * Runs {@code alive} again for removed data. No {@code down} comes first, because that would end the connections of
+     * clients. Without a lease, and in a pause, the data are released instead.
+     */
+    void repair(Moment now, MembershipSnapshot snapshot, boolean living) {
+        for (Holding holding : removed) {
+            if (holding.state() == HoldingState.ALIVE) {
+                repair(now, snapshot, living, holding);
+            }
+        }
+        removed.removeIf(holding -> holding.state() != HoldingState.ALIVE);
+    }
+
+    private void repair(Moment now, MembershipSnapshot snapshot, boolean living, Holding holding) {
+        ConfiguredDatum datum = holding.configuredDatum();
+        if (!living || !snapshot.isLeased(now) || desiredState.isPaused()) {
+            holdings.release(now, holding);
+        } else if (snapshot.mayHold(now, self)
+                && !desiredState.isPlanMissing()
+                && desiredState.isGivenHere(datum.name())
+                && !holdings.isNamesakeBeingReleased(datum.name())
+                && runs.isRoomFor(Verb.ALIVE, datum.spec(), holding.position())) {
+            long run = runs.startAlive(
+                    datum, holding.position(), snapshot.leaseUntil().since(now), actions);
+            holdings.startRepair(holding, run, snapshot.leaseUntil());
+        }
+    }
+
+    /** Starts the ready groups of a system, in order, as long as runs are free. */
+    private void startReady(String system, Terms terms) {
+        Iterator<PlacedGroup> groups =
+                ready.tailMap(new DataGroupName(system, "")).values().iterator();
+        while (groups.hasNext()) {
+            PlacedGroup placed = groups.next();
+            IntPredicate hasRoom = position -> runs.isRoomFor(Verb.ALIVE, placed.spec(), position);
+            if (IntStream.range(0, placed.spec().steps().size()).noneMatch(hasRoom)
+                    || !holdings.isRoomFor(placed.configurationText())) {
+                return;
+            }
+            if (next(placed).map(it -> hasRoom.test(it.position())).orElse(true)) {
+                groups.remove();
+                start(placed, terms);
+            }
+        }
+    }
+
+    /** Returns whether this server held all of its groups at the last check. */
+    boolean isDone() {
+        return missing.isEmpty();
+    }
+
+    /** Groups that have been missing for longer than that, the oldest first. */
+    Stream<PlacedGroup> missingFor(Moment now, Duration time) {
+        return missingSince.entrySet().stream()
+                .takeWhile(it -> it.getValue().plus(time).isBefore(now))
+                .map(it -> Objects.requireNonNull(missing.get(it.getKey())));
+    }
+
+    boolean isAlive(PlacedGroup placed) {
+        return next(placed).isEmpty();
+    }
+
+    /**
+     * Next step of the group. Its data get their first step one after the other, then their second, and so on. So no
+     * address waits for a script.
+     */
+    private Optional<NextStep> next(PlacedGroup placed) {
+        NextStep next = null;
+        for (ConfiguredDatum wanted : placed.configuredData()) {
+            if (rollbacks.isSkipped(wanted.name())) {
+                continue;
+            }
+            ConfiguredDatum datum = settings(wanted);
+            int position = 0;
+            int count = datum.spec().steps().size();
+            while (position < count && isAlive(placed, datum, position)) {
+                position++;
+            }
+            if (position == 0) {
+                return Optional.of(new NextStep(datum, 0));
+            }
+            if (position < count) {
+                NextStep candidate = new NextStep(datum, position);
+                if (next == null || candidate.isBefore(next)) {
+                    next = candidate;
+                }
+            }
+        }
+        return Optional.ofNullable(next);
+    }
+
+    /** All steps of a datum have the same settings. For new ones, it is released as a whole. */
+    private ConfiguredDatum settings(ConfiguredDatum wanted) {
+        ConfiguredDatum chosen = rollbacks.choose(wanted);
+        return holdings.settings(wanted.name())
+                .filter(held -> !held.worksLike(chosen))
+                .orElse(chosen);
+    }
+
+    private boolean isAlive(PlacedGroup placed, ConfiguredDatum datum, int position) {
+        Optional<Holding> step = datum.spec().isGroupJob(position)
+                ? holdings.groupJob(placed.name())
+                : holdings.find(datum.name(), position);
+        return step.isPresent() && step.get().state() == HoldingState.ALIVE;
+    }
+
+    /**
+     * Facts that are the same for all groups in one check.
+     *
+     * @param now present moment
+     * @param snapshot membership at that moment
+     * @param mayHold whether this server may acquire anything
+     * @param members what the other members last said
+     */
+    private record Terms(
+            Moment now,
+            MembershipSnapshot snapshot,
+            boolean mayHold,
+            ImmutableSortedMap<ServerId, MemberStatus> members) {}
+
+    private boolean mayStart(PlacedGroup placed, Terms terms) {
+        // Called in any case, because it measures the wait.
+        boolean released = isReleased(placed, terms);
+        return terms.mayHold()
+                && released
+                && next(placed)
+                        .filter(it -> lastWill.allows(it.resourceAgent()))
+                        .isPresent()
+                && fences.allow(placed.spec())
+                && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
+                && hasRole(placed.spec())
+                && isReady(placed, terms);
+    }
+
+    /** Asks the checks themselves: the view may still have a report from before a restart. */
+    private boolean hasRole(SystemSpec spec) {
+        return !spec.hasRoleCheck()
+                || healthReporter.fitness(spec.name()).health().role() == ServiceRole.PRIMARY;
+    }
+
+    /**
+     * I3, R11: returns whether every server that may hold the group has released it, or the wait is over under
+     * {@code freeze}.
+     */
+    private boolean isReleased(PlacedGroup placed, Terms terms) {
+        ImmutableSortedSet<ServerId> awaited = releaseGate.awaited(placed, desiredState.plan(), terms.members());
+        if (awaited.isEmpty()) {
+            pendingGroups.find(placed.name()).ifPresent(PendingGroup::stopWaiting);
+            return true;
+        }
+        PendingGroup pendingGroup = pendingGroups.of(placed);
+        pendingGroup.waitFor(terms.now(), awaited, terms.snapshot().isLeased(terms.now()));
+        boolean overdue = !pendingGroup.overdueAt().isAfter(terms.now());
+        if (overdue && pendingGroup.markWarned()) {
+            actions.add(new Action.Publish(new Notice.Told(
+                            Notice.Code.HANDOVER_TIMED_OUT,
+                            placed
+                                    + " is acquired although "
+                                    + awaited
+                                    + " did not release it within "
+                                    + placed.spec().handoverTimeout().toMillis()
+                                    + " ms: it may be held twice")
+                    .with("system", placed.spec().name())
+                    .with("group", placed.group().name())));
+        }
+        return overdue;
+    }
+
+    /** Returns whether the next step of the group may be acquired now. */
+    private boolean isReady(PlacedGroup placed, Terms terms) {
+        NextStep next = next(placed).orElseThrow();
+        DatumName name = next.datum().name();
+        return pendingGroups.isDue(placed, terms.now(), terms.snapshot().leaseUntil())
+                && placed.configuredData().stream()
+                        .flatMap(datum -> holdings.steps(datum.name()).stream())
+                        .noneMatch(step -> blocks(step, next))
+                // After a change of groups, a former job may still run.
+                && holdings.find(name, next.position()).filter(Holding::isHeld).isEmpty()
+                && !(next.datum().spec().isGroupJob(next.position())
+                        && holdings.groupJob(placed.name()).isPresent())
+                // A datum of another system may have the same id. Its down would undo this alive.
+                && !holdings.isNamesakeBeingReleased(name);
+    }
+
+    /**
+     * A group has one {@code alive} at a time, and none during a release. But a lost address does not wait for a later
+     * step.
+     */
+    private static boolean blocks(Holding step, NextStep next) {
+        return switch (step.state()) {
+            case DOWN, FAILED, ALIVE -> false;
+            case ACQUIRING -> step.position() <= next.position();
+            case RELEASING, UNKNOWN -> true;
+        };
+    }
+
+    /** I4: everything is checked again, because the group may have waited for a free run. */
+    private void start(PlacedGroup placed, Terms terms) {
+        if (mayStart(placed, terms)) {
+            NextStep next = next(placed).orElseThrow();
+            Moment leaseUntil = terms.snapshot().leaseUntil();
+            long run = runs.startAlive(next.datum(), next.position(), leaseUntil.since(terms.now()), actions);
+            holdings.startAlive(placed.name(), next.datum(), next.position(), run, leaseUntil);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.Comparators;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Runs of scripts and drivers that have not ended. */
+final class ActiveRuns {
+    private static final int GRACES_IN_A_GUARD = 4;
+
+    /** Longest grace period. It is enough for any script that reacts to the signal. */
+    static final Duration MAX_GRACE = Duration.ofSeconds(2);
+
+    /** Shortest time for an answer. To replace a slow driver would take longer. */
+    private static final Duration MIN_REPLY_TIMEOUT = Duration.ofMillis(100);
+
+    private final ServerId self;
+    private final DesiredState desiredState;
+    private final Map<Long, Active> runs = new TreeMap<>();
+
+    /** Runs of one kind share the limit {@code parallel}. */
+    private record Kind(Verb verb, String system, int position) {}
+
+    /** A run, with the position of its step. */
+    record Active(Run run, int position) {}
+
+    private final Multiset<Kind> active = LinkedHashMultiset.create();
+
+    /** Next id. Ids begin at the moment of the node's start, so a later node never repeats one. */
+    private long next;
+
+    ActiveRuns(ServerId self, DesiredState desiredState, Moment birth) {
+        this.self = self;
+        this.desiredState = desiredState;
+        next = birth.nanos();
+    }
+
+    /**
+     * Returns whether the system has a free run. {@code down} does not wait for {@code alive}, because one that hangs
+     * must not keep another datum up. Likewise, each step has runs of its own.
+     */
+    boolean isRoomFor(Verb verb, SystemSpec spec, int position) {
+        return active.count(new Kind(verb, spec.name(), position)) < spec.parallel();
+    }
+
+    /** Starts {@code alive} for a step, and returns the id of the run. */
+    long startAlive(ConfiguredDatum datum, int position, Duration leaseLeft, List<Action> actions) {
+        Run run = newRun(Verb.ALIVE, datum, position, false);
+        if (desiredState.policy(datum)
+                == SystemSpec.NoQuorumPolicy.STOP) { // Value at this moment. The agent updates it when it starts the
+            // script.
+            run = run.withVariable(ScriptEnvironment.LEASE_MILLIS, Long.toString(leaseLeft.toMillis()));
+        }
+        return start(run, position, actions);
+    }
+
+    /**
+     * Starts {@code down} for a step, and returns the id of the run.
+     *
+     * @param urgent whether the run must end within {@code guard}
+     */
+    long startDown(Holding holding, ReleaseReason reason, boolean urgent, List<Action> actions) {
+        Run run = newRun(Verb.DOWN, holding.configuredDatum(), holding.position(), urgent);
+        return start(run.withVariable(ScriptEnvironment.REASON, reason.word()), holding.position(), actions);
+    }
+
+    private long start(Run run, int position, List<Action> actions) {
+        runs.put(run.id(), new Active(run, position));
+        active.add(new Kind(run.verb(), run.system(), position));
+        actions.add(new Action.Start(run));
+        return run.id();
+    }
+
+    private Run newRun(Verb verb, ConfiguredDatum configuredDatum, int position, boolean urgent) {
+        DatumName name = configuredDatum.name();
+        SystemSpec spec = configuredDatum.spec();
+        ResourceAgent resourceAgent = spec.steps().get(position);
+        Duration timeout = spec.timeout(resourceAgent.step());
+        return new Run(
+                next++,
+                name.system(),
+                name.datum(),
+                verb,
+                resourceAgent,
+                configuredDatum.datum().configJson(),
+                ScriptEnvironment.of(
+                        verb.word(),
+                        self,
+                        name.system(),
+                        configuredDatum.datum(),
+                        desiredState.view().epoch(),
+                        desiredState.plan().owners(name),
+                        desiredState.history().previousOwners(name)),
+                timeout,
+                urgent ? Comparators.min(answerLimit(), timeout) : timeout,
+                spec.supervision());
+    }
+
+    /** Ends an {@code alive} run early. */
+    Action cancel(Holding holding) {
+        return new Action.Cancel(holding.run(), grace(desiredState.policy(holding.configuredDatum())));
+    }
+
+    /** I3: after a lease has ended, {@code alive} must end, and {@code down} after that, both within {@code guard}. */
+    private Duration grace(SystemSpec.NoQuorumPolicy policy) {
+        Duration share = desiredState.plan().timing().guard().dividedBy(GRACES_IN_A_GUARD);
+        return policy == SystemSpec.NoQuorumPolicy.STOP ? Comparators.min(share, MAX_GRACE) : MAX_GRACE;
+    }
+
+    /** I3: a driver that hangs must be replaced, and its data released, within {@code guard}. */
+    private Duration answerLimit() {
+        // The other half is for the next process.
+        return Comparators.max(desiredState.plan().timing().guard().dividedBy(2), MIN_REPLY_TIMEOUT);
+    }
+
+    /**
+     * I3: shortens the time of a {@code down} request to a driver. A script keeps its time: if it were ended half-way,
+     * the next run would have to begin again.
+     */
+    Optional<Action> hurry(Holding holding) {
+        return Optional.ofNullable(runs.get(holding.run()))
+                .map(Active::run)
+                .filter(run -> run.verb() == Verb.DOWN && run.resourceAgent() instanceof ResourceAgent.Driver)
+                .map(run -> new Action.Hurry(run.id(), answerLimit()));
+    }
+
+    /** Removes a run that has ended. */
+    Active ended(long id) {
+        Active ended = runs.remove(id);
+        if (ended == null) {
+            throw new AssertionError("script run " + id + " ended, which was not on: " + runs);
+        }
+        active.remove(new Kind(ended.run().verb(), ended.run().system(), ended.position()));
+        return ended;
+    }
+
+    boolean isEmpty() {
+        return runs.isEmpty();
+    }
+}

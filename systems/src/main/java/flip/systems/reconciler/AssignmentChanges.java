@@ -1,0 +1,188 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
+import flip.membership.Notice;
+import flip.membership.protocol.Fence;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HoldDown;
+import flip.systems.placement.Candidates;
+import flip.systems.placement.Leadership;
+import flip.systems.placement.Obstacles;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Notices for the groups that a new plan gives to other servers than the plan before. There is none for a group that is
+ * not configured any more: it has no owner because an operator wants that.
+ */
+final class AssignmentChanges {
+
+    private AssignmentChanges() {}
+
+    private record Move(String system, ImmutableList<ServerId> from, ImmutableList<ServerId> to, String cause) {}
+
+    static List<Action> between(Plan before, Plan after) {
+        ListMultimap<Move, PlacedGroup> moves =
+                MultimapBuilder.linkedHashKeys().arrayListValues().build();
+        for (PlacedGroup placed : after.groups().values()) {
+            PlacedGroup former = before.groups().get(placed.name());
+            ImmutableList<ServerId> previous = former == null ? ImmutableList.of() : former.owners();
+            if (!placed.owners().equals(previous)) {
+                moves.put(
+                        new Move(
+                                placed.spec().name(),
+                                previous,
+                                placed.owners(),
+                                cause(before, after, placed, previous)),
+                        placed);
+            }
+        }
+        List<Action> changes = fitnessChanges(before, after);
+        // The first plan after a start has an old revision.
+        if (before.view().isFormed()
+                && isRevised(before, after)
+                && !after.revision().summary().isEmpty()) {
+            changes.add(
+                    0,
+                    new Action.Publish(new Notice.Revised(
+                            after.view().configVersion().version(),
+                            after.revision().sentence(),
+                            after.revision().isPaused())));
+        }
+        for (Move move : moves.keySet()) {
+            changes.add(new Action.Publish(new Notice.Assigned(
+                    move.system,
+                    moves.get(move).stream().map(it -> it.group().name()).collect(ImmutableList.toImmutableList()),
+                    moves.get(move).stream().map(PlacedGroup::label).collect(ImmutableList.toImmutableList()),
+                    move.from,
+                    move.to,
+                    move.cause)));
+        }
+        return changes;
+    }
+
+    private static List<Action> fitnessChanges(Plan before, Plan plan) {
+        View after = plan.view();
+        List<Action> changes = new ArrayList<>();
+        for (SystemSpec spec : plan.systems().values()) {
+            Map<ServerId, HealthCondition> former =
+                    Obstacles.conditions(before.systems().getOrDefault(spec.name(), spec), before.view());
+            Maps.filterKeys(Obstacles.conditions(spec, after), after::isUp).forEach((server, health) -> {
+                HealthCondition was = former.getOrDefault(server, HealthCondition.FIT);
+                if (!health.word().equals(was.word())
+                        || health.role() != was.role()
+                        || health.penalty() != was.penalty()
+                        || !health.reason().equals(was.reason())) {
+                    changes.add(new Action.Publish(fitness(server, spec.name(), health, plan)));
+                }
+                if (health.has(Flag.HOLD_DOWN) && !was.has(Flag.HOLD_DOWN)) {
+                    changes.add(new Action.Publish(
+                            new Notice.Told(Notice.Code.HELD_DOWN, HoldDown.sentence(server, spec.name()))
+                                    .with("server", server)
+                                    .with("system", spec.name())));
+                }
+            });
+        }
+        after.conditions()
+                .forEach((server, present) -> Sets.difference(
+                                present.fenced(),
+                                before.view().conditionsOf(server).fenced())
+                        .forEach(fence -> changes.add(new Action.Publish(fenceEnded(server, fence)))));
+        return changes;
+    }
+
+    private static Notice fitness(ServerId server, String system, HealthCondition health, Plan plan) {
+        boolean unfit = health.fitness() == Fitness.UNFIT;
+        String sentence = health.sentence(server, system) + (unfit ? stays(server, system, plan) : "");
+        return new Notice.Told(unfit ? Notice.Code.SERVER_UNFIT : Notice.Code.SERVER_FIT, sentence)
+                .with("server", server)
+                .with("system", system)
+                .with("fitness", health.word())
+                .with("reason", health.reason());
+    }
+
+    private static Notice fenceEnded(ServerId by, Fence fence) {
+        String sentence = "%s says that %s need not wait for a fence of %s any more"
+                .formatted(by, fence.system(), fence.server());
+        return new Notice.Told(Notice.Code.FENCE_ENDED, sentence)
+                .with("server", fence.server())
+                .with("system", fence.system())
+                .with("by", by);
+    }
+
+    /** Why a group moves, as a part of a sentence; empty for the first plan. */
+    private static String cause(Plan before, Plan after, PlacedGroup placed, List<ServerId> previous) {
+        if (!before.view().isFormed()) {
+            return "";
+        }
+        Optional<String> path = placed.spec().supervision().follow();
+        if (path.isPresent() && !placed.owners().isEmpty()) {
+            ServerId owner = placed.owners().get(0);
+            return "the leader of "
+                    + path.get()
+                    + (Leadership.lacksLock(placed.spec(), after.view(), owner)
+                            ? " is not known yet"
+                            : " is on " + owner);
+        }
+        // Rule 1 or 2, unless the former owner could have stayed, and the new one is no better.
+        boolean isVoluntary = previous.size() == 1
+                && placed.owners().size() == 1
+                && placed.spec().servers().contains(previous.get(0))
+                && after.view().isAvailable(previous.get(0))
+                && Candidates.isAble(placed.spec(), after.view(), previous.get(0), placed.group());
+        boolean goesHome = isVoluntary
+                && !Candidates.health(
+                                placed.spec(), after.view(), placed.owners().get(0))
+                        .now()
+                        .isBetterThan(Candidates.health(placed.spec(), after.view(), previous.get(0))
+                                .now());
+        String rule = isVoluntary
+                ? ", and " + (goesHome ? "is preferred" : placed.owners().get(0) + " is fitter")
+                : "";
+        Stream<String> left = previous.stream()
+                .filter(it -> !goesHome)
+                .filter(it -> !placed.owners().contains(it))
+                .flatMap(it -> obstacle(after, it, placed).map(why -> it + " is " + why).stream());
+        Stream<String> came = placed.owners().stream()
+                .filter(it -> !previous.contains(it))
+                .flatMap(it -> obstacle(before, it, placed)
+                        .map(why -> it + (before.view().isUp(it) ? " is no longer " + why : " came up"))
+                        .stream());
+        return Stream.concat(left, came)
+                .findFirst()
+                .map(why -> why + rule)
+                .orElse(
+                        isRevised(before, after)
+                                ? "the orders or the configuration changed"
+                                : "the share of missing servers is dealt anew");
+    }
+
+    private static boolean isRevised(Plan before, Plan after) {
+        return !before.view().configVersion().equals(after.view().configVersion());
+    }
+
+    private static Optional<String> obstacle(Plan plan, ServerId server, PlacedGroup placed) {
+        return Optional.ofNullable(plan.groups().get(placed.name()))
+                .flatMap(it -> Obstacles.of(it.spec(), plan.view(), server, it.group()));
+    }
+
+    private static String stays(ServerId server, String system, Plan plan) {
+        return plan.owners(system).contains(server)
+                ? "; it keeps what it has while no other server is known to be fit"
+                : "";
+    }
+}

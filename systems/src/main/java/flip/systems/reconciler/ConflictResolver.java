@@ -1,0 +1,132 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.Notice;
+import flip.membership.Rule;
+import flip.membership.Rules;
+import flip.membership.protocol.Moment;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Decides what happens when another host claims a datum that is held here.
+ *
+ * <p>R15: a server with a lease is the owner, whatever others claim. No quorum gives the datum to another server before
+ * that lease has ended (I10). Without a lease, the rival may be the new owner.
+ */
+public final class ConflictResolver {
+    /** Shortest time between two equal notices about a datum. */
+    static final Duration REPORT_PERIOD = Duration.ofSeconds(10);
+
+    /**
+     * Most notices in that time about data that stay. A stranger who claims a thousand addresses would otherwise push
+     * all other events out of the history within a minute.
+     */
+    static final int MAX_NOTICES = 10;
+
+    /** Time after which a notice is forgotten. */
+    private static final Duration NOTICE_RETENTION = Duration.ofMinutes(1);
+
+    private final Rules rules;
+    private final List<Action> actions;
+    private final Map<DatumName, LastNotice> lastNotices = new TreeMap<>();
+    private long count;
+    private Moment sweepAt = Moment.NEVER;
+    private int toldSinceSweep;
+
+    /**
+     * Last notice about a datum.
+     *
+     * @param what consequence that it told
+     * @param rival other host, if the datum stays here all the same
+     * @param at moment of the notice
+     * @param repeats number of equal conflicts since, which were not reported
+     */
+    private record LastNotice(String what, Optional<String> rival, Moment at, long repeats) {}
+
+    ConflictResolver(Rules rules, List<Action> actions) {
+        this.rules = rules;
+        this.actions = actions;
+    }
+
+    /** Number of conflicts so far. */
+    public long count() {
+        return count;
+    }
+
+    /** Other hosts that lately claimed a datum which stays here, by the datum. */
+    public ImmutableSortedMap<DatumName, String> rivals(Moment now) {
+        ImmutableSortedMap.Builder<DatumName, String> rivals = ImmutableSortedMap.naturalOrder();
+        lastNotices.forEach((name, told) -> told.rival()
+                .filter(rival -> !told.at().plus(NOTICE_RETENTION).isBefore(now))
+                .ifPresent(rival -> rivals.put(name, rival)));
+        return rivals.buildOrThrow();
+    }
+
+    /**
+     * Decides one conflict, and reports it. Returns whether the datum must be released; otherwise it is announced again
+     * if its system wants that.
+     *
+     * @param conflict how the system of the datum reacts to conflicts
+     */
+    boolean resolve(Moment now, DatumName name, SystemSpec.Conflict conflict, String rival, boolean leased) {
+        count++;
+        boolean owner = leased && rules.has(Rule.LEASE_OUTWEIGHS_RIVAL);
+        if (conflict == SystemSpec.Conflict.YIELD && !owner) {
+            report(now, name, rival, false, "there is no lease here, so it is released");
+            return true;
+        }
+        if (conflict == SystemSpec.Conflict.REPORT) {
+            report(now, name, rival, true, "nothing is done about it");
+        } else {
+            report(now, name, rival, true, "it is announced again");
+            actions.add(new Action.Defend(name));
+        }
+        return false;
+    }
+
+    /**
+     * Reports a conflict, with a pause between equal ones. A rival may go on without end, and under a new name each
+     * time.
+     */
+    private void report(Moment now, DatumName name, String rival, boolean stays, String consequence) {
+        // A stranger can claim thousands of addresses a second, so not every claim looks at all
+        // notices.
+        if (sweepAt.isBefore(now)) {
+            lastNotices
+                    .values()
+                    .removeIf(line -> line.at().plus(NOTICE_RETENTION).isBefore(now));
+            sweepAt = now.plus(REPORT_PERIOD);
+            toldSinceSweep = 0;
+        }
+        Optional<LastNotice> same = Optional.ofNullable(lastNotices.get(name))
+                .filter(last -> !last.at().plus(NOTICE_RETENTION).isBefore(now))
+                .filter(last -> last.what().equals(consequence));
+        if (same.filter(last -> now.isBefore(last.at().plus(REPORT_PERIOD))).isPresent()) {
+            LastNotice last = same.get();
+            lastNotices.put(name, new LastNotice(consequence, last.rival(), last.at(), last.repeats() + 1));
+            return;
+        }
+        Optional<String> lasting = Optional.of(rival).filter(it -> stays);
+        lastNotices.put(name, new LastNotice(consequence, lasting, now, 0));
+        if (stays && ++toldSinceSweep > MAX_NOTICES) {
+            return; // The status still names the rival.
+        }
+        long repeats = same.map(LastNotice::repeats).orElse(0L);
+        actions.add(new Action.Publish(new Notice.Told(
+                        Notice.Code.DATUM_CONTESTED,
+                        name
+                                + " is claimed by another host, "
+                                + rival
+                                + ": "
+                                + consequence
+                                + (repeats == 0 ? "" : " (and " + repeats + " more times since the last notice)"))
+                .with("system", name.system())
+                .with("datum", name.datum())));
+    }
+}

@@ -1,0 +1,156 @@
+package flip.systems.reconciler;
+
+import flip.membership.MemberStatus;
+import flip.membership.Notice;
+import flip.membership.protocol.Fence;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
+import flip.systems.placement.Plan;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Fences that the data of a system wait for. The first server of the system that is up runs them, and tells the others
+ * in its {@link ServerConditions}.
+ */
+public final class Fences {
+    private final ServerId self;
+    private final List<Action> actions;
+
+    /** End of the wait for each open fence. The wait begins with a lease. */
+    private final Map<Fence, Moment> open = new LinkedHashMap<>();
+
+    /** End of the last try of each fence that has failed. */
+    private final Map<Fence, Moment> failedAt = new LinkedHashMap<>();
+
+    private final Set<Fence> ended = new LinkedHashSet<>();
+    private final List<Fence> due = new ArrayList<>();
+    private final List<Fence> reported = new ArrayList<>();
+    private Moment nextRetryAt = Moment.FOREVER;
+
+    Fences(ServerId self, List<Action> actions) {
+        this.self = self;
+        this.actions = actions;
+    }
+
+    void tryEnded(Moment now, Event.FenceEnded end) {
+        if (end.succeeded()) {
+            ended.add(end.fence());
+        } else {
+            failedAt.put(end.fence(), now);
+        }
+    }
+
+    void update(Moment now, Plan plan, MembershipSnapshot snapshot) {
+        due.clear();
+        nextRetryAt = Moment.FOREVER;
+        if (plan.revision().isPaused()) {
+            open.clear(); // The waits begin again after the pause.
+            return;
+        }
+        reported.clear();
+        List<Fence> all = new ArrayList<>();
+        for (SystemSpec spec : plan.systems().values()) {
+            if (spec.supervision().fence().isPresent() && spec.servers().contains(self)) {
+                for (Fence fence : needed(spec, snapshot)) {
+                    all.add(fence);
+                    update(now, spec, fence, snapshot);
+                }
+            }
+        }
+        ended.retainAll(all);
+        failedAt.keySet().retainAll(all);
+        open.keySet().retainAll(all);
+        open.keySet().removeAll(ended);
+    }
+
+    private void update(Moment now, SystemSpec spec, Fence fence, MembershipSnapshot snapshot) {
+        View view = snapshot.view();
+        boolean leased = snapshot.isUp(self) && snapshot.isLeased(now);
+        Moment until = open.merge(
+                fence, leased ? now.plus(spec.supervision().fenceTimeout()) : Moment.FOREVER, Moment::earlier);
+        if (hasReturned(fence, snapshot)
+                || spec.servers().stream()
+                        .anyMatch(by -> view.conditionsOf(by).fenced().contains(fence))) {
+            ended.add(fence);
+        } else if (!until.isAfter(now) && ended.add(fence)) {
+            actions.add(new Action.Publish(new Notice.Told(
+                            Notice.Code.FENCE_TIMED_OUT,
+                            "the fence of "
+                                    + fence.server()
+                                    + " did not succeed within fence_timeout: "
+                                    + spec.name()
+                                    + " goes on without it")
+                    .with("server", fence.server())
+                    .with("system", spec.name())));
+        }
+        boolean first =
+                spec.servers().stream().filter(view::isAvailable).limit(1).anyMatch(self::equals);
+        if (first && ended.contains(fence)) {
+            reported.add(fence);
+        } else if (first && leased) {
+            Moment failed = failedAt.get(fence);
+            Moment retryAt = failed == null ? now : failed.plus(spec.retryDelay());
+            if (retryAt.isAfter(now)) {
+                nextRetryAt = Moment.earlier(nextRetryAt, retryAt);
+            } else {
+                due.add(fence);
+            }
+        }
+    }
+
+    /**
+     * A server that speaks as a newer incarnation has proven that it let go. That is reported like any end of a fence,
+     * because the next owner may not have heard it (I6).
+     */
+    private static boolean hasReturned(Fence fence, MembershipSnapshot snapshot) {
+        MemberStatus member = snapshot.members().get().get(fence.server());
+        return member != null && member.incarnation().isAfter(fence.incarnation());
+    }
+
+    private List<Fence> needed(SystemSpec spec, MembershipSnapshot snapshot) {
+        List<Fence> needed = new ArrayList<>();
+        for (ServerId server : spec.servers()) {
+            ServerState agreed = snapshot.view().serverStates().get(server);
+            if (agreed != null
+                    && agreed.state() == ServerState.State.DOWN
+                    && snapshot.members().get().containsKey(server)) {
+                needed.add(new Fence(spec.name(), server, agreed.incarnation()));
+            }
+        }
+        return needed;
+    }
+
+    /** Returns whether data of the system may be acquired. */
+    public boolean allow(SystemSpec spec) {
+        return open.isEmpty()
+                || spec.policy() != SystemSpec.NoQuorumPolicy.STOP
+                || open.keySet().stream().noneMatch(fence -> fence.system().equals(spec.name()));
+    }
+
+    boolean isAnyOpen() {
+        return !open.isEmpty();
+    }
+
+    /** Fences that this server must run now. */
+    public List<Fence> due() {
+        return due.isEmpty() ? List.of() : List.copyOf(due);
+    }
+
+    /** Ended fences that this server tells the others of. */
+    List<Fence> reported() {
+        return reported;
+    }
+
+    Moment wakeAt() {
+        return open.values().stream().reduce(nextRetryAt, Moment::earlier);
+    }
+}

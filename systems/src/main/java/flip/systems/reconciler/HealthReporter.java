@@ -1,0 +1,134 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.HealthCondition.Flag;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HoldDown;
+import flip.systems.health.Links;
+import flip.systems.health.LocalFitness;
+import flip.systems.placement.Candidates;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Keeps the health reports of this server for all systems. */
+final class HealthReporter {
+    private final DesiredState desiredState;
+    private final Holdings holdings;
+    private final Map<String, LocalFitness> fitness = new TreeMap<>();
+    private final Map<String, HealthCondition> reports = new TreeMap<>();
+
+    /** Followed paths whose leader is on this server. */
+    private ImmutableSet<String> locks = ImmutableSet.of();
+
+    /** This server is not ready before this moment. It has come up early for a leader, or has paused. */
+    private Moment matureAt = Moment.NEVER;
+
+    HealthReporter(DesiredState desiredState, Holdings holdings) {
+        this.desiredState = desiredState;
+        this.holdings = holdings;
+    }
+
+    LocalFitness fitness(String system) {
+        return fitness.computeIfAbsent(system, it -> new LocalFitness(desiredState.self()));
+    }
+
+    void locksChanged(ImmutableSet<String> paths) {
+        locks = paths;
+    }
+
+    void awaitMaturity(Moment moment) {
+        matureAt = Moment.later(matureAt, moment);
+    }
+
+    /** Takes the health checks of the plan in force. */
+    void configureChecks(boolean isStarting) {
+        Plan plan = desiredState.plan();
+        plan.systemNames().forEach(this::fitness);
+        fitness.forEach(
+                (system, each) -> each.health().configure(plan.healthChecks(system, desiredState.self()), isStarting));
+    }
+
+    /** Tells each {@link HoldDown} of the moves between two plans. */
+    void planned(Moment now, Plan before, Plan after) {
+        boolean isRevised = !before.view().configVersion().equals(after.view().configVersion());
+        for (SystemSpec spec : after.systems().values()) {
+            HoldDown holdDown = fitness(spec.name()).holdDown();
+            if (isRevised
+                    || spec.supervision().health().isEmpty()
+                    || spec.supervision().releasesWhenAllFail()
+                    || spec.kind() == SystemSpec.Kind.REPLICATE) {
+                holdDown.end();
+                continue;
+            }
+            holdDown.moved(
+                    now,
+                    after.groups(spec.name())
+                            .flatMap(it -> change(before, after.view(), it).stream())
+                            .toList());
+            if (!after.owners(spec.name()).contains(desiredState.self())) {
+                holdDown.end();
+            }
+        }
+    }
+
+    private Optional<HoldDown.OwnerChange> change(Plan before, View view, PlacedGroup placed) {
+        SystemSpec spec = placed.spec();
+        Predicate<ServerId> failsCheck = it -> view.isAvailable(it)
+                && Candidates.isAble(spec, view, it, placed.group())
+                && Candidates.health(spec, view, it).has(Flag.CHECK_FAILS);
+        return Optional.ofNullable(before.groups().get(placed.name()))
+                .map(PlacedGroup::owners)
+                .filter(former -> !former.equals(placed.owners()))
+                .map(former -> new HoldDown.OwnerChange(
+                        placed.group().name(),
+                        former.stream().anyMatch(failsCheck),
+                        placed.owners().contains(desiredState.self())));
+    }
+
+    /** Makes the reports anew. Returns when that is due again. */
+    Moment update(Moment now, boolean isUp, Links links) {
+        // A voter with a new disk remembers nothing, but it has begun a generation.
+        boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
+        LocalFitness.Standing absent = isNew ? LocalFitness.Standing.NEW : LocalFitness.Standing.RETURNING;
+        LocalFitness.ServerFacts server = new LocalFitness.ServerFacts(
+                isUp ? LocalFitness.Standing.UP : absent, !matureAt.isAfter(now), links, locks);
+        reports.clear();
+        Moment wake = server.isMature() ? Moment.FOREVER : matureAt;
+        for (SystemSpec spec : desiredState.plan().systems().values()) {
+            LocalFitness local = fitness(spec.name());
+            HealthCondition report = local.update(now, spec, server);
+            if (!report.equals(HealthCondition.FIT)) {
+                reports.put(spec.name(), report);
+            }
+            wake = Moment.earlier(wake, local.wakeAt(now, spec));
+        }
+        return wake;
+    }
+
+    /** The latest reports, within this server's share of the room for reasons. */
+    ImmutableSortedMap<String, HealthCondition> reports() {
+        int reasonBytes = ServerConditions.MAX_TOTAL_REASON_BYTES
+                / desiredState.plan().serverCount()
+                / Math.max(1, reports.size());
+        return ImmutableSortedMap.copyOf(Maps.transformValues(reports, it -> it.truncated(reasonBytes)));
+    }
+
+    ImmutableListMultimap<String, HealthCondition> healthProblems() {
+        return fitness.entrySet().stream()
+                .filter(it -> desiredState.plan().systems().containsKey(it.getKey()))
+                .collect(ImmutableListMultimap.flatteningToImmutableListMultimap(
+                        Map.Entry::getKey, it -> it.getValue().health().problems()));
+    }
+}

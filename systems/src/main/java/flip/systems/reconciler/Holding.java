@@ -1,0 +1,362 @@
+package flip.systems.reconciler;
+
+import flip.membership.protocol.Moment;
+import flip.systems.catalog.Backoff;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.Verb;
+import flip.systems.event.RunOutcome;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * State of one step of a datum on this server. At most one run of it is active: {@code down} never starts while
+ * {@code alive} runs, nor the reverse. Only {@link Holdings} changes a holding.
+ */
+public final class Holding {
+    static final Comparator<Holding> ORDER = Comparator.comparing(Holding::name).thenComparingInt(Holding::position);
+
+    /** Meaning of the end of a run. */
+    enum RunResult {
+        /** The datum is held. */
+        ACQUIRED,
+        /** {@code alive} failed; the datum must be released. */
+        NOT_ACQUIRED,
+        /** {@code alive} had no lease; the datum must be released, and waits for the next lease. */
+        UNLEASED,
+        /** {@code down} is due: an unwanted {@code alive} has ended, or one of several {@code down} runs. */
+        DOWN_DUE,
+        /** The datum is released. */
+        RELEASED,
+        /** {@code down} failed, and will be tried again. */
+        NOT_RELEASED
+    }
+
+    /** Configured datum with which it was acquired. After a restart there may be several possible ones. */
+    private final ArrayDeque<ConfiguredDatum> variants;
+
+    /** Index in the steps of its system. */
+    private final int position;
+
+    /** Group for which it is held. A datum that was only found here belongs to none. */
+    private DataGroupName group = new DataGroupName("", "");
+
+    private HoldingState state;
+    private boolean running;
+    private long run;
+
+    /** End of the lease under which {@code alive} was started last. */
+    private Moment leasedUntil = Moment.NEVER;
+
+    /** Earliest moment for {@code down}, while the datum must be released. */
+    private Moment dueAt = Moment.NEVER;
+
+    /** Set if the release became urgent after its run had started. */
+    private boolean urgentSinceStart;
+
+    /** Whether the datum was held before the last {@code alive}. Then any failure needs a release. */
+    private boolean repairing;
+
+    /** Whether a plan has given the datum to another server since its {@code alive}. */
+    private boolean givenAway;
+
+    private int aliveFailures;
+    private int downFailures;
+    private String lastFailure = "";
+
+    private Holding(Collection<ConfiguredDatum> variants, int position, HoldingState state) {
+        this.position = position;
+        this.variants = new ArrayDeque<>(variants);
+        this.state = state;
+    }
+
+    /** Makes a holding that an earlier incarnation may have left. */
+    static Holding leftBehind(List<ConfiguredDatum> variants, int position) {
+        return new Holding(variants, position, HoldingState.UNKNOWN);
+    }
+
+    /** Makes a holding that is not held. */
+    static Holding down(ConfiguredDatum configuredDatum, int position) {
+        return new Holding(List.of(configuredDatum), position, HoldingState.DOWN);
+    }
+
+    int position() {
+        return position;
+    }
+
+    ResourceAgent resourceAgent() {
+        return configuredDatum().spec().steps().get(position);
+    }
+
+    Step step() {
+        return resourceAgent().step();
+    }
+
+    /** Returns whether this is the one job of its group. */
+    boolean isGroupJob() {
+        return configuredDatum().spec().isGroupJob(position);
+    }
+
+    DataGroupName group() {
+        return group;
+    }
+
+    void setGroup(DataGroupName name) {
+        group = name;
+    }
+
+    HoldingState state() {
+        return state;
+    }
+
+    /** All configured data with which it may have been acquired. */
+    List<ConfiguredDatum> variants() {
+        return List.copyOf(variants);
+    }
+
+    public ConfiguredDatum configuredDatum() {
+        return variants.getFirst();
+    }
+
+    DatumName name() {
+        return configuredDatum().name();
+    }
+
+    /**
+     * Returns whether the datum counts as held: from the start of {@code alive} to the end of {@code down}, and while
+     * that is unknown.
+     */
+    boolean isHeld() {
+        return state != HoldingState.DOWN && state != HoldingState.FAILED;
+    }
+
+    /** Returns whether the datum is acquired, or being acquired. */
+    boolean isAliveOrStarting() {
+        return state == HoldingState.ACQUIRING || state == HoldingState.ALIVE;
+    }
+
+    boolean isRunning() {
+        return running;
+    }
+
+    long run() {
+        return run;
+    }
+
+    Moment leasedUntil() {
+        return leasedUntil;
+    }
+
+    int downFailures() {
+        return downFailures;
+    }
+
+    Moment dueAt() {
+        return dueAt;
+    }
+
+    /**
+     * Takes over the newest configuration where it releases the datum in the same way. So fewer configurations have to
+     * be remembered.
+     */
+    void configured(ConfiguredDatum newest) {
+        List<ConfiguredDatum> known = List.copyOf(variants);
+        variants.clear();
+        known.forEach(variant -> variants.add(variant.releasesLike(newest) ? variant.rememberedBy(newest) : variant));
+    }
+
+    /** Notes the start of {@code alive}, under a lease until that moment. */
+    void startAlive(ConfiguredDatum configuredDatum, long run, Moment leaseUntil) {
+        if (isHeld() || running) {
+            throw new AssertionError("I3: alive of " + configuredDatum.name() + " while it is " + state);
+        }
+        variants.clear();
+        variants.add(configuredDatum);
+        repairing = false;
+        givenAway = false;
+        state = HoldingState.ACQUIRING;
+        leasedUntil = leaseUntil;
+        started(run);
+    }
+
+    void markGivenAway() {
+        givenAway = true;
+    }
+
+    boolean wasGivenAway() {
+        return givenAway;
+    }
+
+    /** Notes the start of another {@code alive} for a held datum. */
+    void startRepair(long run, Moment leaseUntil) {
+        if (state != HoldingState.ALIVE) {
+            throw new AssertionError("repair of " + name() + " while it is " + state);
+        }
+        repairing = true;
+        state = HoldingState.ACQUIRING;
+        leasedUntil = leaseUntil;
+        started(run);
+    }
+
+    /** Notes that somebody else may have put the datum on this host. Its failures stay known. */
+    void found(ConfiguredDatum configuredDatum) {
+        if (isHeld()) {
+            throw new AssertionError(configuredDatum.name() + " is found while it is " + state);
+        }
+        variants.clear();
+        variants.add(configuredDatum);
+        state = HoldingState.UNKNOWN;
+        leasedUntil = Moment.NEVER;
+    }
+
+    /** Makes the release due, after a running {@code alive} has ended. */
+    void release(Moment now) {
+        if (!isAliveOrStarting()) {
+            throw new AssertionError(configuredDatum().name() + " is released while it is " + state);
+        }
+        state = HoldingState.RELEASING;
+        dueAt = now;
+    }
+
+    /** Notes, for the status, that the datum failed while it was held. */
+    void failed(int count, String reason) {
+        aliveFailures = count;
+        lastFailure = reason;
+    }
+
+    /** Returns whether {@code down} must start now. */
+    boolean isDownDue(Moment now) {
+        return isHeld() && !isAliveOrStarting() && !running && !dueAt.isAfter(now);
+    }
+
+    /** Notes that the incarnation that acquired the datum is over, although it is still held. */
+    void endIncarnation() {
+        leasedUntil = Moment.NEVER;
+    }
+
+    /** Returns whether the present incarnation acquired the datum. */
+    boolean isAcquiredHere() {
+        return !leasedUntil.equals(Moment.NEVER);
+    }
+
+    /**
+     * Returns whether the datum cannot be released, and was not acquired by the present incarnation. An example is an
+     * address on an interface that is gone. Nobody waits for its release.
+     */
+    boolean isStuck() {
+        return !isAcquiredHere() && downFailures > 0;
+    }
+
+    /** Notes that the release has become urgent. It does not wait for its next retry, this once. */
+    void hurry(Moment now) {
+        urgentSinceStart = running;
+        dueAt = Moment.earlier(dueAt, now);
+    }
+
+    /** Notes the start of {@code down}. */
+    void startDown(long run) {
+        if (isAliveOrStarting() || running) {
+            throw new AssertionError("down of " + configuredDatum().name() + " while it is " + state);
+        }
+        state = HoldingState.RELEASING;
+        started(run);
+    }
+
+    private void started(long number) {
+        running = true;
+        urgentSinceStart = false;
+        run = number;
+    }
+
+    /** Takes the outcome of a run. */
+    RunResult ended(Moment now, Verb verb, RunOutcome runOutcome) {
+        running = false;
+        return switch (verb) {
+            case ALIVE -> aliveEnded(now, runOutcome);
+            case DOWN -> downEnded(now, runOutcome);
+        };
+    }
+
+    private RunResult aliveEnded(Moment now, RunOutcome runOutcome) {
+        if (runOutcome instanceof RunOutcome.NotStarted && !repairing) {
+            return nothingAcquired(runOutcome);
+        }
+        if (state != HoldingState.ACQUIRING) {
+            dueAt = now;
+            return RunResult.DOWN_DUE;
+        }
+        if (runOutcome instanceof RunOutcome.Succeeded) {
+            state = HoldingState.ALIVE;
+            aliveFailures = 0;
+            lastFailure = "";
+            return RunResult.ACQUIRED;
+        }
+        state = HoldingState.RELEASING;
+        dueAt = now;
+        if (runOutcome instanceof RunOutcome.Unleased) {
+            return RunResult.UNLEASED;
+        }
+        aliveFailures++;
+        lastFailure = runOutcome.reason();
+        return RunResult.NOT_ACQUIRED;
+    }
+
+    private RunResult nothingAcquired(RunOutcome runOutcome) {
+        if (state != HoldingState.ACQUIRING) {
+            state = aliveFailures == 0 ? HoldingState.DOWN : HoldingState.FAILED;
+            return RunResult.RELEASED;
+        }
+        aliveFailures++;
+        lastFailure = runOutcome.reason();
+        state = HoldingState.FAILED;
+        return RunResult.NOT_ACQUIRED;
+    }
+
+    private RunResult downEnded(Moment now, RunOutcome runOutcome) {
+        if (!(runOutcome instanceof RunOutcome.Succeeded)) {
+            downFailures++;
+            lastFailure = runOutcome.reason();
+            dueAt = urgentSinceStart ? now : now.plus(Backoff.OF_DOWN.after(downFailures));
+            return RunResult.NOT_RELEASED;
+        }
+        downFailures = 0;
+        if (variants.size() > 1) {
+            variants.removeFirst();
+            dueAt = now;
+            return RunResult.DOWN_DUE;
+        }
+        if (aliveFailures == 0) {
+            lastFailure = "";
+        }
+        state = aliveFailures == 0 ? HoldingState.DOWN : HoldingState.FAILED;
+        return RunResult.RELEASED;
+    }
+
+    /** Consequence for the log; empty when the outcome says enough. */
+    String consequence(RunResult result) {
+        return switch (result) {
+            case NOT_RELEASED ->
+                "tried again "
+                        + (urgentSinceStart
+                                ? "at once"
+                                : "in " + Backoff.OF_DOWN.after(downFailures).toMillis() + " ms")
+                        + "; until it succeeds, this counts as held here";
+            case UNLEASED -> "asked again with the next lease";
+            case ACQUIRED, NOT_ACQUIRED, DOWN_DUE, RELEASED -> "";
+        };
+    }
+
+    int failures() {
+        return aliveFailures + downFailures;
+    }
+
+    /** Empty after a success. */
+    String lastFailure() {
+        return lastFailure;
+    }
+}

@@ -1,0 +1,127 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.Effect;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.PossibleHoldings;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpecCache;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.placement.Plan;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Adds to each persistent state what this server may hold: present holdings, and what the known view assigns to it. A
+ * plan takes effect only after such a state is durable. So a start sweep finds every datum that may still be up (I3).
+ * Released data stay listed until the next write, which follows when this server has settled.
+ */
+public final class HoldingsRecorder {
+    private final ServerId self;
+    private final ClusterSpecCache catalogCache;
+    private final Holdings holdings;
+    private final Rollbacks rollbacks;
+
+    /** Plans of the states that are on their way to the disk. */
+    private final TreeMap<Long, Optional<Plan>> written = new TreeMap<>();
+
+    private Optional<Plan> latest = Optional.empty();
+    private Optional<PersistentState> last = Optional.empty();
+    private Optional<Plan> durable = Optional.empty();
+
+    public HoldingsRecorder(ServerId self, ClusterSpecCache catalogCache, Holdings holdings, Rollbacks rollbacks) {
+        this.self = self;
+        this.catalogCache = catalogCache;
+        this.holdings = holdings;
+        this.rollbacks = rollbacks;
+    }
+
+    /**
+     * Adds the possible holdings to a state that is about to be written. The state may already have the number of the
+     * next incarnation, so the present one is passed in.
+     */
+    public PersistentState written(Effect.Persist persist, Incarnation incarnation) {
+        PersistentState persistentState = persist.persistentState();
+        latest = plan(persistentState);
+        written.put(persist.number(), latest);
+        last = Optional.of(persistentState.withPossibleHoldings(possibleHoldings(persistentState, incarnation)));
+        return last.get();
+    }
+
+    /** Returns whether the last written state lists data that are not held any more. */
+    public boolean isOutdated(Incarnation incarnation) {
+        return last.filter(persistentState ->
+                        !possibleHoldings(persistentState, incarnation).equals(persistentState.possibleHoldings()))
+                .isPresent();
+    }
+
+    /** Notes that all states up to that number are durable. */
+    public void persisted(long number) {
+        Map.Entry<Long, Optional<Plan>> last = written.floorEntry(number);
+        if (last != null) {
+            durable = last.getValue();
+            written.headMap(number, true).clear();
+        }
+    }
+
+    /** Plan of a view. It is empty until a durable state lists all that the plan gives to this server. */
+    public Optional<Plan> plan(View view) {
+        return durable.filter(plan -> plan.view().equals(view));
+    }
+
+    private Optional<Plan> plan(PersistentState persistentState) {
+        View view = persistentState.knownView();
+        if (!view.isSupported()) {
+            return Optional.empty(); // I3: this server could misread the owners, and settle with data of another one.
+        }
+        if (!view.isFormed() || latest.filter(plan -> plan.view().equals(view)).isPresent()) {
+            return view.isFormed() ? latest : Optional.empty();
+        }
+        return catalogCache
+                .inForce(view)
+                .or(() -> Optional.of(persistentState.configurationText())
+                        .filter(text -> !text.isEmpty())
+                        .map(catalogCache::read)
+                        .filter(clusterSpec -> ClusterSpecCache.isOf(view, clusterSpec)))
+                .map(clusterSpec -> new Plan(clusterSpec, view, self));
+    }
+
+    private PossibleHoldings possibleHoldings(PersistentState persistentState, Incarnation incarnation) {
+        Map<String, Map<String, Set<String>>> byText = new LinkedHashMap<>();
+        for (Holding holding : holdings.all()) {
+            if (holding.isHeld()) {
+                holding.variants().forEach(variant -> add(variant, byText));
+            }
+        }
+        rollbacks.formerSettings().forEach(former -> add(former, byText));
+        // An incarnation that is not up acquires nothing (R7).
+        if (persistentState.knownView().isUp(self, incarnation)) {
+            latest.ifPresent(plan -> plan.ours().stream()
+                    .flatMap(placed -> placed.configuredData().stream())
+                    .forEach(configuredDatum -> add(configuredDatum, byText)));
+        }
+        ImmutableList.Builder<PossibleHoldings.Part> parts = ImmutableList.builder();
+        byText.forEach((text, systems) -> parts.add(new PossibleHoldings.Part(text, sorted(systems))));
+        return new PossibleHoldings(holdings.isForeignPossible(), parts.build());
+    }
+
+    private static void add(ConfiguredDatum configuredDatum, Map<String, Map<String, Set<String>>> byText) {
+        byText.computeIfAbsent(configuredDatum.configurationText(), text -> new TreeMap<>())
+                .computeIfAbsent(configuredDatum.spec().name(), system -> new TreeSet<>())
+                .add(configuredDatum.datum().id());
+    }
+
+    private static ImmutableSortedMap<String, ImmutableSortedSet<String>> sorted(Map<String, Set<String>> systems) {
+        ImmutableSortedMap.Builder<String, ImmutableSortedSet<String>> sorted = ImmutableSortedMap.naturalOrder();
+        systems.forEach((system, data) -> sorted.put(system, ImmutableSortedSet.copyOf(data)));
+        return sorted.buildOrThrow();
+    }
+}

@@ -1,0 +1,194 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.Rule;
+import flip.membership.Rules;
+import flip.membership.protocol.Message;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.event.LastWillMessages;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+
+/**
+ * Decides which driver has the last will of this server, and what is due next. A last will says that nothing is held.
+ * So a driver has it only while that driver holds everything (R18). It is renewed periodically, and for each view.
+ */
+public final class LastWillTracker {
+    /** Next step. */
+    public enum Step {
+        NOTHING,
+        /** Hand over a new last will. */
+        HAND_OVER,
+        TAKE_BACK
+    }
+
+    /** Time between two renewals while nothing changes, in leases. */
+    private static final int PERIOD_LEASES = 10;
+
+    private final Rules rules;
+
+    /** Drivers that are ready, and can keep a last will. */
+    private final Set<String> ready = new TreeSet<>();
+
+    /** Driver that may have the last will. */
+    private Optional<String> holder = Optional.empty();
+
+    private boolean takingBack;
+
+    /** Set after a failed run of that driver, because its holdings are then uncertain. */
+    private boolean uncertain;
+
+    private Moment renewAt = Moment.NEVER;
+    private long epoch = -1;
+
+    /** Lowest sequence number in the last will. The replay windows of the others must still accept it. */
+    private long sequenceNumber = Long.MAX_VALUE;
+
+    LastWillTracker(Rules rules) {
+        this.rules = rules;
+    }
+
+    // Events.
+
+    /** Notes that a process of the driver is ready, and can keep a last will. */
+    public void ready(String driver) {
+        ready.add(driver);
+    }
+
+    /**
+     * Notes that the process of the driver has ended, or is about to.
+     *
+     * @return whether it may have sent the last will (R17)
+     */
+    boolean ended(String driver) {
+        ready.remove(driver);
+        boolean spent = isWith(driver);
+        if (spent) {
+            clear();
+        }
+        return spent;
+    }
+
+    /** R19: notes that a run of this tool has failed. */
+    void failed(ResourceAgent resourceAgent) {
+        if (rules.has(Rule.FAILURE_TAKES_WILL_BACK)
+                && resourceAgent instanceof ResourceAgent.Driver driver
+                && isWith(driver.named())) {
+            uncertain = true;
+        }
+    }
+
+    /** Notes that the driver returned the last will, and never sent it. Returns whether that was expected. */
+    boolean takenBack(String driver) {
+        boolean news = takingBack && isWith(driver);
+        if (news) {
+            clear();
+        }
+        return news;
+    }
+
+    private void clear() {
+        holder = Optional.empty();
+        takingBack = false;
+        uncertain = false;
+        renewAt = Moment.NEVER;
+    }
+
+    private boolean isWith(String driver) {
+        return holder.filter(driver::equals).isPresent();
+    }
+
+    // Decisions.
+
+    /**
+     * R18: returns whether this tool may acquire data now. While a driver has the last will, only that driver may. A
+     * driver that was asked to give it back must answer first: it may be exiting.
+     */
+    boolean allows(ResourceAgent resourceAgent) {
+        return holder.isEmpty()
+                || (!takingBack && resourceAgent instanceof ResourceAgent.Driver driver && isWith(driver.named()));
+    }
+
+    /**
+     * Next step at this moment.
+     *
+     * @param held tools of everything that is held, or planned for this server
+     * @param whole whether data are held, and none of them is being released. The next process of a driver does not
+     *     know what an earlier one left.
+     * @param present epoch of the installed view
+     * @param isOld whether a message with that number would soon be refused as a replay
+     */
+    Step due(Moment now, Set<ResourceAgent> held, boolean whole, long present, LongPredicate isOld) {
+        Optional<String> one = commonDriver(held);
+        if (holder.isPresent()) {
+            if (takingBack) {
+                return Step.NOTHING;
+            }
+            if (uncertain || !one.equals(holder)) {
+                return Step.TAKE_BACK;
+            }
+            return renewAt.isAfter(now) && epoch == present && !isOld.test(sequenceNumber)
+                    ? Step.NOTHING
+                    : Step.HAND_OVER;
+        }
+        return whole && one.isPresent() ? Step.HAND_OVER : Step.NOTHING;
+    }
+
+    /** Driver that holds everything, if there is one. */
+    private Optional<String> commonDriver(Set<ResourceAgent> held) {
+        return held.size() == 1
+                        && held.iterator().next() instanceof ResourceAgent.Driver driver
+                        && ready.contains(driver.named())
+                ? Optional.of(driver.named())
+                : Optional.empty();
+    }
+
+    /** Returns whether no driver has the last will, and none could have it. */
+    boolean isIdle() {
+        return holder.isEmpty() && ready.isEmpty();
+    }
+
+    /**
+     * Takes the messages of a new last will, and returns it for the driver that holds everything. There are no messages
+     * if this incarnation cannot make one now. Then the present one stays.
+     */
+    public Optional<LastWillMessages> made(
+            Moment now,
+            Set<ResourceAgent> held,
+            long present,
+            Duration lease,
+            ImmutableSortedMap<ServerId, Message> messages) {
+        if (!messages.isEmpty()) {
+            holder = commonDriver(held);
+        }
+        if (holder.isPresent()) {
+            // A new view may come before the first word of a restarted server, which a will must
+            // echo.
+            boolean calm = epoch == present && !messages.isEmpty();
+            renewAt = now.plus(lease.multipliedBy(calm ? PERIOD_LEASES : 1));
+            epoch = present;
+        }
+        sequenceNumber = messages.values().stream()
+                .mapToLong(message -> message.header().sequenceNumber())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return holder.filter(driver -> !messages.isEmpty()).map(driver -> new LastWillMessages(driver, messages));
+    }
+
+    /** Notes that the last will is asked back, and returns the driver that has it. */
+    public String takeBack() {
+        takingBack = true;
+        renewAt = Moment.NEVER;
+        return holder.orElseThrow();
+    }
+
+    /** Moment of the next renewal. */
+    Moment wakeAt() {
+        return renewAt.equals(Moment.NEVER) ? Moment.FOREVER : renewAt;
+    }
+}

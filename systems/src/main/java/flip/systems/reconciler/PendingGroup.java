@@ -1,0 +1,151 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.Backoff;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+
+/**
+ * Data group that this server does not hold completely: which servers must release it first, how often {@code alive}
+ * failed, and when to try again. After too many failures the server asks to be excluded from the group.
+ */
+final class PendingGroup {
+    private PlacedGroup placed;
+    private ImmutableSortedSet<ServerId> awaited = ImmutableSortedSet.of();
+
+    /** Start of the wait for a release; {@link Moment#NEVER} while there is none. */
+    private Moment blockedSince = Moment.NEVER;
+
+    private boolean warned;
+    private int failures;
+    private Moment retryAt = Moment.NEVER;
+
+    /** End of a lease that was too short for {@code alive}. The next attempt needs a later one. */
+    private Moment unleasedUntil = Moment.NEVER;
+
+    private Moment excludedUntil = Moment.NEVER;
+    private boolean servedElsewhere;
+
+    PendingGroup(PlacedGroup placed) {
+        this.placed = placed;
+    }
+
+    PlacedGroup placed() {
+        return placed;
+    }
+
+    /** Servers that must release the group first. */
+    ImmutableSortedSet<ServerId> awaited() {
+        return awaited;
+    }
+
+    /**
+     * Notes which servers have not released the group. One wait continues across all views that give the group to this
+     * server. It counts only with a lease, because a server that was cut off may have missed a release.
+     */
+    void waitFor(Moment now, ImmutableSortedSet<ServerId> servers, boolean leased) {
+        awaited = servers;
+        if (servers.isEmpty()) {
+            stopWaiting();
+        } else if (!leased || blockedSince.equals(Moment.NEVER)) {
+            blockedSince = now;
+        }
+    }
+
+    /** Ends the wait: the group was released, or is not this server's any more. */
+    void stopWaiting() {
+        awaited = ImmutableSortedSet.of();
+        blockedSince = Moment.NEVER;
+        warned = false;
+    }
+
+    /** End of the wait under {@code freeze}; {@link Moment#FOREVER} under {@code stop}. */
+    Moment overdueAt() {
+        return blockedSince.equals(Moment.NEVER) || placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP
+                ? Moment.FOREVER
+                : blockedSince.plus(placed.spec().handoverTimeout());
+    }
+
+    /** Sets the mark that a warning was given. Returns whether it is the first one in this wait. */
+    boolean markWarned() {
+        boolean first = !warned;
+        warned = true;
+        return first;
+    }
+
+    /**
+     * Takes the group as it is in a new plan.
+     *
+     * @param elsewhere whether another server has it, so that a new try here would take it away
+     */
+    void planned(PlacedGroup present, boolean elsewhere) {
+        placed = present;
+        servedElsewhere = elsewhere;
+    }
+
+    /**
+     * Notes that a plan gives the group to this server. That ends an exclusion whose time is over, for good. Otherwise
+     * each late request would undo the one before it, without end.
+     */
+    void givenHere(Moment now) {
+        if (!excludedUntil.isAfter(now)) {
+            excludedUntil = Moment.NEVER;
+        }
+    }
+
+    /** Notes that {@code alive} failed. After that many retries, another server is next. */
+    void failed(Moment now, int retries) {
+        if (failures > retries && !isExcluded(now)) {
+            failures = 0; // The exclusion is over, so the group gets all its retries again.
+        }
+        failures++;
+        retryAt = now.plus(new Backoff(placed.spec().retryDelay()).after(failures));
+        if (failures > retries) {
+            excludedUntil = now.plus(placed.spec().failureTimeout());
+        }
+    }
+
+    /**
+     * Notes that a lease until that moment was too short for {@code alive}. That is no failure, and the next lease
+     * allows another try. With the same lease, it could go on in circles.
+     */
+    void unleased(Moment leaseUntil) {
+        unleasedUntil = Moment.later(unleasedUntil, leaseUntil);
+    }
+
+    /** Notes that a held datum has failed so often in a row. The first retry does not wait. */
+    void failedWhileHeld(Moment now, int count, boolean last) {
+        Backoff backoff = new Backoff(placed.spec().retryDelay());
+        retryAt = count == 1 && !last ? now : now.plus(backoff.after(Math.max(1, count - 1)));
+        if (last) {
+            excludedUntil = now.plus(placed.spec().failureTimeout());
+        }
+    }
+
+    Moment unleasedUntil() {
+        return unleasedUntil;
+    }
+
+    /** Returns whether {@code alive} may be tried now, under a lease until that moment. */
+    boolean isDue(Moment now, Moment leaseUntil) {
+        return !retryAt.isAfter(now) && leaseUntil.isAfter(unleasedUntil);
+    }
+
+    Moment retryAt() {
+        return retryAt;
+    }
+
+    Moment excludedUntil() {
+        return excludedUntil;
+    }
+
+    /**
+     * Returns whether this server asks not to be given the group. After a failure, nothing is taken from a server that
+     * has the group, because {@code alive} may fail here again.
+     */
+    boolean isExcluded(Moment now) {
+        return excludedUntil.isAfter(now) || (servedElsewhere && !excludedUntil.equals(Moment.NEVER));
+    }
+}

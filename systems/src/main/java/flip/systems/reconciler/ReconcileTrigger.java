@@ -1,0 +1,94 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.Moment;
+import flip.systems.catalog.DatumName;
+import flip.systems.reconciler.MembershipSnapshot.Release;
+import flip.systems.reconciler.MembershipSnapshot.Rights;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * Decides whether a reconciliation is needed: after a change, and when a moment is due. A full check of thousands of
+ * data takes longer than a ping may. So after the end of a run alone, only the affected groups are checked, and after
+ * most events nothing.
+ */
+final class ReconcileTrigger {
+    /** Data whose runs ended, or that were lost, since the last reconciliation. */
+    private final NavigableSet<DatumName> ended = new TreeSet<>();
+
+    private boolean changed = true;
+    private Moment wakeAt;
+
+    /** Whether nothing was left to do at the last reconciliation. */
+    private boolean done;
+
+    /** End of a lease that was too short for an {@code alive}. A later one allows another try. */
+    private Moment shortLease = Moment.FOREVER;
+
+    // Membership at the last reconciliation.
+    private Rights rights = new Rights(false, false, new Incarnation(0, 0), 0);
+    private ImmutableList<Release> releases = ImmutableList.of();
+
+    ReconcileTrigger(Moment now) {
+        wakeAt = now;
+    }
+
+    /** Notes that a run for a datum has ended, or that the datum was lost. */
+    void ended(DatumName name) {
+        ended.add(name);
+    }
+
+    /** Asks for a full reconciliation, because the plan or another condition has changed. */
+    void change() {
+        changed = true;
+    }
+
+    boolean isNeeded(Moment now, MembershipSnapshot snapshot) {
+        return !ended.isEmpty() || isFullRunNeeded(now, snapshot);
+    }
+
+    /** Returns whether all data must be checked, and not only those of ended runs. */
+    boolean isFullRunNeeded(Moment now, MembershipSnapshot snapshot) {
+        return changed || !wakeAt.isAfter(now) || !snapshot.has(now, rights) || (!done && isNews(snapshot));
+    }
+
+    /** Returns whether something has changed that a group may wait for. */
+    private boolean isNews(MembershipSnapshot snapshot) {
+        return snapshot.leaseUntil().isAfter(shortLease) || !releases.equals(snapshot.releases());
+    }
+
+    /** Returns whether there was a lease at the last reconciliation. */
+    boolean wasLeased() {
+        return rights.leased();
+    }
+
+    /** Notes the beginning of a reconciliation, and returns the data of ended runs. */
+    ImmutableSet<DatumName> begin() {
+        ImmutableSet<DatumName> taken = ImmutableSet.copyOf(ended);
+        ended.clear();
+        changed = false;
+        return taken;
+    }
+
+    /**
+     * Notes the end of a reconciliation.
+     *
+     * @param isDone whether nothing is left to do
+     * @param due next moment at which something is due
+     * @param unleasedUntil end of a lease that was too short; {@link Moment#FOREVER} if none was
+     */
+    void done(Moment now, MembershipSnapshot snapshot, boolean isDone, Moment due, Moment unleasedUntil) {
+        done = isDone;
+        wakeAt = due;
+        shortLease = unleasedUntil;
+        releases = isDone ? ImmutableList.of() : snapshot.releases();
+        rights = snapshot.rights(now);
+    }
+
+    Moment wakeAt() {
+        return wakeAt;
+    }
+}

@@ -1,0 +1,533 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.Notice;
+import flip.membership.Rules;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.ServerConditions;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
+import flip.systems.health.LinkProbe;
+import flip.systems.health.Links;
+import flip.systems.health.SystemHealth;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Compares what this server holds with the plan, and starts the runs that bring both together.
+ *
+ * <p>The first methods note events. {@link #reconcile} then returns what must be done. It is called after every event,
+ * because any may end a lease or report a release.
+ */
+public final class Reconciler {
+    /** Time for which an owner may lack a group, before that is an outage and not a handover. */
+    public static final Duration OUTAGE_GRACE = Duration.ofSeconds(2);
+
+    private final DesiredState desiredState;
+    private final Holdings holdings = new Holdings();
+    private final Rollbacks rollbacks;
+    private final PendingGroups pendingGroups;
+    private final ActiveRuns runs;
+    private final Releaser releaser;
+    private final Acquirer acquirer;
+    private final ConflictResolver conflictResolver;
+    private final ReconcileTrigger trigger;
+    private final LastWillTracker lastWill;
+    private final Settlement settlement;
+    private final RunResults results;
+    private final Fences fences;
+    private final Links links = new Links();
+    private final HealthReporter healthReporter;
+    private final WantedExclusions wantedExclusions;
+    private final GroupStateTracker states;
+    private final List<Action> actions = new ArrayList<>();
+
+    /** Tools of everything that is held, or planned for this server, at the last reconciliation. */
+    private ImmutableSet<ResourceAgent> resourceAgents = ImmutableSet.of();
+
+    private Action.Exclude requested = new Action.Exclude(ImmutableList.of(), ServerConditions.NONE);
+    private boolean swept;
+    private boolean releasingAll;
+    private boolean leaving;
+    private boolean ending;
+    private long reconciliations;
+
+    /** Incarnation that was released last. Nothing is acquired in it any more. */
+    private long endedIncarnation = -1;
+
+    /**
+     * Begins with the start sweep.
+     *
+     * @param file configuration of the start
+     * @param leftBehind data that an earlier incarnation may have left
+     * @param foreign whether the host may have data that flip did not acquire
+     */
+    public Reconciler(
+            ServerId self,
+            Rules rules,
+            ClusterSpec file,
+            List<ConfiguredDatum> leftBehind,
+            boolean foreign,
+            Moment now) {
+        desiredState = new DesiredState(self, file);
+        rollbacks = new Rollbacks(desiredState, holdings);
+        pendingGroups = new PendingGroups(self);
+        runs = new ActiveRuns(self, desiredState, now);
+        releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, actions);
+        lastWill = new LastWillTracker(rules);
+        settlement = new Settlement(desiredState, holdings);
+        healthReporter = new HealthReporter(desiredState, holdings);
+        wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
+        fences = new Fences(self, actions);
+        states = new GroupStateTracker(desiredState, holdings, pendingGroups, healthReporter, actions);
+        acquirer = new Acquirer(
+                self,
+                desiredState,
+                new ReleaseGate(self, rules, desiredState.history()),
+                holdings,
+                rollbacks,
+                pendingGroups,
+                runs,
+                lastWill,
+                fences,
+                healthReporter,
+                actions);
+        conflictResolver = new ConflictResolver(rules, actions);
+        trigger = new ReconcileTrigger(now);
+        results =
+                new RunResults(desiredState, holdings, rollbacks, pendingGroups, acquirer, releaser, trigger, actions);
+        holdings.sweep(leftBehind, foreign);
+        healthReporter.configureChecks(true);
+        states.planned();
+    }
+
+    // Events.
+
+    /** Takes an installed view. {@link #planned} follows when its plan is in force. */
+    public void installed(View view) {
+        desiredState.installed(view);
+        trigger.change();
+    }
+
+    /**
+     * Puts the plan of the installed view in force. The plan may give a datum to another server for the first time.
+     * Somebody may have put it on this host already: then it is released here. What this server gets stays where it is,
+     * and {@code alive} takes it over.
+     */
+    public void planned(Moment now, Plan plan) {
+        boolean foreign = holdings.isForeignPossible();
+        if (foreign || desiredState.plan().view().isFormed()) {
+            plan.newOfOthers(desiredState.plan(), desiredState.self(), foreign).forEach(holdings::sweepForeign);
+        }
+        Plan before = desiredState.plan();
+        for (String system : plan.systemNames()) {
+            if (before.view().isFormed() && plan.revision().hasFailbackSince(before.revision(), system)) {
+                healthReporter.fitness(system).forceFailback();
+                pendingGroups.forgetFailures(system);
+                rollbacks.retry(system);
+            }
+        }
+        healthReporter.planned(now, before, plan);
+        settlement.planned(plan);
+        actions.addAll(desiredState.planned(plan));
+        if (!before.view().configVersion().equals(plan.view().configVersion())) {
+            healthReporter.configureChecks(!before.view().isFormed());
+        }
+        pendingGroups.planned(now, plan);
+        holdings.planned(plan);
+        rollbacks.planned(before, plan);
+        releaser.planned(before, plan);
+        states.planned();
+        tellFormerOwners();
+        trigger.change();
+    }
+
+    /** Notes that this server must not end before it has released everything. */
+    public void leave() {
+        leaving = true;
+    }
+
+    /** Leaves data to other servers until that moment, although this one is up. */
+    public void awaitMaturity(Moment matureAt) {
+        healthReporter.awaitMaturity(matureAt);
+        trigger.change();
+    }
+
+    /** Releases everything, and ends this incarnation (R7). */
+    public void releaseAll(long incarnation) {
+        releasingAll = true;
+        rollbacks.clear();
+        releaser.endSuspensions();
+        endedIncarnation = Math.max(endedIncarnation, incarnation);
+        trigger.change();
+    }
+
+    /** Releases everything, because the node ends. */
+    public void end(long incarnation) {
+        ending = true;
+        releaseAll(incarnation);
+    }
+
+    /** Takes the outcome of a run. */
+    public void runEnded(Moment now, long id, RunOutcome runOutcome) {
+        ActiveRuns.Active ended = runs.ended(id);
+        Run run = ended.run();
+        if (!(runOutcome instanceof RunOutcome.Succeeded || runOutcome instanceof RunOutcome.Unleased)) {
+            lastWill.failed(run.resourceAgent());
+        }
+        results.runEnded(now, run, ended.position(), runOutcome);
+    }
+
+    /** Takes what this host, or its operator, reports. Other events change nothing. */
+    public void reported(Moment now, Event event) {
+        if (event instanceof Event.Lost lost) {
+            results.lost(now, new DatumName(lost.system(), lost.datum()), lost.step(), lost.reason());
+        } else if (event instanceof Event.Removed removed) {
+            results.removed(new DatumName(removed.system(), removed.datum()));
+        } else if (event instanceof Event.Failed failed) {
+            results.failed(now, new DatumName(failed.system(), failed.datum()), failed.step(), failed.reason());
+        } else if (event instanceof Event.Validated validated && rollbacks.validated(validated)) {
+            trigger.change();
+        } else if (event instanceof Event.Found found) {
+            found(new DatumName(found.system(), found.datum()));
+        } else if (event instanceof Event.Checked checked) {
+            health(checked.system()).hostChecked(now, checked.fitness(), checked.reason(), checked.routing());
+            trigger.change();
+        } else if (event instanceof Event.Probed probed
+                && health(probed.system()).probed(now, probed.check(), probed.failure())) {
+            trigger.change();
+        } else if (event instanceof Event.LocksChanged locks) {
+            healthReporter.locksChanged(locks.paths());
+            trigger.change();
+        } else if (event instanceof Event.FenceEnded end) {
+            fences.tryEnded(now, end);
+            trigger.change();
+        }
+    }
+
+    /** Releases a datum that somebody else put on this host, if it belongs to another server. */
+    void found(DatumName name) {
+        if (desiredState.isOfAnother(name) && !holdings.isHeld(name)) {
+            publish(new Notice.Told(
+                            Notice.Code.DATUM_MISPLACED, name + " belongs to another server: it is released here")
+                    .with("system", name.system())
+                    .with("datum", name.datum()));
+            desiredState.plan().configured(name).ifPresent(holdings::sweepForeign);
+            trigger.change();
+        }
+    }
+
+    public void linksProbed(List<LinkProbe> results, boolean member) {
+        if (links.probed(results, member)) {
+            trigger.change();
+        }
+    }
+
+    /** Takes the claim of a rival to a datum. */
+    public void contested(Moment now, Event.Contested claim, MembershipSnapshot snapshot) {
+        DatumName name = new DatumName(claim.system(), claim.datum());
+        Optional<Holding> holding = holdings.findAlive(name, 0);
+        if (holding.isEmpty()) {
+            return;
+        }
+        SystemSpec spec = desiredState.spec(holding.get().configuredDatum());
+        boolean leased = snapshot.isLeased(now);
+        // A replicated datum is on every server, so another holder is no rival.
+        if (spec.kind() != SystemSpec.Kind.REPLICATE
+                && conflictResolver.resolve(now, name, spec.conflict(), claim.rival(), leased)) {
+            releaser.release(now, name, 0);
+            // A rival that took a part of a group takes the rest, too.
+            desiredState.plan().find(name).ifPresent(placed -> releaser.release(now, placed));
+            trigger.change();
+        }
+    }
+
+    /** Notes that a driver returned the last will. Scripts and other drivers may acquire again. */
+    public void lastWillTakenBack(String driver) {
+        if (lastWill.takenBack(driver)) {
+            trigger.change();
+        }
+    }
+
+    /** Notes the end of a driver's process. Returns whether it may have sent the last will. */
+    public boolean driverEnded(String driver) {
+        trigger.change();
+        return lastWill.ended(driver);
+    }
+
+    /** Has the awaited servers pinged again: they keep their data until they hear that this server is ready. */
+    private void tellFormerOwners() {
+        actions.add(new Action.Await(ImmutableSet.of()));
+    }
+
+    private void publish(Notice notice) {
+        actions.add(new Action.Publish(notice));
+    }
+
+    // Decisions.
+
+    /** Returns everything to be done now, in order; nothing when nothing can have changed. */
+    public List<Action> reconcile(Moment now, MembershipSnapshot snapshot) {
+        if (trigger.isNeeded(now, snapshot)) {
+            reconciliations++;
+            reconcile(now, snapshot, trigger.isFullRunNeeded(now, snapshot), trigger.begin());
+            reportReleased();
+            resourceAgents = ImmutableSet.<ResourceAgent>builder()
+                    .addAll(holdings.resourceAgents())
+                    .addAll(desiredState.plan().resourceAgents())
+                    .addAll(rollbacks.resourceAgents())
+                    .build();
+            if (swept && settlement.update(snapshot)) {
+                actions.add(new Action.Settle(settlement.epoch(), desiredState.takeNews()));
+            }
+            settlement.progress(now, snapshot).map(Action.ReportProgress::new).ifPresent(actions::add);
+            boolean up = isLiving(snapshot) && snapshot.isUp(desiredState.self());
+            Moment wakeAt = leaving ? Moment.FOREVER : healthReporter.update(now, up, links);
+            requestExclusions(now);
+            wakeAt = Moment.earlier(wakeAt, states.update(now, up && snapshot.isLeased(now), swept, leaving || ending));
+            Moment shortLease = pendingGroups.shortLease(snapshot.leaseUntil());
+            wakeAt = Moment.earlier(wakeAt, pendingGroups.wakeAt(now));
+            wakeAt = Moment.earlier(wakeAt, releaser.wakeAt(now));
+            wakeAt = Moment.earlier(wakeAt, fences.wakeAt());
+            wakeAt = Moment.earlier(wakeAt, settlement.wakeAt());
+            wakeAt = Moment.earlier(wakeAt, holdings.wakeAt(now));
+            trigger.done(now, snapshot, isDone(), wakeAt, shortLease);
+        }
+        List<Action> todo = List.copyOf(actions);
+        actions.clear();
+        return todo;
+    }
+
+    /**
+     * Starts the runs that are due.
+     *
+     * @param all whether all data are checked, and not only those of ended runs. With thousands of data, that takes too
+     *     long after each run
+     */
+    private void reconcile(Moment now, MembershipSnapshot snapshot, boolean all, Set<DatumName> ended) {
+        if (all) {
+            releaser.release(now, snapshot, releasingAll);
+        }
+        if (trigger.wasLeased() && !snapshot.isLeased(now)) {
+            releaser.hurry(now);
+        } else if (!trigger.wasLeased() && snapshot.isLeased(now)) {
+            pendingGroups.restartWaiting(now);
+            tellFormerOwners();
+        }
+        acquirer.repair(now, snapshot, isLiving(snapshot));
+        releaser.start(now, snapshot, releasingAll, leaving);
+        if (all) {
+            fences.update(now, desiredState.plan(), snapshot);
+            acquirer.start(now, snapshot, isLiving(snapshot));
+            actions.add(new Action.Await(pendingGroups.awaited()));
+            holdings.all().forEach(holding -> forgetOldFailure(now, holding.name()));
+        } else {
+            acquirer.startNext(now, snapshot, isLiving(snapshot), ended);
+            ended.forEach(name -> forgetOldFailure(now, name));
+        }
+    }
+
+    /** Tells the voters of this server's exclusions and conditions, if they have changed. */
+    private void requestExclusions(Moment now) {
+        wantedExclusions.update(now, swept);
+        Action.Exclude request = new Action.Exclude(
+                wantedExclusions.latest(),
+                new ServerConditions(
+                        healthReporter.reports(),
+                        wantedExclusions.failed(),
+                        ImmutableSortedSet.copyOf(fences.reported())));
+        if (!request.equals(requested)) {
+            requested = request;
+            // Before the next incarnation begins, which must know its exclusions.
+            int released = actions.indexOf(new Action.ReportReleased());
+            actions.add(released < 0 ? actions.size() : released, request);
+        }
+    }
+
+    private boolean isLiving(MembershipSnapshot snapshot) {
+        return swept && !releasingAll && !leaving && snapshot.incarnation().number() > endedIncarnation;
+    }
+
+    /** Forgets a datum that is not held, unless this server will try it again. */
+    private void forgetOldFailure(Moment now, DatumName name) {
+        if (!holdings.isHeld(name) && !isToBeTriedAgain(now, name)) {
+            holdings.forget(name);
+        }
+    }
+
+    private boolean isToBeTriedAgain(Moment now, DatumName name) {
+        return holdings.state(name) == HoldingState.FAILED
+                && (desiredState.isGivenHere(name)
+                        || desiredState
+                                .plan()
+                                .find(name)
+                                .filter(placed -> pendingGroups.isExcluded(now, placed))
+                                .isPresent());
+    }
+
+    /**
+     * R7: an incarnation ends when nothing is held. If each {@code down} that is left fails, it ends when a view has
+     * this server down: then nobody waits for these data, and it may serve others.
+     */
+    private void reportReleased() {
+        boolean over = !leaving && desiredState.isNotUp() && holdings.isEachReleaseFailing();
+        if ((releasingAll || !swept) && (over || !isAnythingHeld())) {
+            holdings.endIncarnation();
+            swept = true;
+            releasingAll = false;
+            trigger.change();
+            actions.add(new Action.ReportReleased());
+        }
+    }
+
+    private boolean isDone() {
+        return swept
+                && !releasingAll
+                && !desiredState.isPlanMissing()
+                && settlement.epoch() == desiredState.view().epoch()
+                && !holdings.isAnythingToBeReleased()
+                && !fences.isAnyOpen()
+                && acquirer.isDone();
+    }
+
+    /** Returns whether this server lacks data that the plan gives it. */
+    public boolean isDataMissing() {
+        return !acquirer.isDone();
+    }
+
+    /** Groups that this server has lacked for longer than a handover takes, the oldest first. */
+    public Stream<PlacedGroup> overdue(Moment now) {
+        return acquirer.missingFor(now, OUTAGE_GRACE);
+    }
+
+    /** The same, for the other servers. */
+    public OverdueGroups overdueGroups(Moment now) {
+        if (!isDataMissing()) {
+            return OverdueGroups.NONE;
+        }
+        Plan plan = desiredState.plan();
+        ImmutableList<Integer> indexes = overdue(now)
+                .limit(OverdueGroups.MAX_GROUPS)
+                .map(plan::indexOf)
+                .collect(ImmutableList.toImmutableList());
+        return indexes.isEmpty()
+                ? OverdueGroups.NONE
+                : new OverdueGroups(plan.view().configVersion().version(), indexes);
+    }
+
+    // Last will.
+
+    public LastWillTracker lastWill() {
+        return lastWill;
+    }
+
+    /** Tools of everything that is held, or planned for this server. */
+    public Set<ResourceAgent> resourceAgents() {
+        return resourceAgents;
+    }
+
+    /** Next step for the last will. */
+    public LastWillTracker.Step lastWillDue(Moment now, LongPredicate isOld) {
+        if (lastWill.isIdle()) {
+            return LastWillTracker.Step.NOTHING;
+        }
+        boolean whole = holdings.isAnythingHeld()
+                && !holdings.isAnythingToBeReleased()
+                && !releasingAll
+                && !desiredState.isPlanMissing();
+        // Without data, a last will could only end a driver, and an incarnation.
+        Set<ResourceAgent> held = holdings.isAnythingHeld() ? resourceAgents() : ImmutableSet.of();
+        return lastWill.due(now, held, whole, desiredState.view().epoch(), isOld);
+    }
+
+    // Questions from outside.
+
+    /** Moment at which {@link #reconcile} is due, in addition to the end of the lease. */
+    public Moment wakeAt() {
+        return Moment.earlier(trigger.wakeAt(), lastWill.wakeAt());
+    }
+
+    public long reconciliations() {
+        return reconciliations;
+    }
+
+    public DesiredState desiredState() {
+        return desiredState;
+    }
+
+    public Holdings holdings() {
+        return holdings;
+    }
+
+    public Rollbacks rollbacks() {
+        return rollbacks;
+    }
+
+    public PendingGroups pendingGroups() {
+        return pendingGroups;
+    }
+
+    public ConflictResolver conflictResolver() {
+        return conflictResolver;
+    }
+
+    public boolean isSuspended(DatumName name) {
+        return releaser.isSuspended(name);
+    }
+
+    /** Returns whether the checks say that this server cannot serve something that it holds. */
+    public boolean holdsWhileUnfit() {
+        return desiredState.plan().systemNames().stream()
+                .filter(system -> health(system).lastServed().isPresent())
+                .anyMatch(system -> holdings.all().stream()
+                        .anyMatch(it -> it.name().system().equals(system)));
+    }
+
+    public boolean isSwept() {
+        return swept;
+    }
+
+    public boolean isAnythingHeld() {
+        return !runs.isEmpty() || holdings.isAnythingHeld();
+    }
+
+    public Settlement settlement() {
+        return settlement;
+    }
+
+    public ImmutableListMultimap<String, HealthCondition> healthProblems() {
+        return healthReporter.healthProblems();
+    }
+
+    public SystemHealth health(String system) {
+        return healthReporter.fitness(system).health();
+    }
+
+    public Links links() {
+        return links;
+    }
+
+    public Fences fences() {
+        return fences;
+    }
+}

@@ -1,0 +1,82 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.MemberStatus;
+import flip.membership.Rule;
+import flip.membership.Rules;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServerState;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import flip.systems.placement.PlanHistory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which servers must release a group before this server acquires it (R11). So no two servers that can talk to
+ * each other hold the same datum (I3). For a server that cannot be reached, the lease ensures that: it has ended before
+ * the view shows the server down (I10).
+ */
+final class ReleaseGate {
+    private final ServerId self;
+    private final Rules rules;
+    private final PlanHistory history;
+
+    ReleaseGate(ServerId self, Rules rules, PlanHistory history) {
+        this.self = self;
+        this.rules = rules;
+        this.history = history;
+    }
+
+    /**
+     * Servers that must still release the group; empty when this server may acquire it.
+     *
+     * @param placed group of that plan
+     * @param plan plan of the newest known view
+     * @param members what the other members last said
+     */
+    ImmutableSortedSet<ServerId> awaited(
+            PlacedGroup placed, Plan plan, ImmutableSortedMap<ServerId, MemberStatus> members) {
+        if (placed.spec().kind() == SystemSpec.Kind.REPLICATE) {
+            return ImmutableSortedSet.of();
+        }
+        ImmutableSortedSet.Builder<ServerId> awaited = ImmutableSortedSet.naturalOrder();
+        plan.view().serverStates().forEach((other, serverState) -> {
+            if (isAsked(other, serverState) && !hasReleased(other, serverState, members.get(other), placed, plan)) {
+                awaited.add(other);
+            }
+        });
+        return awaited.build();
+    }
+
+    /**
+     * Returns whether the release of another server counts. That is every server that is up, even outside the system. A
+     * new configuration may just have removed it from the system. And an owner before the previous one may still hold
+     * the group.
+     */
+    private boolean isAsked(ServerId other, ServerState serverState) {
+        return !other.equals(self) && serverState.state() == ServerState.State.UP;
+    }
+
+    private boolean hasReleased(
+            ServerId other, ServerState serverState, @Nullable MemberStatus member, PlacedGroup placed, Plan plan) {
+        if (member == null || member.settled() < 0) {
+            return false;
+        }
+        // R11: what an earlier incarnation announced says nothing about this one.
+        if (rules.has(Rule.RELEASE_OF_INCARNATION) && !serverState.isUp(member.incarnation())) {
+            return false;
+        }
+        // R11, I3: the server holds nothing outside the plan of exactly this epoch.
+        if (member.settled() == plan.epoch() || !rules.has(Rule.RELEASE_OF_EXACT_EPOCH)) {
+            return true;
+        }
+        // R11: or it has released this group, and is still busy with others.
+        if (member.releaseProgress().hasReleased(plan.epoch(), plan.indexOf(placed))) {
+            return true;
+        }
+        // R11: or it held nothing outside an earlier plan, and no plan since gave it the group.
+        return member.settled() < plan.epoch() && history.neverGave(other, placed, member.settled());
+    }
+}

@@ -1,0 +1,308 @@
+package flip.systems.reconciler;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
+import flip.membership.MemberStatus;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Releases data that this server holds and must not hold. {@code down} runs until it succeeds.
+ *
+ * <p>The steps of a group end in reverse order while this server has a lease, because the next owner waits then (R11).
+ * Otherwise all end side by side (I3).
+ */
+final class Releaser {
+    private final ServerId self;
+    private final DesiredState desiredState;
+    private final Holdings holdings;
+    private final Rollbacks rollbacks;
+    private final ActiveRuns runs;
+    private final List<Action> actions;
+    private final SuccessorGate successors;
+
+    /** Data that were released for a lost lease, and that no plan has taken from this incarnation since. */
+    private final Set<DatumName> suspended = new TreeSet<>();
+
+    Releaser(
+            ServerId self,
+            DesiredState desiredState,
+            Holdings holdings,
+            Rollbacks rollbacks,
+            ActiveRuns runs,
+            List<Action> actions) {
+        this.self = self;
+        this.desiredState = desiredState;
+        this.holdings = holdings;
+        this.rollbacks = rollbacks;
+        this.runs = runs;
+        this.actions = actions;
+        successors = new SuccessorGate(desiredState);
+    }
+
+    /** Marks all data for release that must not be held now. */
+    void release(Moment now, MembershipSnapshot snapshot, boolean all) {
+        boolean leased = snapshot.isLeased(now);
+        Supplier<ImmutableSortedMap<ServerId, MemberStatus>> members = Suppliers.memoize(snapshot.members()::get);
+        if (!desiredState.isPlanMissing()) {
+            successors.begin();
+        }
+        for (Holding holding : holdings.all()) {
+            if (holding.isAliveOrStarting()
+                    && (all
+                            || (mustRelease(holding, snapshot, leased)
+                                    && !(leased && snapshot.isUp(self) && waitsForSuccessor(now, holding, members))))) {
+                release(now, holding);
+                if (!leased) {
+                    // A group that was incomplete when the lease ended is not kept by half.
+                    desiredState.plan().find(holding.name()).ifPresent(placed -> release(now, placed));
+                }
+            }
+        }
+    }
+
+    private boolean mustRelease(Holding holding, MembershipSnapshot snapshot, boolean leased) {
+        if (desiredState.view().isFormed() && !snapshot.isUp(self)) {
+            return true;
+        }
+        // I3, I10: the lease has ended, and g later a voter may vote this server down.
+        if (!leased
+                && (holding.state() == HoldingState.ACQUIRING
+                        || desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP)) {
+            return true;
+        }
+        if (desiredState.isPlanMissing() || desiredState.isPaused()) {
+            return false;
+        }
+        return !desiredState.isGivenHere(holding.name())
+                || (leased && isOutdated(holding) && rollbacks.mayUpdate(holding.name()))
+                || desiredState.isRegrouped(holding);
+    }
+
+    private boolean waitsForSuccessor(
+            Moment now, Holding holding, Supplier<ImmutableSortedMap<ServerId, MemberStatus>> members) {
+        return holding.state() == HoldingState.ALIVE
+                && !desiredState.isGivenHere(holding.name())
+                && !desiredState.isRegrouped(holding)
+                && desiredState
+                        .plan()
+                        .find(holding.name())
+                        .filter(placed -> successors.mustWait(now, placed, members.get()))
+                        .isPresent();
+    }
+
+    /** Moment at which {@link #release} is due again. */
+    Moment wakeAt(Moment now) {
+        return successors.wakeAt().isAfter(now) ? successors.wakeAt() : Moment.FOREVER;
+    }
+
+    private boolean isOutdated(Holding holding) {
+        ConfiguredDatum held = holding.configuredDatum();
+        return desiredState.isOutdated(held)
+                || (holding.isGroupJob()
+                        && desiredState
+                                .plan()
+                                .configured(held.name())
+                                .filter(held::runsLike)
+                                .isEmpty());
+    }
+
+    /** Marks the held data of a group for release. */
+    void release(Moment now, PlacedGroup placed) {
+        release(now, placed, 0);
+    }
+
+    /** Marks the steps of a group for release, from that position on. */
+    void release(Moment now, PlacedGroup placed, int from) {
+        placed.configuredData().forEach(datum -> release(now, datum.name(), from));
+    }
+
+    /** Marks the steps of a datum for release, from that position on. */
+    void release(Moment now, DatumName name, int from) {
+        for (Holding step : holdings.steps(name)) {
+            if (step.position() >= from && step.isAliveOrStarting()) {
+                release(now, step);
+            }
+        }
+    }
+
+    private void release(Moment now, Holding holding) {
+        holdings.release(now, holding);
+        if (holding.isRunning()) {
+            actions.add(runs.cancel(holding));
+        }
+    }
+
+    /**
+     * I3, I10: hurries the releases that began under the lease which has just ended. They do not wait for their next
+     * retry, and get no more time than releases that begin now. Data that an earlier incarnation left are not urgent,
+     * because they had no lease here.
+     */
+    void hurry(Moment now) {
+        for (Holding holding : holdings.toBeReleased()) {
+            if (holding.isAcquiredHere() && isUrgent(holding, false)) {
+                holding.hurry(now);
+                if (holding.isRunning()) {
+                    runs.hurry(holding).ifPresent(actions::add);
+                }
+            }
+        }
+    }
+
+    /** Starts every {@code down} that is due and has a free run. */
+    void start(Moment now, MembershipSnapshot snapshot, boolean all, boolean leaving) {
+        boolean entitled = snapshot.isLeased(now) && snapshot.isUp(self);
+        if (desiredState.isPaused() && entitled && !all) {
+            return; // I3: nobody takes over while this server has a lease, and has not settled.
+        }
+
+        endWaitsOfBrokenGroups(now);
+        List<Holding> due = holdings.toBeReleased();
+        Map<DataGroupName, Step> lastSteps = entitled && (leaving || !all) ? lastSteps(due) : ImmutableMap.of();
+        for (Holding holding : due) {
+            if (!holding.isDownDue(now)
+                    || holding.step().isBefore(lastSteps.getOrDefault(holding.group(), Step.DRIVER))
+                    || isSameStepRunning(holding)) {
+                continue; // First, because thousands may wait for their ends.
+            }
+            boolean urgent = isUrgent(holding, snapshot.isLeased(now));
+            ConfiguredDatum datum = holding.configuredDatum();
+            if (urgent || runs.isRoomFor(Verb.DOWN, datum.spec(), holding.position())) {
+                ReleaseReason reason = reason(holding, entitled && !all, leaving);
+                if (holding.step() == Step.DRIVER) {
+                    // A driver's lease ends a little before the node's. The node then knows only that the datum is
+                    // gone.
+                    boolean mayBeLease = reason == ReleaseReason.CUT_OFF || reason == ReleaseReason.FAILED;
+                    suspend(holding, mayBeLease && snapshot.isUp(self) && !all);
+                }
+                holdings.startDown(holding, runs.startDown(holding, reason, urgent, actions));
+            }
+        }
+    }
+
+    /** I17: a group that has lost a step serves nobody, and its later steps must end first. */
+    private void endWaitsOfBrokenGroups(Moment now) {
+        if (successors.wakeAt().equals(Moment.FOREVER)) {
+            return;
+        }
+        Map<DataGroupName, PlacedGroup> broken = new TreeMap<>();
+        for (Holding holding : holdings.toBeReleased()) {
+            if (holding.isAcquiredHere() && !desiredState.isGivenHere(holding.name())) {
+                desiredState.plan().find(holding.name()).ifPresent(placed -> broken.put(placed.name(), placed));
+            }
+        }
+        broken.values().forEach(placed -> release(now, placed));
+    }
+
+    /**
+     * The last step that each group must release. Leftovers delay nothing: another server may have them by now.
+     * Positions would not do: after a rollback, the data of a group may have different steps.
+     */
+    private Map<DataGroupName, Step> lastSteps(List<Holding> due) {
+        if (due.stream().allMatch(it -> it.step() == due.get(0).step())) {
+            return ImmutableMap.of();
+        }
+        Map<DataGroupName, Step> last = new TreeMap<>();
+        for (Holding holding : due) {
+            if (holding.step() != Step.DRIVER && holding.isAcquiredHere()) {
+                last.merge(holding.group(), holding.step(), Comparators::max);
+                // The datum of a job may be in another group by now.
+                DataGroupName present = holdings.steps(holding.name()).get(0).group();
+                last.merge(present, holding.step(), Comparators::max);
+            }
+        }
+        return ImmutableMap.copyOf(last);
+    }
+
+    /** A sweep has a step at two positions if a configuration has added or removed an earlier one. */
+    private boolean isSameStepRunning(Holding holding) {
+        Step step = holding.step();
+        return Iterables.any(holdings.steps(holding.name()), other -> other.isRunning() && other.step() == step);
+    }
+
+    private ReleaseReason reason(Holding holding, boolean entitled, boolean leaving) {
+        if (!holding.isAcquiredHere()) {
+            return ReleaseReason.CLEANUP;
+        }
+        if (leaving) {
+            return ReleaseReason.STOPPED;
+        }
+        if (!entitled) {
+            return ReleaseReason.CUT_OFF;
+        }
+        Optional<PlacedGroup> placed = desiredState.plan().find(holding.name());
+        if (placed.isEmpty()) {
+            return ReleaseReason.REMOVED;
+        }
+        if (desiredState.isGivenHere(holding.name())) {
+            return isOutdated(holding) ? ReleaseReason.RECONFIGURED : ReleaseReason.FAILED;
+        }
+        View view = desiredState.view();
+        String system = holding.name().system();
+        if (view.isExcluded(self, system, placed.get().group().name())) {
+            return ReleaseReason.FAILED;
+        }
+        return switch (view.fitness(self, system)) {
+            case FIT, FALLING, AVOIDED -> ReleaseReason.MOVED;
+            case RISING, UNFIT -> ReleaseReason.UNFIT;
+        };
+    }
+
+    /** I3: returns whether the datum must be released within g. Then it does not wait for a free run. */
+    private boolean isUrgent(Holding holding, boolean leased) {
+        return !leased
+                && holding.state() != HoldingState.UNKNOWN
+                && desiredState.policy(holding.configuredDatum()) == SystemSpec.NoQuorumPolicy.STOP;
+    }
+
+    private void suspend(Holding holding, boolean mayComeBack) {
+        // Under freeze, another server may have had the datum while its release failed here.
+        if (mayComeBack
+                && !holding.wasGivenAway()
+                && desiredState.isGivenHere(holding.name())
+                && !isOutdated(holding)) {
+            suspended.add(holding.name());
+        } else {
+            suspended.remove(holding.name());
+        }
+    }
+
+    /** Takes the plan that has just come into force. A plan in between may have given any datum away. */
+    void planned(Plan before, Plan plan) {
+        if (plan.epoch() != before.epoch() + 1
+                || !plan.view().configVersion().equals(before.view().configVersion())) {
+            endSuspensions();
+        }
+        suspended.removeIf(name -> !desiredState.isGivenHere(name));
+        holdings.all().stream()
+                .filter(it -> !desiredState.isGivenHere(it.name()))
+                .forEach(Holding::markGivenAway);
+    }
+
+    void endSuspensions() {
+        suspended.clear();
+    }
+
+    boolean isSuspended(DatumName name) {
+        return suspended.contains(name);
+    }
+}

@@ -1,0 +1,209 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+import flip.membership.Notice;
+import flip.membership.protocol.Moment;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.catalog.Verb;
+import flip.systems.event.Run;
+import flip.systems.event.RunOutcome;
+import flip.systems.placement.PlacedGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes the end of a run, or the loss of a datum, and notes what that means for its group. */
+final class RunResults {
+    /** Time without a failure after which a datum has all its retries again. */
+    private static final Duration RESET_AFTER = Duration.ofSeconds(90);
+
+    private final DesiredState desiredState;
+    private final Holdings holdings;
+    private final Rollbacks rollbacks;
+    private final PendingGroups pendingGroups;
+    private final Acquirer acquirer;
+    private final Releaser releaser;
+    private final ReconcileTrigger trigger;
+    private final List<Action> actions;
+    private final Table<DatumName, Integer, Failures> failures = TreeBasedTable.create();
+
+    /** Failures of a step after an {@code alive} that succeeded, under one version of the configuration. */
+    private record Failures(int count, long version, Moment forgivenAt) {}
+
+    RunResults(
+            DesiredState desiredState,
+            Holdings holdings,
+            Rollbacks rollbacks,
+            PendingGroups pendingGroups,
+            Acquirer acquirer,
+            Releaser releaser,
+            ReconcileTrigger trigger,
+            List<Action> actions) {
+        this.desiredState = desiredState;
+        this.holdings = holdings;
+        this.rollbacks = rollbacks;
+        this.pendingGroups = pendingGroups;
+        this.acquirer = acquirer;
+        this.releaser = releaser;
+        this.trigger = trigger;
+        this.actions = actions;
+    }
+
+    /** Takes the outcome of a run. */
+    void runEnded(Moment now, Run run, int position, RunOutcome runOutcome) {
+        DatumName name = new DatumName(run.system(), run.datum());
+        Holding holding =
+                holdings.find(name, position).orElseThrow(() -> new AssertionError("a run without a holding: " + run));
+        Holding.RunResult result = holdings.ended(now, holding, run.verb(), runOutcome);
+
+        // A run that was ended because nobody needed it any more did not fail.
+        boolean failed = result == Holding.RunResult.NOT_ACQUIRED || result == Holding.RunResult.NOT_RELEASED;
+        publish(new Notice.ScriptRan(
+                run.system(),
+                run.datum(),
+                word(run, holding.configuredDatum().spec()),
+                runOutcome.took(),
+                failed,
+                runOutcome.reason(),
+                holding.consequence(result)));
+        desiredState.plan().find(name).ifPresent(placed -> runEnded(now, placed, holding, result, runOutcome.reason()));
+        trigger.ended(name);
+        if (holding.isGroupJob() && desiredState.isRegrouped(holding)) {
+            trigger.change(); // Its former group waits for this.
+        }
+    }
+
+    /**
+     * Notes what that means for the group. Each step is held for all its data, or for none. A failure leaves earlier
+     * steps alone.
+     */
+    private void runEnded(Moment now, PlacedGroup placed, Holding holding, Holding.RunResult result, String reason) {
+        switch (result) {
+            case ACQUIRED -> {
+                if (acquirer.isAlive(placed)) {
+                    pendingGroups.succeeded(placed);
+                    rollbacks.acquired(placed);
+                }
+            }
+            case NOT_ACQUIRED -> {
+                if (!holding.isGroupJob() && rollbacks.trySkip(holding.name())) {
+                    releaser.release(now, holding.name(), 0);
+                    publish(new Notice.Told(
+                                    Notice.Code.DATUM_FAILED,
+                                    placed
+                                            + " goes on without the new "
+                                            + holding.name().datum()
+                                            + ": correct that, or try again with `flip failback`")
+                            .with("system", placed.spec().name())
+                            .with("datum", holding.name().datum()));
+                    return;
+                }
+                if (rollbacks.failed(placed, holding.configuredDatum(), reason)) {
+                    publish(new Notice.Told(
+                                    Notice.Code.SETTINGS_ROLLED_BACK,
+                                    placed + " goes back to its former settings, because the new ones fail")
+                            .with("system", placed.spec().name())
+                            .with("group", placed.group().name()));
+                    releaser.release(now, placed);
+                } else {
+                    pendingGroups.failed(now, placed, desiredState.history().previousOwners(holding.name()));
+                    releaser.release(now, placed, holding.position());
+                }
+            }
+            case UNLEASED -> {
+                pendingGroups.of(placed).unleased(holding.leasedUntil());
+                releaser.release(now, placed);
+            }
+            case DOWN_DUE, RELEASED, NOT_RELEASED -> {}
+        }
+    }
+
+    /** Has a datum put back that somebody removed. */
+    void removed(DatumName name) {
+        Optional<Holding> first = holdings.findAlive(name, 0);
+        if (first.isPresent()) {
+            publish(new Notice.Told(Notice.Code.DATUM_LOST, name + " is lost: somebody else removed it")
+                    .with("system", name.system())
+                    .with("datum", name.datum()));
+            acquirer.requestRepair(first.get());
+            trigger.ended(name);
+        }
+    }
+
+    /** Releases a step that may be gone, and no other. The plan decides whether it is acquired again. */
+    void lost(Moment now, DatumName name, Step step, String reason) {
+        holdings.findAlive(name, step).ifPresent(holding -> {
+            publish(new Notice.Told(Notice.Code.DATUM_LOST, name + " is lost: " + reason)
+                    .with("system", name.system())
+                    .with("datum", name.datum()));
+            holdings.release(now, holding);
+            trigger.ended(name);
+        });
+    }
+
+    /** Releases a step that does not work. It is acquired again, and after too many failures by another server. */
+    void failed(Moment now, DatumName name, Step step, String reason) {
+        Holding holding = holdings.findAlive(name, step).orElse(null);
+        Optional<PlacedGroup> placed = desiredState.plan().find(name);
+        if (holding == null || placed.isEmpty()) {
+            return;
+        }
+        SystemSpec spec = placed.get().spec();
+        long version = desiredState.view().configVersion().version();
+        failures.values().removeIf(it -> it.forgivenAt().isBefore(now) || it.version() != version);
+        int count = failures.row(name)
+                        .getOrDefault(holding.position(), new Failures(0, version, now))
+                        .count()
+                + 1;
+        failures.put(
+                name,
+                holding.position(),
+                new Failures(
+                        count,
+                        version,
+                        now.plus(RESET_AFTER)
+                                .plus(spec.supervision().checkInterval())
+                                .plus(spec.totalTimeout())
+                                .plus(spec.retryDelay())));
+        boolean last = count > (holding.resourceAgent().step() == Step.JOB ? spec.retries() : 1);
+        pendingGroups.of(placed.get()).failedWhileHeld(now, count, last);
+        publish(new Notice.Told(
+                        Notice.Code.DATUM_FAILED,
+                        name
+                                + " has failed: "
+                                + reason
+                                + (last ? "; another server is asked to take it" : "; it is started again"))
+                .with("system", name.system())
+                .with("datum", name.datum()));
+        holding.failed(count, reason);
+        if (last) {
+            releaser.release(now, name, holding.position());
+            releaser.release(now, placed.get(), holding.position() + 1);
+        } else if (holding.resourceAgent().step() == Step.SCRIPTS
+                && spec.steps().size() > 1) {
+            acquirer.requestRepair(holding); // A down would hurt the steps that go on.
+        } else {
+            holdings.release(now, holding);
+        }
+        trigger.ended(name);
+    }
+
+    private void publish(Notice notice) {
+        actions.add(new Action.Publish(notice));
+    }
+
+    /** Names a run in the log. Each step of a system has words of its own. */
+    private static String word(Run run, SystemSpec spec) {
+        if (run.script().equals(ResourceAgent.JOBS)) {
+            return run.verb() == Verb.ALIVE ? "start" : "stop";
+        }
+        if (run.step() == Step.DRIVER && spec.has(Step.SCRIPTS)) {
+            return run.verb() == Verb.ALIVE ? "acquisition" : "release";
+        }
+        return run.verb().word();
+    }
+}

@@ -1,0 +1,177 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
+import flip.membership.MemberStatus;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DatumName;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Latest epoch for which this server has settled: it holds nothing outside the plan of that epoch. The next owners wait
+ * for that (R11, I3).
+ *
+ * <p>If it takes long, the server reports which groups are still pending. So only those wait.
+ */
+public final class Settlement {
+    /** Time before a report. Most releases are over by then, and need none. */
+    private static final Duration REPORT_DELAY = Duration.ofMillis(20);
+
+    /** Added for each group of the plan, because each report makes its receivers check all groups. */
+    private static final Duration REPORT_DELAY_PER_GROUP = Duration.ofNanos(100_000);
+
+    private final DesiredState desiredState;
+    private final Holdings holdings;
+    private long epoch = -1;
+    private long incarnation = -1;
+    private ReleaseProgress reported = ReleaseProgress.NONE;
+    private Moment reportAt = Moment.FOREVER;
+
+    /** Data that were added to the configuration while this server held one that was removed from it. */
+    private final Set<DatumName> replacements = new TreeSet<>();
+
+    Settlement(DesiredState desiredState, Holdings holdings) {
+        this.desiredState = desiredState;
+        this.holdings = holdings;
+    }
+
+    public long epoch() {
+        return epoch;
+    }
+
+    /** Looks whether the server has settled for the installed view. Returns whether that is new. */
+    boolean update(MembershipSnapshot snapshot) {
+        long now = desiredState.view().epoch();
+        boolean known = epoch == now && incarnation == snapshot.incarnation().number();
+        if (known || !isSettled(snapshot)) {
+            return false;
+        }
+        if (snapshot.isUp(desiredState.self())) {
+            holdings.noForeign();
+        }
+        epoch = now;
+        incarnation = snapshot.incarnation().number();
+        return true;
+    }
+
+    /** Takes a plan that is about to come into force. A new datum may be a removed one, spelled in another way. */
+    void planned(Plan next) {
+        Plan before = desiredState.plan();
+        if (before.view().configVersion().equals(next.view().configVersion())) {
+            return;
+        }
+        if (holdings.all().stream()
+                .noneMatch(it -> it.isHeld() && next.find(it.name()).isEmpty())) {
+            replacements.clear();
+            return;
+        }
+        next.groups().values().stream()
+                .flatMap(placed -> placed.configuredData().stream())
+                .map(ConfiguredDatum::name)
+                .filter(name -> before.find(name).isEmpty())
+                .forEach(replacements::add);
+    }
+
+    /** Returns a report if one is due, and has news. It is called after {@link #update}. */
+    Optional<ReleaseProgress> progress(Moment now, MembershipSnapshot snapshot) {
+        Plan plan = desiredState.plan();
+        if (!snapshot.isUp(desiredState.self()) || desiredState.isPlanMissing() || epoch == plan.epoch()) {
+            reportAt = Moment.FOREVER;
+            return Optional.empty();
+        }
+        if (reportAt.isAfter(now)) {
+            Duration delay = REPORT_DELAY.plus(
+                    REPORT_DELAY_PER_GROUP.multipliedBy(plan.groups().size()));
+            reportAt = Moment.earlier(reportAt, now.plus(delay));
+            return Optional.empty();
+        }
+        reportAt = Moment.FOREVER;
+        ReleaseProgress before = reported;
+        reported = ReleaseProgress.of(plan.epoch(), pendingGroups(plan));
+        return Optional.of(reported).filter(it -> !it.equals(before));
+    }
+
+    private BitSet pendingGroups(Plan plan) {
+        BitSet pending = new BitSet();
+        Consumer<PlacedGroup> mark = placed -> pending.set(plan.indexOf(placed));
+        boolean holdsRemoved = false;
+        for (Holding holding : holdings.all()) {
+            if (isInsideThePlan(holding)) {
+                continue;
+            }
+            if (holding.isGroupJob()) { // Its datum may have left the group.
+                Optional.ofNullable(plan.groups().get(holding.group())).ifPresent(mark);
+            }
+            Optional<PlacedGroup> placed = plan.find(holding.name());
+            if (placed.isPresent()) {
+                mark.accept(placed.get());
+            } else {
+                holdsRemoved = true;
+                plan.groupsWith(holding.name().datum()).forEach(mark); // It may have moved to another system.
+            }
+        }
+        if (holdsRemoved) {
+            replacements.forEach(name -> plan.find(name).ifPresent(mark));
+        }
+        return pending;
+    }
+
+    /** Moment at which a report is due. */
+    Moment wakeAt() {
+        return reportAt;
+    }
+
+    private boolean isSettled(MembershipSnapshot snapshot) {
+        return snapshot.incarnation().number() != 0
+                && desiredState.view().isFormed()
+                && !desiredState.isPlanMissing()
+                // Data that are being released come first: most likely they are outside.
+                && holdings.toBeReleased().stream().allMatch(this::isInsideThePlan)
+                && holdings.all().stream().allMatch(this::isInsideThePlan);
+    }
+
+    private boolean isInsideThePlan(Holding holding) {
+        return !holding.isHeld()
+                || holding.isStuck()
+                || (desiredState.isGivenHere(holding.name()) && !desiredState.isRegrouped(holding));
+    }
+
+    /** Returns those of the data whose owners all have everything that this plan gives them. */
+    public ImmutableSet<DatumName> held(Set<DatumName> names, ImmutableSortedMap<ServerId, MemberStatus> members) {
+        if (desiredState.isPlanMissing()) {
+            return ImmutableSet.of();
+        }
+        Set<ServerId> complete =
+                Maps.filterValues(members, member -> isComplete(member)).keySet();
+        return names.stream()
+                .filter(name -> isHeld(name, desiredState.plan().owners(name), complete))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private boolean isComplete(MemberStatus member) {
+        return Math.max(member.settled(), member.releaseProgress().epoch())
+                        == desiredState.view().epoch()
+                && !member.problems().contains(Header.Problem.DATA_MISSING);
+    }
+
+    private boolean isHeld(DatumName name, List<ServerId> owners, Set<ServerId> complete) {
+        return !owners.isEmpty()
+                && owners.stream()
+                        .allMatch(owner -> owner.equals(desiredState.self())
+                                ? holdings.state(name) == HoldingState.ALIVE
+                                : complete.contains(owner));
+    }
+}

@@ -1,0 +1,89 @@
+package flip.systems.reconciler;
+
+import com.google.common.collect.Comparators;
+import flip.membership.MemberStatus;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Candidates;
+import flip.systems.placement.Leadership;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Primaries;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets an owner that still works serve until its successor can take over. So clients do not wait for the disk or the
+ * lease of the successor. The wait lasts L at most. It only delays a release under a lease, which the successor waits
+ * for (R11). So safety does not depend on it.
+ */
+final class SuccessorGate {
+    private final DesiredState desiredState;
+    private Moment waitingSince = Moment.FOREVER;
+    private Moment wakeAt = Moment.FOREVER;
+
+    SuccessorGate(DesiredState desiredState) {
+        this.desiredState = desiredState;
+    }
+
+    /** Begins a look at all held data. A wait goes on across views, as long as any datum waits. */
+    void begin() {
+        if (wakeAt.equals(Moment.FOREVER)) {
+            waitingSince = Moment.FOREVER;
+        }
+        wakeAt = Moment.FOREVER;
+    }
+
+    /** Returns whether a group that the plan takes from this server should stay a little longer. */
+    boolean mustWait(Moment now, PlacedGroup placed, Map<ServerId, MemberStatus> members) {
+        if (placed.spec().kind() == SystemSpec.Kind.REPLICATE
+                || placed.owners().stream().map(members::get).noneMatch(this::isGettingReady)
+                || !canServe(placed)) {
+            return false;
+        }
+        waitingSince = Moment.earlier(waitingSince, now);
+        Moment end = waitingSince.plus(longestWait(placed.spec()));
+        if (!end.isAfter(now)) {
+            return false;
+        }
+        wakeAt = Moment.earlier(wakeAt, end);
+        return true;
+    }
+
+    /** A server that has settled, or reports its progress, has the plan of that epoch in force. */
+    private boolean isGettingReady(@Nullable MemberStatus successor) {
+        // Two servers without a vote seldom ping each other, so silence alone tells nothing.
+        if (successor == null || (successor.suspected() && !successor.reached())) {
+            return false;
+        }
+        long planned = Math.max(successor.settled(), successor.releaseProgress().epoch());
+        return !successor.leased() || planned < desiredState.plan().epoch();
+    }
+
+    /** A failed check, a lost role and a lost lock release at once. */
+    private boolean canServe(PlacedGroup placed) {
+        View view = desiredState.view();
+        ServerId self = desiredState.self();
+        SystemSpec spec = placed.spec();
+        return Candidates.health(spec, view, self).fitness() == Fitness.FIT
+                && !view.isExcluded(self, spec.name(), placed.group().name())
+                && !Primaries.lacksRole(spec, view, self)
+                && !Leadership.lacksLock(spec, view, self);
+    }
+
+    /** Under {@code freeze}, the successor takes the group after {@code handover_timeout}, released or not. */
+    private Duration longestWait(SystemSpec spec) {
+        Duration lease = desiredState.plan().timing().pingTimeout();
+        return spec.policy() == SystemSpec.NoQuorumPolicy.STOP
+                ? lease
+                : Comparators.min(lease, spec.handoverTimeout().dividedBy(2));
+    }
+
+    /** Moment at which a wait ends. */
+    Moment wakeAt() {
+        return wakeAt;
+    }
+}

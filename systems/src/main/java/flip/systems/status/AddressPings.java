@@ -1,0 +1,325 @@
+package flip.systems.status;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+import flip.membership.protocol.Message.PingReport;
+import flip.membership.protocol.Message.PingResult;
+import flip.membership.protocol.Message.PingResult.Verdict;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.membership.wire.Wire;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Finds the addresses that are held, and no longer answer a ping. This only informs the status: nothing moves for it.
+ *
+ * <p>Up to two servers <em>observe</em> each address. They ping it, and find it silent if it has answered them before,
+ * and has stopped to. An observer tells all servers of that, and the other observer adds its own result. The address
+ * has no answer if both have reported, and it answers neither.
+ *
+ * <p>An observer that has just started takes over the past from the report of the other one. So a rolling restart does
+ * not end the alarm.
+ *
+ * <p>An observer pings its addresses in turn. With thousands, a turn takes minutes. So those that have missed a ping
+ * get every second one.
+ */
+public final class AddressPings {
+    /** Longest wait for an answer. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private static final int MAX_OBSERVERS = 2;
+    private static final int MAX_PINGS_PER_SECOND = 10;
+
+    /** Least time between two pings of one address, and time between two equal reports. */
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    /** An address is silent after so many missed pings in a row, which span {@link #MIN_SILENCE}. */
+    private static final int MIN_MISSES = 3;
+
+    private static final Duration MIN_SILENCE = Duration.ofMillis(3500);
+
+    /** Time after a move in which a missed ping does not count. Switches and routers may still be learning. */
+    private static final Duration MOVE_GRACE = Duration.ofSeconds(3);
+
+    /** Up to so many addresses, a turn is quick enough by itself. */
+    private static final int FEW_ADDRESSES = 20;
+
+    /** Most addresses whose misses are counted. More would slow the verdict on each, and not change the status. */
+    private static final int MAX_SUSPECTS = 32;
+
+    private static final Duration REPORT_RETENTION = Duration.ofSeconds(3);
+
+    /** What has become of a ping. */
+    public enum Outcome {
+        ANSWERED,
+        MISSED,
+        /**
+         * There was no answer, but it was not known to be held, its owner answers no ping, or this server had no lease.
+         */
+        EXCUSED,
+        /** There was no answer, and this server's own network may be the cause. */
+        UNSENT
+    }
+
+    /**
+     * An address that does not answer.
+     *
+     * @param observers servers that it has answered before
+     */
+    public record Silence(DatumName datum, ServerId owner, ImmutableList<ServerId> observers) {}
+
+    private record Received(Map<Long, Verdict> verdicts, Moment until) {}
+
+    /** One address with one owner. */
+    private static final class Target {
+        final DatumName datum;
+        final ServerId owner;
+        final long digest;
+        final Moment countsFrom;
+        List<ServerId> observers = List.of();
+        boolean hasAnswered;
+
+        /** Whether only the other observer has had an answer. */
+        boolean isInherited;
+
+        int misses;
+        Moment firstMissAt = Moment.NEVER;
+        Moment lastMissAt = Moment.NEVER;
+        Moment pingedAt = Moment.NEVER;
+
+        Target(Moment now, DatumName datum, ServerId owner) {
+            this.datum = datum;
+            this.owner = owner;
+            digest = Wire.digest(datum + " " + owner);
+            countsFrom = now.plus(MOVE_GRACE);
+        }
+
+        Verdict verdict() {
+            if (!hasAnswered) {
+                return Verdict.UNKNOWN;
+            }
+            if (misses >= MIN_MISSES && lastMissAt.since(firstMissAt).compareTo(MIN_SILENCE) >= 0) {
+                return Verdict.SILENT;
+            }
+            return isInherited ? Verdict.UNKNOWN : Verdict.ANSWERS;
+        }
+    }
+
+    private final ServerId self;
+    private final Map<ServerId, Received> reports = new TreeMap<>();
+
+    /** Observed addresses that have missed a ping. */
+    private final Set<Target> suspects = new LinkedHashSet<>();
+
+    private Map<DatumName, Target> targets = new TreeMap<>();
+    private Map<Long, Target> byDigest = new TreeMap<>();
+    private List<Target> observed = List.of();
+    private int next;
+    private boolean isSuspectsTurn;
+    private PingReport lastReport = new PingReport(ImmutableList.of());
+    private Moment reportedAt = Moment.NEVER;
+
+    public AddressPings(ServerId self) {
+        this.self = self;
+    }
+
+    /**
+     * Takes a new plan.
+     *
+     * @param addresses data that can be pinged, each with at most one owner
+     */
+    public void planned(Moment now, Plan plan, Collection<DatumName> addresses) {
+        Map<DatumName, Target> former = targets;
+        targets = new TreeMap<>();
+        byDigest = new TreeMap<>();
+        observed = new ArrayList<>();
+        Table<String, ServerId, List<ServerId>> observers = TreeBasedTable.create();
+        for (DatumName datum : addresses) {
+            Optional<PlacedGroup> placed = plan.find(datum);
+            Target before = former.get(datum);
+            if (placed.isEmpty() || (placed.get().owners().isEmpty() && before == null)) {
+                continue;
+            }
+            // Without an owner nobody observes the address, but its past is kept.
+            ServerId owner = placed.get().owners().isEmpty()
+                    ? self
+                    : placed.get().owners().get(0);
+            boolean isStill =
+                    !placed.get().owners().isEmpty() && !plan.revision().isPaused();
+            Target target = before != null && before.owner.equals(owner) && isStill && !before.observers.isEmpty()
+                    ? before
+                    : new Target(now, datum, owner);
+            target.hasAnswered = before != null && before.hasAnswered && (target == before || !before.isInherited);
+            target.observers = isStill
+                    ? observers
+                            .row(datum.system())
+                            .computeIfAbsent(
+                                    owner,
+                                    it -> observers(plan.view(), placed.get().spec(), it))
+                    : List.of();
+            targets.put(datum, target);
+            byDigest.put(target.digest, target);
+            if (target.observers.contains(self)) {
+                observed.add(target);
+            } else {
+                target.misses = 0;
+            }
+        }
+        suspects.removeIf(it -> targets.get(it.datum) != it || it.misses == 0);
+    }
+
+    /** The servers of the system come first, because they are on the network of its addresses. */
+    private static List<ServerId> observers(View view, SystemSpec spec, ServerId owner) {
+        return Stream.concat(spec.servers().stream(), view.serverStates().keySet().stream())
+                .distinct()
+                .filter(it -> !it.equals(owner) && view.isAvailable(it))
+                .limit(MAX_OBSERVERS)
+                .toList();
+    }
+
+    /** Time between two calls of {@link #nextPing}. */
+    public Duration period() {
+        return PERIOD.dividedBy(Math.max(1, Math.min(MAX_PINGS_PER_SECOND, observed.size())));
+    }
+
+    /** Returns the address to ping now; empty if this server observes none. */
+    public Optional<DatumName> nextPing(Moment now) {
+        if (observed.isEmpty()) {
+            return Optional.empty();
+        }
+        isSuspectsTurn = !isSuspectsTurn && observed.size() > FEW_ADDRESSES;
+        Stream<Target> urgent = isSuspectsTurn
+                ? Stream.concat(
+                        suspects.stream(), inDoubt(now).filter(it -> it.hasAnswered && it.observers.contains(self)))
+                : Stream.of();
+        Target target = urgent.filter(it -> !it.pingedAt.plus(PERIOD).isAfter(now))
+                .min(Comparator.comparing(it -> it.pingedAt))
+                .orElseGet(() -> {
+                    next = (next + 1) % observed.size();
+                    return observed.get(next);
+                });
+        target.pingedAt = now;
+        return Optional.of(target.datum);
+    }
+
+    /** Takes the outcome of a ping that was sent at that moment. */
+    public void pinged(Moment sentAt, DatumName datum, Outcome outcome) {
+        Target target = targets.get(datum);
+        if (target == null || !target.observers.contains(self)) {
+            return;
+        }
+        target.isInherited &= outcome != Outcome.ANSWERED;
+        target.hasAnswered = outcome == Outcome.ANSWERED || (target.hasAnswered && outcome != Outcome.UNSENT);
+        if (outcome != Outcome.MISSED || !target.hasAnswered || sentAt.isBefore(target.countsFrom)) {
+            target.misses = 0;
+            suspects.remove(target);
+        } else if (suspects.size() < MAX_SUSPECTS
+                || suspects.contains(target)
+                || inDoubt(sentAt).anyMatch(target::equals)) {
+            suspects.add(target);
+            target.firstMissAt = target.misses++ == 0 ? sentAt : target.firstMissAt;
+            target.lastMissAt = sentAt;
+        }
+    }
+
+    /** Takes the report of another server. */
+    public void received(Moment now, ServerId from, PingReport report) {
+        Map<Long, Verdict> verdicts = new LinkedHashMap<>();
+        report.results().forEach(it -> verdicts.put(it.target(), it.verdict()));
+        reports.put(from, new Received(verdicts, now.plus(REPORT_RETENTION)));
+        verdicts.forEach((digest, verdict) -> Optional.ofNullable(byDigest.get(digest))
+                .filter(it -> it.observers.contains(self))
+                .ifPresent(it -> inherit(it, verdict)));
+    }
+
+    private void inherit(Target target, Verdict ofOther) {
+        if (ofOther == Verdict.SILENT && !target.hasAnswered) {
+            target.hasAnswered = true;
+            target.isInherited = true;
+        } else if (ofOther == Verdict.ANSWERS && target.isInherited) {
+            // This server may just be unable to ping the address.
+            target.hasAnswered = false;
+            target.isInherited = false;
+            target.misses = 0;
+            suspects.remove(target);
+        }
+    }
+
+    /** Returns the owner of an address whose silence would count. */
+    public Optional<ServerId> ownerIfAnswered(DatumName datum) {
+        return Optional.ofNullable(targets.get(datum))
+                .filter(it -> it.hasAnswered)
+                .map(it -> it.owner);
+    }
+
+    /** Returns the report to send to all servers now. There is none while all addresses answer. */
+    public Optional<PingReport> takeReport(Moment now) {
+        reports.values().removeIf(it -> it.until().isBefore(now));
+        PingReport report = new PingReport(inDoubt(now)
+                .filter(it -> it.observers.contains(self))
+                .limit(PingReport.MAX_RESULTS)
+                .map(it -> new PingResult(it.digest, it.verdict()))
+                .collect(ImmutableList.toImmutableList()));
+        if (report.equals(lastReport)
+                && (report.results().isEmpty() || reportedAt.plus(PERIOD).isAfter(now))) {
+            return Optional.empty();
+        }
+        lastReport = report;
+        reportedAt = now;
+        return Optional.of(report);
+    }
+
+    /** Addresses that some observer finds silent. */
+    private Stream<Target> inDoubt(Moment now) {
+        Stream<Target> told = reports.values().stream()
+                .filter(it -> !it.until().isBefore(now))
+                .flatMap(it -> Maps.filterValues(it.verdicts(), Verdict.SILENT::equals).keySet().stream())
+                .flatMap(digest -> Stream.ofNullable(byDigest.get(digest)));
+        return Stream.concat(suspects.stream().filter(it -> it.verdict() == Verdict.SILENT), told)
+                .distinct();
+    }
+
+    /** Addresses that have answered before, and now answer none of their observers. */
+    public List<Silence> silences(Moment now) {
+        List<Silence> silences = new ArrayList<>();
+        for (Target target : inDoubt(now).toList()) {
+            ImmutableList<ServerId> silent = target.observers.stream()
+                    .filter(it -> verdict(now, target, it) == Verdict.SILENT)
+                    .collect(ImmutableList.toImmutableList());
+            if (!silent.isEmpty()
+                    && target.observers.stream().noneMatch(it -> verdict(now, target, it) == Verdict.ANSWERS)) {
+                silences.add(new Silence(target.datum, target.owner, silent));
+            }
+        }
+        return silences;
+    }
+
+    /** An observer that has said nothing may still get answers. */
+    private Verdict verdict(Moment now, Target target, ServerId observer) {
+        if (observer.equals(self)) {
+            return target.verdict();
+        }
+        Received report = reports.get(observer);
+        return report == null || report.until().isBefore(now)
+                ? Verdict.ANSWERS
+                : report.verdicts().getOrDefault(target.digest, Verdict.ANSWERS);
+    }
+}

@@ -1,0 +1,207 @@
+package flip.systems.status;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Maps;
+import flip.membership.WitnessStatus;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.Incarnation;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.reconciler.HoldingState;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * State of one node, for operators and for the checks of the simulator.
+ *
+ * @param self id of this server
+ * @param incarnation incarnation of this server; its number is 0 before the start sweep is over
+ * @param phase phase of the node
+ * @param view installed view
+ * @param configurationVersion version of the configuration that the node acts on
+ * @param quorum number of voters that must agree; as configured before a cluster is formed
+ * @param voters number of voters, a witness included
+ * @param reachedVoters number of voters with a round trip within L, this server included. One with a new disk does not
+ *     count. A witness counts beside its winner, and beside both voters while it is ready
+ * @param leased whether the server may hold data
+ * @param leaseLeft time until the lease ends; zero without a lease
+ * @param settled highest epoch for which this server has settled
+ * @param servers all servers of the roster
+ * @param systems all systems, with the plan and what this server holds
+ * @param waitingFor why the server is not part of the cluster yet
+ * @param persistedBehind number of states that wait for the disk
+ * @param contested how often another host claimed a datum that is held here
+ * @param rivals other hosts that lately claimed a datum which stays here
+ * @param witness empty if this generation has none
+ */
+public record NodeStatus(
+        ServerId self,
+        Incarnation incarnation,
+        Phase phase,
+        View view,
+        long configurationVersion,
+        int quorum,
+        int voters,
+        int reachedVoters,
+        boolean leased,
+        Duration leaseLeft,
+        long settled,
+        ImmutableSortedMap<ServerId, ServerStatus> servers,
+        ImmutableSortedMap<String, SystemStatus> systems,
+        Optional<String> waitingFor,
+        long persistedBehind,
+        long contested,
+        ImmutableSortedMap<DatumName, String> rivals,
+        Optional<WitnessStatus> witness) {
+
+    /**
+     * Servers that are up, and have not said that they act on the view of that epoch, with a lease. Such a server may
+     * still have the former configuration. Two servers without a vote seldom talk, so they know that of each other only
+     * just after a round trip.
+     */
+    public ImmutableList<ServerId> behind(long epoch) {
+        boolean votes = view.voters().contains(self);
+        return servers.entrySet().stream()
+                .filter(it -> it.getValue().state().equals("up"))
+                .filter(it -> it.getValue().settled() < epoch
+                        || !it.getValue().leased()
+                        || it.getValue().problems().contains(Header.Problem.OUTDATED_SETTINGS))
+                .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
+                .map(Map.Entry::getKey)
+                .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Servers that are up, and hold data with other settings than those in force. */
+    public ImmutableSet<ServerId> outdatedServers() {
+        return ImmutableSet.copyOf(Maps.filterValues(
+                        servers,
+                        it -> it.state().equals("up") && it.problems().contains(Header.Problem.OUTDATED_SETTINGS))
+                .keySet());
+    }
+
+    /** Systems with a datum that is held here with another tool or config than the one in force. */
+    public ImmutableSet<String> outdatedSystems() {
+        return systems.entrySet().stream()
+                .filter(it -> it.getValue().isOutdated())
+                .map(Map.Entry::getKey)
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Phase of a node. */
+    public enum Phase {
+        /** Start sweep: releases what an earlier incarnation may have left. */
+        SWEEPING,
+        /** In service, or waiting to be admitted. */
+        RUNNING,
+        /** Releasing everything, to leave. */
+        LEAVING,
+        /** Ended. */
+        ENDED
+    }
+
+    /**
+     * State of one server, as agreed and as this node sees it.
+     *
+     * @param state agreed state: up, down or out; unknown before there is a view
+     * @param since time since this node installed that state
+     * @param sinceExact false if this node was away at the change, which may then be older
+     * @param incarnation agreed incarnation
+     * @param voter whether the server votes
+     * @param reached whether there was a round trip within L; always true of this server
+     * @param silent time since the last round trip
+     * @param roundTrip smoothed round-trip time; zero before the first
+     * @param leased whether the server says that it holds a lease
+     * @param problems problems that the server tells all others
+     * @param settled highest epoch for which the server has settled; -1 when it announced none
+     * @param behind time since this node installed the first view for which the server has not settled, at most
+     *     {@code since}; zero if there is none
+     * @param suspected whether this node suspects it, because there was no round trip for L
+     * @param inOtherCluster whether the server is reached, and has a lease of another cluster
+     */
+    public record ServerStatus(
+            String state,
+            Duration since,
+            boolean sinceExact,
+            long incarnation,
+            boolean voter,
+            boolean reached,
+            Duration silent,
+            Duration roundTrip,
+            boolean leased,
+            ImmutableSet<Header.Problem> problems,
+            long settled,
+            Duration behind,
+            boolean suspected,
+            boolean inOtherCluster) {}
+
+    /**
+     * State of one system.
+     *
+     * @param kind shard, replicate or singleton
+     * @param policy freeze or stop
+     * @param awaitsFence whether data wait for a fence; only the servers of the system know
+     * @param groups groups by name
+     */
+    public record SystemStatus(
+            SystemSpec.Kind kind,
+            SystemSpec.NoQuorumPolicy policy,
+            boolean awaitsFence,
+            ImmutableSortedMap<String, GroupStatus> groups) {
+        private boolean isOutdated() {
+            return groups.values().stream()
+                    .flatMap(group -> group.data().values().stream())
+                    .anyMatch(DatumStatus::outdated);
+        }
+    }
+
+    /**
+     * State of one group: the plan, and what this server holds of it.
+     *
+     * @param owners servers that should hold the group, by the installed view
+     * @param holders servers that are known to hold it
+     * @param releasing former owners that are known not to have released it yet
+     * @param data state of each datum on this server
+     * @param blockedBy servers that must release the group before this server acquires it
+     * @param outage whether the group is on no server
+     */
+    public record GroupStatus(
+            ImmutableList<ServerId> owners,
+            ImmutableList<ServerId> holders,
+            ImmutableList<ServerId> releasing,
+            ImmutableSortedMap<String, DatumStatus> data,
+            ImmutableSortedSet<ServerId> blockedBy,
+            Outage outage) {}
+
+    /** Whether a group is on no server. */
+    public enum Outage {
+        /** A server has it, or its handover has just begun. */
+        NONE,
+        /** No server is known to serve it. */
+        POSSIBLE,
+        /** No server may have it, or its owners say that they lack it. */
+        CERTAIN
+    }
+
+    /**
+     * State of one datum on this server.
+     *
+     * @param state state of the datum
+     * @param failures number of failed runs in a row
+     * @param lastFailure reason of the last failure; empty after a success
+     * @param outdated whether the datum is held with another tool or config than the one in force
+     * @param steps state of each step; empty if there is only one, or if the datum is not here
+     */
+    public record DatumStatus(
+            HoldingState state,
+            int failures,
+            Optional<String> lastFailure,
+            boolean outdated,
+            ImmutableSortedMap<Step, HoldingState> steps) {}
+}

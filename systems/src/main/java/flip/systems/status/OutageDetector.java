@@ -1,0 +1,195 @@
+package flip.systems.status;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import flip.membership.MemberStatus;
+import flip.membership.protocol.Header;
+import flip.membership.protocol.OverdueGroups;
+import flip.membership.protocol.ReleaseProgress;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.Reconciler;
+import flip.systems.status.NodeStatus.DatumStatus;
+import flip.systems.status.NodeStatus.Outage;
+import flip.systems.status.NodeStatus.ServerStatus;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Tells who holds each group at one moment, and which are on no server, as far as this server can know. */
+final class OutageDetector {
+
+    private static final DatumStatus NOT_HELD =
+            new DatumStatus(HoldingState.DOWN, 0, Optional.empty(), false, ImmutableSortedMap.of());
+
+    private final ServerId self;
+    private final ReconcilerSnapshot snapshot;
+    private final Plan plan;
+    private final Map<DatumName, DatumStatus> here = new LinkedHashMap<>();
+    private final Map<DataGroupName, Integer> indexes = new LinkedHashMap<>();
+    private final Set<DataGroupName> overdueHere;
+    private final boolean hasQuorum;
+    private final Map<ServerId, MemberStatus> members;
+    private final Map<ServerId, ServerStatus> servers;
+
+    /** Last epoch in which each server was given one of its groups. */
+    private final Map<ServerId, Long> lastGiven = new TreeMap<>();
+
+    /** Groups that each server still releases. */
+    private final Map<ServerId, ReleaseProgress> releases = new TreeMap<>();
+
+    OutageDetector(
+            ServerId self,
+            ReconcilerSnapshot snapshot,
+            List<PlacedGroup> overdue,
+            boolean hasQuorum,
+            Map<ServerId, MemberStatus> members,
+            Map<ServerId, ServerStatus> servers) {
+        this.self = self;
+        this.snapshot = snapshot;
+        this.plan = snapshot.plan();
+        this.overdueHere = overdue.stream().map(PlacedGroup::name).collect(ImmutableSet.toImmutableSet());
+        this.hasQuorum = hasQuorum;
+        this.members = members;
+        this.servers = servers;
+        snapshot.holdings().forEach(it -> here.put(it.datum().name(), it.status(plan)));
+        for (PlacedGroup placed : plan.groups().values()) {
+            indexes.put(placed.name(), indexes.size());
+            placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));
+        }
+        members.forEach((id, member) -> {
+            if (plan.view().isUp(id)
+                    && member.settled() < member.releaseProgress().epoch()) {
+                releases.put(id, member.releaseProgress());
+            }
+        });
+    }
+
+    Outage of(PlacedGroup placed) {
+        if (isHere(placed, HoldingState.ALIVE)) {
+            return Outage.NONE;
+        }
+        if (!hasQuorum || !plan.view().isFormed()) {
+            return Outage.POSSIBLE; // Other servers may act on a later view.
+        }
+        Outage outage = placed.owners().stream()
+                .map(owner -> atOwner(owner, placed))
+                .min(Comparator.naturalOrder())
+                .orElse(Outage.CERTAIN);
+        if (outage == Outage.NONE || releasing(placed).isEmpty()) {
+            return outage;
+        }
+        // In a pause the former owner serves it. Otherwise its down has begun.
+        return snapshot.paused() ? Outage.NONE : Outage.POSSIBLE;
+    }
+
+    private Outage atOwner(ServerId owner, PlacedGroup placed) {
+        if (owner.equals(self)) {
+            return overdueHere.contains(placed.name()) ? Outage.CERTAIN : Outage.NONE;
+        }
+        ServerStatus server = servers.get(owner);
+        MemberStatus member = members.get(owner);
+        if (server == null || member == null) {
+            return Outage.NONE;
+        }
+        if (isOverdue(member, placed)) {
+            return Outage.CERTAIN;
+        }
+        boolean isFailoverLate = server.suspected()
+                && server.silent().compareTo(plan.timing().longestBinding().plus(Reconciler.OUTAGE_GRACE)) > 0;
+        // A server that cannot act on a view does not know what it lacks (R20).
+        boolean isUnaware = server.behind().minus(server.silent()).compareTo(Reconciler.OUTAGE_GRACE) > 0
+                && !knowsOf(member, placed);
+        return isFailoverLate || isUnaware ? Outage.POSSIBLE : Outage.NONE;
+    }
+
+    /** Former owners that have not released the group yet. */
+    ImmutableList<ServerId> releasing(PlacedGroup placed) {
+        ImmutableList.Builder<ServerId> former = ImmutableList.builder();
+        if (!placed.owners().contains(self) && isHere(placed, HoldingState.RELEASING)) {
+            former.add(self);
+        }
+        releases.forEach((id, progress) -> {
+            if (progress.pending().contains(indexOf(placed))) {
+                former.add(id);
+            }
+        });
+        return former.build();
+    }
+
+    /** Servers that are known to hold the group. */
+    ImmutableList<ServerId> holders(PlacedGroup placed) {
+        Set<ServerId> holders = new TreeSet<>();
+        if (isHere(placed, HoldingState.ALIVE)) {
+            holders.add(self);
+        }
+        for (ServerId owner : placed.owners()) {
+            if (!owner.equals(self) && hasConfirmed(owner, placed)) {
+                holders.add(owner);
+            }
+        }
+        if (snapshot.paused()) {
+            holders.addAll(releasing(placed));
+        }
+        return ImmutableList.copyOf(holders);
+    }
+
+    private boolean hasConfirmed(ServerId owner, PlacedGroup placed) {
+        MemberStatus member = members.get(owner);
+        if (member == null
+                || member.suspected()
+                || member.inOtherCluster()
+                || !knowsOf(member, placed)
+                || (!member.leased() && placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP)) {
+            return false;
+        }
+        if (!member.problems().contains(Header.Problem.DATA_MISSING)) {
+            return true;
+        }
+        int overdue = member.overdueGroups().indexes().size();
+        if (overdue == 0) {
+            // A server names what it lacks only after Reconciler.OUTAGE_GRACE. Until then, assume its newest groups.
+            return ownedSince(placed) < lastGiven.getOrDefault(owner, 0L);
+        }
+        return overdue < OverdueGroups.MAX_GROUPS && !isOverdue(member, placed);
+    }
+
+    private boolean isOverdue(MemberStatus member, PlacedGroup placed) {
+        return member.overdueGroups().contains(plan.view().configVersion().version(), indexOf(placed));
+    }
+
+    /** Returns whether an owner acts on a view that gives it the group. */
+    private boolean knowsOf(MemberStatus member, PlacedGroup placed) {
+        return Math.max(member.settled(), member.releaseProgress().epoch()) >= ownedSince(placed);
+    }
+
+    private long ownedSince(PlacedGroup placed) {
+        return plan.view().isFormed() ? snapshot.ownedSince().get(indexOf(placed)) : 0;
+    }
+
+    private boolean isHere(PlacedGroup placed, HoldingState state) {
+        return placed.configuredData().stream()
+                .allMatch(datum -> statusHere(datum.name()).state() == state);
+    }
+
+    DatumStatus statusHere(DatumName name) {
+        return here.getOrDefault(name, NOT_HELD);
+    }
+
+    /** As {@link Plan#indexOf}, without its search. */
+    private int indexOf(PlacedGroup placed) {
+        return Objects.requireNonNull(indexes.get(placed.name()));
+    }
+}

@@ -1,0 +1,91 @@
+package flip.systems.status;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.primitives.ImmutableLongArray;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.Step;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import flip.systems.reconciler.DesiredState;
+import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.Reconciler;
+import flip.systems.status.NodeStatus.DatumStatus;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Immutable copy of what the status needs from the {@link Reconciler}. It is valid until the next reconciliation.
+ *
+ * @param reconciliations how many there had been
+ * @param ownedSince epoch in which each group got its owners, by its index in the plan
+ * @param holdings data that are held here, or have failed here
+ * @param awaited servers that must release a group before this one acquires it
+ * @param awaitingFence systems whose data wait for a fence
+ */
+public record ReconcilerSnapshot(
+        long reconciliations,
+        Plan plan,
+        boolean paused,
+        ImmutableLongArray ownedSince,
+        ImmutableList<Entry> holdings,
+        ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaited,
+        ImmutableSet<String> awaitingFence) {
+    /** Copy of the holdings of one datum. */
+    public record Entry(
+            ConfiguredDatum datum,
+            HoldingState state,
+            boolean held,
+            boolean aliveOrStarting,
+            int failures,
+            Optional<String> lastFailure,
+            ImmutableSortedMap<Step, HoldingState> steps) {
+        DatumStatus status(Plan plan) {
+            return new DatumStatus(state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum), steps);
+        }
+    }
+
+    /** Looks up no datum in the plan: for thousands, that would delay the node. */
+    static ReconcilerSnapshot of(Reconciler reconciler) {
+        DesiredState desired = reconciler.desiredState();
+        Plan plan = desired.plan();
+        return new ReconcilerSnapshot(
+                reconciler.reconciliations(),
+                plan,
+                desired.isPaused(),
+                desired.history().ownedSince(),
+                reconciler.holdings().copy(reconciler.rollbacks()),
+                reconciler.pendingGroups().awaitedByGroup(),
+                plan.systems().values().stream()
+                        .filter(spec -> !reconciler.fences().allow(spec))
+                        .map(SystemSpec::name)
+                        .collect(ImmutableSet.toImmutableSet()));
+    }
+
+    /** Returns this copy if it is up to date, or else a new one. */
+    ReconcilerSnapshot updated(Reconciler reconciler) {
+        boolean isCurrent = reconciliations == reconciler.reconciliations()
+                && plan.equals(reconciler.desiredState().plan());
+        return isCurrent ? this : of(reconciler);
+    }
+
+    /** Held data that the plan does not have any more. */
+    List<ConfiguredDatum> removed() {
+        return holdings.stream()
+                .filter(Entry::held)
+                .map(Entry::datum)
+                .filter(it -> plan.find(it.name()).isEmpty())
+                .toList();
+    }
+
+    ImmutableSortedSet<ServerId> awaitedFor(PlacedGroup placed) {
+        return Objects.requireNonNullElse(awaited.get(placed.name()), ImmutableSortedSet.of());
+    }
+}

@@ -1,0 +1,78 @@
+package flip.systems.status;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+import flip.systems.catalog.ConfiguredDatum;
+import flip.systems.catalog.DatumName;
+import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.PlacedGroup;
+import flip.systems.placement.Plan;
+import flip.systems.status.NodeStatus.DatumStatus;
+import flip.systems.status.NodeStatus.GroupStatus;
+import flip.systems.status.NodeStatus.Outage;
+import flip.systems.status.NodeStatus.SystemStatus;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Builds the systems' part of a {@link NodeStatus}: the plan, and what this server holds. */
+final class SystemStatusBuilder {
+
+    private SystemStatusBuilder() {}
+
+    /**
+     * Builds the status of all systems in the plan. A held datum that the plan does not have any more is a group of its
+     * own, until it is released.
+     */
+    static ImmutableSortedMap<String, SystemStatus> of(ReconcilerSnapshot snapshot, OutageDetector outages) {
+        Plan plan = snapshot.plan();
+        Map<String, SystemSpec> specs = new TreeMap<>(plan.systems());
+        Table<String, String, GroupStatus> groups = TreeBasedTable.create();
+        for (PlacedGroup placed : plan.groups().values()) {
+            groups.put(placed.spec().name(), placed.group().name(), status(placed, snapshot, outages));
+        }
+        for (ConfiguredDatum removed : snapshot.removed()) {
+            DatumName name = removed.name();
+            specs.putIfAbsent(name.system(), removed.spec());
+            String group = name.datum();
+            while (groups.contains(name.system(), group)) {
+                group += " (former)";
+            }
+            groups.put(
+                    name.system(),
+                    group,
+                    new GroupStatus(
+                            ImmutableList.of(),
+                            ImmutableList.of(),
+                            ImmutableList.of(),
+                            ImmutableSortedMap.of(name.datum(), outages.statusHere(name)),
+                            ImmutableSortedSet.of(),
+                            Outage.NONE));
+        }
+        return specs.values().stream()
+                .collect(ImmutableSortedMap.toImmutableSortedMap(
+                        String::compareTo,
+                        SystemSpec::name,
+                        spec -> new SystemStatus(
+                                spec.kind(),
+                                spec.policy(),
+                                snapshot.awaitingFence().contains(spec.name()),
+                                ImmutableSortedMap.copyOf(groups.row(spec.name())))));
+    }
+
+    private static GroupStatus status(PlacedGroup placed, ReconcilerSnapshot snapshot, OutageDetector outages) {
+        ImmutableSortedMap.Builder<String, DatumStatus> data = ImmutableSortedMap.naturalOrder();
+        for (ConfiguredDatum datum : placed.configuredData()) {
+            data.put(datum.datum().id(), outages.statusHere(datum.name()));
+        }
+        return new GroupStatus(
+                placed.owners(),
+                outages.holders(placed),
+                outages.releasing(placed),
+                data.buildOrThrow(),
+                snapshot.awaitedFor(placed),
+                outages.of(placed));
+    }
+}
