@@ -18,7 +18,6 @@ import flip.systems.catalog.Verb;
 import flip.systems.event.RunOutcome;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
-import flip.systems.status.ReconcilerSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -331,12 +330,22 @@ public final class Holdings {
         return states;
     }
 
+    /** Copy of the holdings of one datum. */
+    public record Entry(
+            ConfiguredDatum datum,
+            HoldingState state,
+            boolean held,
+            boolean aliveOrStarting,
+            int failures,
+            Optional<String> lastFailure,
+            ImmutableSortedMap<Step, HoldingState> steps) {}
+
     /** Copies each datum for the status. */
-    public ImmutableList<ReconcilerSnapshot.Entry> copy(Rollbacks rollbacks) {
+    public ImmutableList<Entry> copy(Rollbacks rollbacks) {
         return holdings.values().stream().map(steps -> copy(steps, rollbacks)).collect(ImmutableList.toImmutableList());
     }
 
-    private ReconcilerSnapshot.Entry copy(List<Holding> steps, Rollbacks rollbacks) {
+    private Entry copy(List<Holding> steps, Rollbacks rollbacks) {
         ConfiguredDatum datum = steps.get(0).configuredDatum();
         HoldingState state = stateOf(steps);
         int failures = 0;
@@ -347,7 +356,7 @@ public final class Holdings {
                 failure = Optional.of(step.lastFailure());
             }
         }
-        return new ReconcilerSnapshot.Entry(
+        return new Entry(
                 datum,
                 state,
                 Iterables.any(steps, Holding::isHeld),

@@ -64,7 +64,7 @@ final class OutageDetector {
         this.hasQuorum = hasQuorum;
         this.members = members;
         this.servers = servers;
-        snapshot.holdings().forEach(it -> here.put(it.datum().name(), it.status(plan)));
+        snapshot.holdings().forEach(it -> here.put(it.datum().name(), ReconcilerSnapshot.status(it, plan)));
         for (PlacedGroup placed : plan.groups().values()) {
             indexes.put(placed.name(), indexes.size());
             placed.owners().forEach(it -> lastGiven.merge(it, ownedSince(placed), Math::max));

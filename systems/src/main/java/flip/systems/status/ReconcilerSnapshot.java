@@ -3,23 +3,20 @@ package flip.systems.status;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.primitives.ImmutableLongArray;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroupName;
-import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import flip.systems.reconciler.DesiredState;
-import flip.systems.reconciler.HoldingState;
+import flip.systems.reconciler.Holdings;
 import flip.systems.reconciler.Reconciler;
 import flip.systems.status.NodeStatus.DatumStatus;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Immutable copy of what the status needs from the {@link Reconciler}. It is valid until the next reconciliation.
@@ -30,26 +27,21 @@ import java.util.Optional;
  * @param awaited servers that must release a group before this one acquires it
  * @param awaitingFence systems whose data wait for a fence
  */
-public record ReconcilerSnapshot(
+record ReconcilerSnapshot(
         long reconciliations,
         Plan plan,
         boolean paused,
         ImmutableLongArray ownedSince,
-        ImmutableList<Entry> holdings,
+        ImmutableList<Holdings.Entry> holdings,
         ImmutableMap<DataGroupName, ImmutableSortedSet<ServerId>> awaited,
         ImmutableSet<String> awaitingFence) {
-    /** Copy of the holdings of one datum. */
-    public record Entry(
-            ConfiguredDatum datum,
-            HoldingState state,
-            boolean held,
-            boolean aliveOrStarting,
-            int failures,
-            Optional<String> lastFailure,
-            ImmutableSortedMap<Step, HoldingState> steps) {
-        DatumStatus status(Plan plan) {
-            return new DatumStatus(state, failures, lastFailure, aliveOrStarting && plan.isOutdated(datum), steps);
-        }
+    static DatumStatus status(Holdings.Entry entry, Plan plan) {
+        return new DatumStatus(
+                entry.state(),
+                entry.failures(),
+                entry.lastFailure(),
+                entry.aliveOrStarting() && plan.isOutdated(entry.datum()),
+                entry.steps());
     }
 
     /** Looks up no datum in the plan: for thousands, that would delay the node. */
@@ -79,8 +71,8 @@ public record ReconcilerSnapshot(
     /** Held data that the plan does not have any more. */
     List<ConfiguredDatum> removed() {
         return holdings.stream()
-                .filter(Entry::held)
-                .map(Entry::datum)
+                .filter(Holdings.Entry::held)
+                .map(Holdings.Entry::datum)
                 .filter(it -> plan.find(it.name()).isEmpty())
                 .toList();
     }
