@@ -74,7 +74,7 @@ class RunningNodeTest {
     @Test
     void unreadableBytesAreSetAside() throws Exception {
         try (StateFile file = StateFile.open(folder.resolve("data"))) {
-            file.store(new byte[] {7, 1, 2, 3});
+            file.store(new byte[] {8, 1, 2, 3});
         }
 
         one.live(one.settings(1), running -> {});
