@@ -14,6 +14,7 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
+import flip.systems.health.Routing;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.HashMap;
@@ -84,6 +85,38 @@ class AgreedOwnersTest {
 
         change(it -> it.add(order(Constraint.Kind.FAILBACK, "", group)));
         assertThat(all.table()).containsExactly("x b", "y c");
+    }
+
+    @Test
+    void anAbortedDrainTakesItsStepBackUnderManualFailback() {
+        start(false, Supervision.MANUAL);
+        change(it -> it.add(order(Constraint.Kind.DRAIN_STEP, "b", "x")));
+        assertThat(all.table()).containsExactly("x c", "y c");
+
+        change(it -> it.removeIf(order -> true));
+
+        assertThat(all.table()).containsExactly("x b", "y c");
+    }
+
+    @Test
+    void aFailbackRightAfterARecoveryIsNotLost() {
+        start(false, Supervision.MANUAL);
+        tries(false, "b", "b");
+        tries(true, "b", "b");
+
+        change(it -> it.add(order(Constraint.Kind.FAILBACK, "", "")));
+
+        assertThat(all.table()).containsExactly("x b", "y c");
+    }
+
+    @Test
+    void aMissedMinorTryDoesNotHideAMissingRoute() {
+        start(false, Duration.ZERO);
+        tries(false, "b");
+
+        tell("b", new Event.Checked("ip", Fitness.FIT, "no route", Routing.MISSING));
+
+        assertThat(all.table()).containsExactly("x c", "y c");
     }
 
     @Test

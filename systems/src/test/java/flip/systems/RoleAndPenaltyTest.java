@@ -175,6 +175,44 @@ class RoleAndPenaltyTest {
     }
 
     @Test
+    void oneServerThatFlapsBesideALastingFailureBeginsNoHoldDown() {
+        startWithPenalties();
+        fail("b", LIGHT);
+
+        for (int i = 0; i < 5; i++) {
+            fail("a", HEAVY);
+            assertOn("b");
+            pass("a", HEAVY);
+            all.passes(Duration.ofSeconds(2));
+        }
+    }
+
+    @Test
+    void oneMissedPingOfTheStandbyDoesNotOutweighADeadServiceWithASmallPenalty() {
+        HealthCheck ping = new HealthCheck(
+                        HealthCheck.Kind.PING,
+                        ImmutableList.of("gateway"),
+                        true,
+                        Duration.ofSeconds(30),
+                        A_MOMENT,
+                        2,
+                        3,
+                        Fitness.AVOIDED)
+                .with(false, 50);
+        start(LIGHT, ping);
+        for (String server : List.of("a", "b")) {
+            pass(server, LIGHT);
+            pass(server, ping);
+        }
+        fail("b", ping);
+        assertOn("a");
+
+        fail("a", LIGHT);
+
+        assertOn("b");
+    }
+
+    @Test
     void aLastingReasonReplacesTheFirstOne() {
         start(ROLE);
         tell("a", new Event.Probed("ip", ROLE.id(), Optional.of("refused")));

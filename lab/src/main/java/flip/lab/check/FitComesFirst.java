@@ -57,7 +57,8 @@ final class FitComesFirst implements Invariant {
                 Optional<Move> was = group.data().stream()
                         .flatMap(it -> Stream.ofNullable(previous.get(new DatumName(spec.name(), it.id()))))
                         .findFirst();
-                boolean isOrdered = document.revision().hasFailbackSince(former.revision(), spec.name())
+                boolean isFailback = document.revision().hasFailbackSince(former.revision(), spec.name());
+                boolean isOrdered = isFailback
                         || was.flatMap(it -> Objects.requireNonNull(
                                                 former.systems().get(spec.name()))
                                         .groupOf(it.datum().datum()))
@@ -69,7 +70,7 @@ final class FitComesFirst implements Invariant {
                                 .isPresent();
                 List<ServerId> from = was.map(Move::to).orElse(ImmutableList.of());
                 List<ServerId> to = Objects.requireNonNull(owners.get(group.name()));
-                new Transition(spec, group, before, view, isOrdered)
+                new Transition(spec, group, before, view, isOrdered, isFailback)
                         .fault(from, to)
                         .ifPresent(fault -> {
                             throw new Violation(
@@ -81,7 +82,8 @@ final class FitComesFirst implements Invariant {
         }
     }
 
-    private record Transition(SystemSpec spec, DataGroup group, View before, View view, boolean isOrdered) {
+    private record Transition(
+            SystemSpec spec, DataGroup group, View before, View view, boolean isOrdered, boolean isFailback) {
         Optional<String> fault(List<ServerId> from, List<ServerId> to) {
             if (view.owners().isDue()) {
                 return Optional.of("its proposer lacked the document").filter(it -> !from.equals(to));
@@ -155,7 +157,9 @@ final class FitComesFirst implements Invariant {
         }
 
         private HealthCondition health(ServerId server) {
-            return Candidates.health(spec, view, server);
+            HealthCondition health = Candidates.graded(spec, view, server);
+            // A failback ends the wait after a recovery.
+            return isFailback && health.has(Flag.RECOVERED) ? health.withGrades(health.now(), health.now()) : health;
         }
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -74,6 +75,7 @@ class UpgradeTest {
 
         fixture.host("flip1").namespace().run("ip", "link", "set", "up1", "down");
         fixture.awaitProblem("flip2", "flip1 is avoided");
+        fixture.assertNothingMovesFor(Duration.ofSeconds(2));
         fixture.awaitTable(ALL_UP);
 
         fixture.host("flip")

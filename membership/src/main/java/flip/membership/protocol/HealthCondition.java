@@ -31,7 +31,9 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         /** A failed check has chased the data round. For now they stay on this server. */
         HOLD_DOWN(32),
         /** The server has a new leader, whose service may still be starting. */
-        STARTING(64);
+        STARTING(64),
+        /** {@code next} is worse than {@code now} only by checks that say nothing about the service. */
+        ADVISORY_PENDING(128);
 
         private final long bit;
 

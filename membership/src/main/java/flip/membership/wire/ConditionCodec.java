@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.Fence;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Grade;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Incarnation;
@@ -12,6 +11,7 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -64,7 +64,8 @@ public final class ConditionCodec {
         write(
                 out,
                 new ServerConditions(
-                        ImmutableSortedMap.of(system, HealthCondition.of(Fitness.UNFIT, "")),
+                        ImmutableSortedMap.of(
+                                system, HealthCondition.FIT.withFlags(EnumSet.allOf(HealthCondition.Flag.class))),
                         ImmutableSortedSet.of(system),
                         hasFence ? ImmutableSortedSet.of(fence) : ImmutableSortedSet.of()));
         return out.toBytes().length + 1; // The length of a long reason takes a second byte.

@@ -168,6 +168,13 @@ public final class SystemHealth {
                 .withFlags(routing.flags())
                 .with(Flag.RECOVERED, found.next().isBetterThan(next) && found.fitness() != Fitness.FALLING)
                 .with(Flag.CHECK_FAILS, !isHostFailing() && serviceChecks().anyMatch(CheckState::isInTrouble))
+                .with(
+                        Flag.ADVISORY_PENDING,
+                        found.now().isBetterThan(next)
+                                && !next.isFailed()
+                                && serviceChecks()
+                                        .allMatch(it -> it.check().isAdvisory()
+                                                || it.next(now).isOk()))
                 .with(Flag.ALL_CHECKS_FAIL, failsAllChecks());
     }
 

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /** The servers of one system, as a view reports them: which can hold a group, and which of those are the fittest. */
@@ -45,13 +46,11 @@ public final class Candidates {
     /** Results of {@link #fittest}. Thousands of groups have the same candidates. */
     private final Map<ImmutableSet<ServerId>, ImmutableSet<ServerId>> fittestAmong = new LinkedHashMap<>();
 
-    /** Reads the reports. The servers that pass the test count as ready, whatever they report. */
-    Candidates(SystemSpec spec, View view, Predicate<ServerId> skipsWait) {
+    /** Reads the reports, and passes each through {@code adjustment}. */
+    Candidates(SystemSpec spec, View view, BiFunction<ServerId, HealthCondition, HealthCondition> adjustment) {
         this.spec = spec;
         this.view = view;
-        health = Maps.toMap(
-                spec.servers(),
-                it -> skipsWait.test(it) ? health(spec, view, it).withReady(true) : health(spec, view, it));
+        health = Maps.toMap(spec.servers(), it -> adjustment.apply(it, graded(spec, view, it)));
         allowed = only(
                 spec.servers(),
                 it -> isUsable(it) && !Leadership.lacksLock(spec, view, it) && !Primaries.lacksRole(spec, view, it));
@@ -63,7 +62,7 @@ public final class Candidates {
     }
 
     Candidates(SystemSpec spec, View view) {
-        this(spec, view, server -> false);
+        this(spec, view, (server, report) -> report);
     }
 
     /** Returns the report of a server. A missing route makes it avoided while another server routes better. */
@@ -73,7 +72,7 @@ public final class Candidates {
         // A server that is falling has not confirmed its finding, and the others may be about to share it.
         if (routing == Routing.COMPLETE
                 || spec.isFollower()
-                || own.fitness() == Fitness.FALLING
+                || (own.fitness() == Fitness.FALLING && own.next().isFailed())
                 || spec.servers().stream()
                         .filter(view::isAvailable)
                         .noneMatch(
@@ -84,6 +83,18 @@ public final class Candidates {
                 .with(Flag.HOLD_DOWN, false)
                 .with(Flag.CHECK_FAILS, false)
                 .withReason(own.isWaiting() ? "this host lacks a route that another server has" : own.reason());
+    }
+
+    /**
+     * Returns the grades that placement compares. Beside a dead service, a missed try of an advisory check does not
+     * count.
+     */
+    public static HealthCondition graded(SystemSpec spec, View view, ServerId server) {
+        HealthCondition own = health(spec, view, server);
+        boolean isNeeded = own.has(Flag.ADVISORY_PENDING)
+                && spec.servers().stream()
+                        .anyMatch(it -> view.health(it, spec.name()).has(Flag.ALL_CHECKS_FAIL));
+        return isNeeded ? own.withGrades(own.now(), own.now()) : own;
     }
 
     HealthCondition health(ServerId server) {

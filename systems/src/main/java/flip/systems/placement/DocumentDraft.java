@@ -286,7 +286,7 @@ public final class DocumentDraft {
     private View viewUnder(ClusterSpec next) {
         View later = view.with(
                 ImmutableSortedSet.copyOf(Sets.filter(view.exclusions(), it -> !failbacks.test(it.system()))),
-                Maps.transformEntries(view.conditions(), this::afterOrders));
+                Maps.toMap(view.conditions().keySet(), it -> afterOrders(it, view.conditionsOf(it))));
         return later.with(PlacementRules.place(inForce, view, next, later));
     }
 

@@ -62,7 +62,8 @@ public final class Obstacles {
             return health;
         }
         if (isPassedOver && spec.supervision().failback().equals(Supervision.MANUAL)) {
-            return health.withReady(false).withReason("run `flip failback`");
+            return health.withReady(false)
+                    .withReason((health.ready() ? "" : health.reason() + "; ") + "run `flip failback`");
         }
         if (!health.ready()) {
             return isHolder && !isPassedOver ? health.withReady(true).withReason("") : health;

@@ -56,7 +56,16 @@ public final class PlacementRules {
                 .configVersion()
                 .equals(document.configuration().configVersion());
         failbacks = isRevised ? revision.failbacksSince(former.revision(), spec.name()) : ImmutableSet.of();
-        candidates = new Candidates(spec, view, it -> failbacks.contains("") || isFounding(it));
+        candidates = new Candidates(spec, view, this::withoutEndedWaits);
+    }
+
+    /** A failback counts only in this view, so it cannot wait for the servers' next reports. */
+    private HealthCondition withoutEndedWaits(ServerId server, HealthCondition health) {
+        if (failbacks.contains("")) {
+            return health.withGrades(health.now(), health.has(Flag.RECOVERED) ? health.now() : health.next())
+                    .withReady(true);
+        }
+        return isFounding(server) ? health.withReady(true) : health;
     }
 
     /**
@@ -179,7 +188,16 @@ public final class PlacementRules {
                 || failbacks.contains(group.name())
                 || !group.movedTo().equals(former.movedTo())
                 || !group.move().map(Constraint::note).equals(former.move().map(Constraint::note))
-                || (!spec.followsRole() && (isNewHome(server, group, former) || isForgiven(server, group)));
+                || (!spec.followsRole()
+                        && (isNewHome(server, group, former)
+                                || isForgiven(server, group)
+                                || isDrainAborted(server, former)));
+    }
+
+    /** A drain that fails takes its steps back. One that succeeds leaves the server unable to hold the group. */
+    private static boolean isDrainAborted(ServerId server, DataGroup former) {
+        return former.constraints().stream()
+                .anyMatch(it -> it.kind() == Constraint.Kind.DRAIN_STEP && it.drains(server.value()));
     }
 
     private boolean isNewHome(ServerId server, DataGroup group, DataGroup former) {

@@ -87,7 +87,7 @@ final class HealthReporter {
         SystemSpec spec = placed.spec();
         Predicate<ServerId> failsCheck = it -> view.isAvailable(it)
                 && Candidates.isAble(spec, view, it, placed.group())
-                && Candidates.health(spec, view, it).has(Flag.CHECK_FAILS);
+                && hasFailed(Candidates.health(spec, before.view(), it), Candidates.health(spec, view, it));
         return Optional.ofNullable(before.groups().get(placed.name()))
                 .map(PlacedGroup::owners)
                 .filter(former -> !former.equals(placed.owners()))
@@ -95,6 +95,12 @@ final class HealthReporter {
                         placed.group().name(),
                         former.stream().anyMatch(failsCheck),
                         placed.owners().contains(desiredState.self())));
+    }
+
+    /** An owner with a lasting minor failure is not chased away. It only gives way to a server that has recovered. */
+    private static boolean hasFailed(HealthCondition was, HealthCondition health) {
+        return health.has(Flag.CHECK_FAILS)
+                && (health.isOutOfService() || was.best().isBetterThan(health.best()));
     }
 
     /** Makes the reports anew. Returns when that is due again. */

@@ -402,7 +402,7 @@ final class ChangeFactory {
         if (!what.spec().isFollower()
                 && home.filter(it -> !view.health(it, system).ready()
                                 || !Candidates.health(what.spec(), view, it)
-                                        .now()
+                                        .worst()
                                         .isOk()
                                 || Primaries.lacksRole(what.spec(), view, it)
                                 || view.isExcluded(it, system, what.group()))
