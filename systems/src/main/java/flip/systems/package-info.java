@@ -1,8 +1,4 @@
-/**
- * Node, reconciler and holdings: what this server holds, and what it should hold. Pure, like the membership below.
- *
- * <p>May use {@code catalog}, {@code placement}, {@code flip.membership} and {@code flip.membership.protocol}.
- */
+/** The node, which joins the membership, the reconciler and the status. Pure, like all packages below it. */
 @NullMarked
 package flip.systems;
 

@@ -1,8 +1,4 @@
-/**
- * Plans: who should hold what, as a pure function of a view.
- *
- * <p>May use {@code catalog}, {@code flip.membership.protocol} and {@code flip.membership.wire}.
- */
+/** Decides who should hold what, and reads that plan from a view. */
 @NullMarked
 package flip.systems.placement;
 
