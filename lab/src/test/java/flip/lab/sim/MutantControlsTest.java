@@ -190,7 +190,10 @@ class MutantControlsTest {
                         3),
                 of(
                         "a plan that does not compare the fitness of servers",
-                        Mutant.of("flip.membership.protocol.Fitness", "rank < other.rank", "false"),
+                        Mutant.of(
+                                "flip.systems.placement.PlacementRules",
+                                "if (isSurelyBetter(first, owner))",
+                                "if (false)"),
                         () -> SMALL.always(Fault.UNFIT),
                         15),
                 of(
