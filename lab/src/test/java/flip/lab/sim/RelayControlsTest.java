@@ -37,7 +37,13 @@ class RelayControlsTest {
                             }
                             Header said = last.header();
                             long ping = relay.inner().header().sequenceNumber();
-                            Header echoing = new Header(said.sender(), said.identity(), said.incarnation(), said.sequenceNumber(), ping, said.clusterId(), said.generation(), said.epoch(), said.settled(), said.configVersion(), said.wants(), said.leased(), said.problems(), said.writeLatency(), said.releaseProgress(), said.overdueGroups(), AgentVersion.UNKNOWN);
+                            Header echoing = new Header(
+                                said.sender(), said.identity(), said.incarnation(),
+                                said.sequenceNumber(), ping, said.clusterId(),
+                                said.generation(), said.epoch(), said.settled(),
+                                said.configVersion(),
+                                said.wants(), said.leased(), said.problems(),
+                                said.writeLatency(), said.releaseProgress(), said.overdueGroups(), said.version());
                             Message.Ack ack =
                                 new Message.Ack(ping, ((Message.Ack) last.body()).grant());
                             ServerId asker = message.header().sender();
