@@ -122,9 +122,10 @@ final class FitComesFirst implements Invariant {
         private boolean goesHome(ServerId owner, ServerId home) {
             List<ServerId> order = Placement.candidates(spec, group);
             HealthCondition health = health(home);
-            boolean isFirstStart = before.stateOf(home)
-                    .filter(it -> it.incarnation().number() == 0)
-                    .isPresent();
+            boolean isFirstStart = before.generation() == 1
+                    && before.stateOf(home)
+                            .filter(it -> it.incarnation().number() == 0)
+                            .isPresent();
             boolean isAutomatic =
                     health.worst().isOk() && !spec.supervision().failback().equals(Supervision.MANUAL);
             boolean isDue = isFirstStart
