@@ -158,7 +158,7 @@ class RoleAndPenaltyTest {
     }
 
     @Test
-    void aCheckThatFlapsBesideALastingFailureIsDamped() {
+    void aCheckThatFailsAgainRightAfterItsRecoveryBringsNothingBack() {
         startWithPenalties();
         fail("b", MEDIUM);
         fail("a", LIGHT);
