@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Agreed facts of a cluster: which servers are up, which configuration is in force, and who owns what. A quorum of
+ * Agreed facts of a cluster: the states of its servers, its configuration, and the owners of its data. A quorum of
  * voters chooses each view. It is the value of a CASPaxos register (Rystsov 2018, §2).
  *
  * @param clusterId random number that a cluster gets when it forms; 0 before

@@ -138,7 +138,7 @@ final class AssignmentChanges {
                             ? " is not known yet"
                             : " is on " + owner);
         }
-        // Rule 1 or 2, unless the former owner could have stayed, and the new one is no better.
+        // A former owner that could have stayed has lost the group by rule 2 or 3 of PlacementRules.
         boolean isVoluntary = previous.size() == 1
                 && placed.owners().size() == 1
                 && placed.spec().servers().contains(previous.get(0))
