@@ -325,6 +325,7 @@ public final class Node {
                 reconciler.planned(now, plan);
                 membership.planned(plan.ownership());
                 if (plan.needs(self)) {
+                    reconciler.skipMaturity();
                     effects.addAll(membership.skipMaturity(now));
                 }
             });

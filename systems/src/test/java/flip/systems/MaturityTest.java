@@ -78,6 +78,36 @@ class MaturityTest {
         assertThat(all.until(() -> all.table().equals(ALL_UP))).isLessThan(Duration.ofSeconds(2));
     }
 
+    /** A busy host loads the classes of the agent slowly. */
+    @Test
+    void afterAPowerCutAPauseDuringTheStartHoldsNobodyBack() {
+        for (String server : List.of("flip", "flip1", "flip2")) {
+            all.testNode(server).dies();
+            all.testNode(server).held.clear();
+        }
+        start("flip1");
+        all.passes(Duration.ofMillis(100));
+        all.testNode("flip1").pauses(Duration.ofSeconds(3));
+
+        start("flip");
+        start("flip2");
+
+        assertThat(all.until(() -> all.table().equals(ALL_UP))).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aPauseDuringTheWaitBeginsItAnew() {
+        all.testNode("flip1").dies();
+        all.testNode("flip1").held.clear();
+        all.until(() -> all.table().equals(FLIP_HAS_BOTH));
+        start("flip1");
+        all.passes(MATURE.dividedBy(2));
+
+        all.testNode("flip1").pauses(Duration.ofSeconds(3));
+
+        assertThat(all.until(() -> all.table().equals(ALL_UP))).isGreaterThan(MATURE);
+    }
+
     @Test
     void aSlowServerDoesNotHoldUpTheOthers() {
         for (String server : List.of("flip", "flip1", "flip2")) {

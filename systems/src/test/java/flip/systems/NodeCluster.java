@@ -96,6 +96,15 @@ final class NodeCluster {
             node = Optional.empty();
         }
 
+        /** Stands still for that long, and loses what arrives meanwhile. */
+        void pauses(Duration time) {
+            Optional<Node> paused = node;
+            node = Optional.empty();
+            passes(time);
+            node = paused;
+            step(new Event.Ticked());
+        }
+
         Node node() {
             return node.orElseThrow();
         }

@@ -35,6 +35,9 @@ final class HealthReporter {
     /** This server is not ready before this moment. It has come up early for a leader, or has paused. */
     private Moment matureAt = Moment.NEVER;
 
+    /** Set if data have had no owner while this server was away. A pause during its start then holds nothing back. */
+    private boolean isNeeded;
+
     HealthReporter(DesiredState desiredState, Holdings holdings) {
         this.desiredState = desiredState;
         this.holdings = holdings;
@@ -50,6 +53,10 @@ final class HealthReporter {
 
     void awaitMaturity(Moment moment) {
         matureAt = Moment.later(matureAt, moment);
+    }
+
+    void skipMaturity() {
+        isNeeded = true;
     }
 
     /** Takes the health checks of the plan in force. */
@@ -105,6 +112,8 @@ final class HealthReporter {
 
     /** Makes the reports anew. Returns when that is due again. */
     Moment update(Moment now, boolean isUp, Links links) {
+        isNeeded &= !isUp;
+        matureAt = isNeeded ? Moment.NEVER : matureAt;
         // A voter with a new disk remembers nothing, but it has begun a generation.
         boolean isNew = holdings.isForeignPossible() && desiredState.view().generation() <= 1;
         LocalFitness.Standing absent = isNew ? LocalFitness.Standing.NEW : LocalFitness.Standing.RETURNING;

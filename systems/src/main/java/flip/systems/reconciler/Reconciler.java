@@ -167,6 +167,12 @@ public final class Reconciler {
         leaving = true;
     }
 
+    /** Notes that nobody has a group that this server could have. So it is ready as soon as it comes up. */
+    public void skipMaturity() {
+        healthReporter.skipMaturity();
+        trigger.change();
+    }
+
     /** Leaves data to other servers until that moment, although this one is up. */
     public void awaitMaturity(Moment matureAt) {
         healthReporter.awaitMaturity(matureAt);
