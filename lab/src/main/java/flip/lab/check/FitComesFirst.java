@@ -158,7 +158,7 @@ final class FitComesFirst implements Invariant {
         }
 
         private HealthCondition health(ServerId server) {
-            HealthCondition health = Candidates.graded(spec, view, server);
+            HealthCondition health = Candidates.comparedHealth(spec, view, server);
             // A failback ends the wait after a recovery.
             return isFailback && health.has(Flag.RECOVERED) ? health.withGrades(health.now(), health.now()) : health;
         }

@@ -50,7 +50,7 @@ public final class Candidates {
     Candidates(SystemSpec spec, View view, BiFunction<ServerId, HealthCondition, HealthCondition> adjustment) {
         this.spec = spec;
         this.view = view;
-        health = Maps.toMap(spec.servers(), it -> adjustment.apply(it, graded(spec, view, it)));
+        health = Maps.toMap(spec.servers(), it -> adjustment.apply(it, comparedHealth(spec, view, it)));
         allowed = only(
                 spec.servers(),
                 it -> isUsable(it) && !Leadership.lacksLock(spec, view, it) && !Primaries.lacksRole(spec, view, it));
@@ -86,10 +86,10 @@ public final class Candidates {
     }
 
     /**
-     * Returns the grades that placement compares. Beside a dead service, a missed try of an advisory check does not
+     * Returns the report as placement compares it. Beside a dead service, a missed try of an advisory check does not
      * count.
      */
-    public static HealthCondition graded(SystemSpec spec, View view, ServerId server) {
+    public static HealthCondition comparedHealth(SystemSpec spec, View view, ServerId server) {
         HealthCondition own = health(spec, view, server);
         boolean isNeeded = own.has(Flag.ADVISORY_PENDING)
                 && spec.servers().stream()

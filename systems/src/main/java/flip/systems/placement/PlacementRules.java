@@ -65,7 +65,7 @@ public final class PlacementRules {
             return health.withGrades(health.now(), health.has(Flag.RECOVERED) ? health.now() : health.next())
                     .withReady(true);
         }
-        return isFounding(server) ? health.withReady(true) : health;
+        return isFirstStart(server) ? health.withReady(true) : health;
     }
 
     /**
@@ -169,13 +169,13 @@ public final class PlacementRules {
     /** A tie of two degraded servers moves nothing by itself. */
     private boolean isAutomatic(ServerId home) {
         return !spec.followsRole()
-                && (isFounding(home)
+                && (isFirstStart(home)
                         || (!spec.supervision().failback().equals(Supervision.MANUAL)
                                 && candidates.health(home).worst().isOk()));
     }
 
     /** The servers of a new cluster may come up in several views. Their order must not decide where the data stay. */
-    private boolean isFounding(ServerId server) {
+    private boolean isFirstStart(ServerId server) {
         return before.generation() == 1
                 && before.stateOf(server)
                         .filter(it -> it.incarnation().number() == 0)
