@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>A group has an owner whenever a server can hold it, and each new owner can hold it.
  *   <li>No owner stays beside a server that is surely better, except in a hold-down. No new owner is worse than another
- *       candidate.
+ *       candidate. An unstable server counts only beside a former owner that is failing.
  *   <li>A group leaves an owner that can hold it only for a server that is surely better, or to go home.
  *   <li>A view whose placement is due has the owners of the one before.
  * </ul>
@@ -100,17 +100,18 @@ final class FitComesFirst implements Invariant {
                 return Optional.of(able + " can hold it");
             }
             for (ServerId owner : to) {
+                List<ServerId> rivals = rivals(able, from.contains(owner) ? List.of(owner) : from);
                 HealthCondition health = health(owner);
                 Grade limit = from.contains(owner) ? health.best() : health.worst();
                 if (!(from.contains(owner) && health.has(Flag.HOLD_DOWN))
-                        && able.stream().anyMatch(it -> health(it).worst().isBetterThan(limit))) {
+                        && rivals.stream().anyMatch(it -> health(it).worst().isBetterThan(limit))) {
                     return Optional.of("another server is fitter");
                 }
             }
             boolean isReplicated = spec.kind() == SystemSpec.Kind.REPLICATE;
             return from.stream()
                     .filter(owner -> able.contains(owner) && !to.contains(owner) && (isReplicated || from.size() == 1))
-                    .filter(owner -> able.stream()
+                    .filter(owner -> rivals(able, List.of(owner)).stream()
                             .noneMatch(it -> health(it)
                                     .worst()
                                     .isBetterThan(health(owner).best())))
@@ -119,16 +120,31 @@ final class FitComesFirst implements Invariant {
                     .findFirst();
         }
 
+        /** Servers with which these former owners are compared. */
+        private List<ServerId> rivals(List<ServerId> able, List<ServerId> owners) {
+            boolean isSteady = owners.stream()
+                    .anyMatch(it -> able.contains(it) && !health(it).isFailing());
+            return able.stream()
+                    .filter(it -> !isSteady
+                            || isFailback
+                            || isFirstStart(it)
+                            || !health(it).isUnstable())
+                    .toList();
+        }
+
+        private boolean isFirstStart(ServerId server) {
+            return before.generation() == 1
+                    && before.stateOf(server)
+                            .filter(it -> it.incarnation().number() == 0)
+                            .isPresent();
+        }
+
         private boolean goesHome(ServerId owner, ServerId home) {
             List<ServerId> order = Placement.candidates(spec, group);
             HealthCondition health = health(home);
-            boolean isFirstStart = before.generation() == 1
-                    && before.stateOf(home)
-                            .filter(it -> it.incarnation().number() == 0)
-                            .isPresent();
             boolean isAutomatic =
                     health.worst().isOk() && !spec.supervision().failback().equals(Supervision.MANUAL);
-            boolean isDue = isFirstStart
+            boolean isDue = isFirstStart(home)
                     || (health.ready() && (isAutomatic || before.isExcluded(home, spec.name(), group.name())));
             return order.indexOf(home) < order.indexOf(owner)
                     && !health.worst().isFailed()

@@ -33,7 +33,11 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         /** The server has a new leader, whose service may still be starting. */
         STARTING(64),
         /** {@code next} is worse than {@code now} only by checks that say nothing about the service. */
-        ADVISORY_PENDING(128);
+        ADVISORY_PENDING(128),
+        /** The server is not ready, because it has just flapped or paused. It may soon fail again. */
+        UNSTABLE(256),
+        /** The server still serves, but its grade has got worse within the last minute. */
+        WORSENED(512);
 
         private final long bit;
 
@@ -120,6 +124,16 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
     /** Returns whether clients would get no service on this server. */
     public boolean isOutOfService() {
         return now.isFailed() || has(Flag.ALL_CHECKS_FAIL);
+    }
+
+    /** Returns whether the server gives no service, or has just got worse. A lasting penalty does not count. */
+    public boolean isFailing() {
+        return isOutOfService() || has(Flag.WORSENED);
+    }
+
+    /** Returns whether the server has just flapped or paused, and no order has ended its wait. */
+    public boolean isUnstable() {
+        return !ready && has(Flag.UNSTABLE);
     }
 
     /** Sums both grades up in one word. */

@@ -34,7 +34,7 @@ public record PersistentState(
         WitnessState witness) {
 
     /** Returns whether the server accepts the first view of a cluster that replaces no other. */
-    public boolean isFirstStart() {
+    public boolean isFounding() {
         return accepted.isFormed()
                 && !knownView.isFormed()
                 && recovery.formerClusterIds().stream().allMatch(id -> id == 0);
