@@ -151,6 +151,26 @@ public final class Given {
                 spec.supervision());
     }
 
+    /** The same document with another {@code mature}. */
+    public static ClusterSpec withMature(ClusterSpec clusterSpec, Duration mature) {
+        ClusterConfig configuration = clusterSpec.configuration();
+        Timing timing = configuration.timing();
+        return new ClusterSpec(
+                new ClusterConfig(
+                        configuration.version(),
+                        configuration.digest(),
+                        configuration.quorum(),
+                        configuration.roster(),
+                        new Timing(
+                                timing.gossipInterval(),
+                                timing.pingTimeout(),
+                                timing.guard(),
+                                mature,
+                                timing.pingPerInterval()),
+                        configuration.text()),
+                clusterSpec.systems());
+    }
+
     public static ClusterSpec clusterSpec(Collection<Server> servers, SystemSpec... specs) {
         return clusterSpec(0, servers, specs);
     }

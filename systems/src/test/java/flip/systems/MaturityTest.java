@@ -4,8 +4,6 @@ import static flip.systems.Given.documented;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
-import flip.membership.protocol.ClusterConfig;
-import flip.membership.protocol.Timing;
 import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
@@ -18,27 +16,8 @@ class MaturityTest {
     private static final List<String> ALL_UP = List.of("192.168.0.1 flip1", "192.168.0.2 flip");
     private static final List<String> FLIP_HAS_BOTH = List.of("192.168.0.1 flip", "192.168.0.2 flip");
 
-    private final ClusterSpec clusterSpec = maturing(documented());
+    private final ClusterSpec clusterSpec = Given.withMature(documented(), MATURE);
     private final NodeCluster all = new NodeCluster(clusterSpec, MaturityTest::refuse);
-
-    private static ClusterSpec maturing(ClusterSpec clusterSpec) {
-        ClusterConfig configuration = clusterSpec.configuration();
-        Timing timing = configuration.timing();
-        return new ClusterSpec(
-                new ClusterConfig(
-                        configuration.version(),
-                        configuration.digest(),
-                        configuration.quorum(),
-                        configuration.roster(),
-                        new Timing(
-                                timing.gossipInterval(),
-                                timing.pingTimeout(),
-                                timing.guard(),
-                                MATURE,
-                                timing.pingPerInterval()),
-                        configuration.text()),
-                clusterSpec.systems());
-    }
 
     private static ClusterSpec refuse(String text) {
         throw new IllegalArgumentException(text);

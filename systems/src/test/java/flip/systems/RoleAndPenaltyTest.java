@@ -7,12 +7,14 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
+import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,7 @@ class RoleAndPenaltyTest {
     private NodeCluster all = new NodeCluster(file, this::read);
     private boolean releases;
     private Duration failback = Duration.ZERO;
+    private Duration mature = Duration.ZERO;
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -175,16 +178,78 @@ class RoleAndPenaltyTest {
     }
 
     @Test
-    void oneServerThatFlapsBesideALastingFailureBeginsNoHoldDown() {
+    void aCheckThatFlapsBesideALastingFailureIsDampedForAMinuteAtMost() {
+        flapBesideALastingFailure();
+
+        assertThat(acquisitions("b")).isEqualTo(2);
+        assertThat(all.until(() -> all.table().equals(List.of("x a"))))
+                .isBetween(Duration.ofSeconds(55), Duration.ofMinutes(1));
+    }
+
+    @Test
+    void aServerThatHasFlappedTakesOverWhenTheOwnerGetsWorse() {
+        flapBesideALastingFailure();
+
+        fail("b", MEDIUM);
+
+        assertOn("a");
+    }
+
+    @Test
+    void aFailbackEndsTheDampingBesideALastingFailure() {
+        flapBesideALastingFailure();
+
+        ClusterSpec next = new DocumentDraft(file, all.testNode("c").node().view())
+                .add(new Constraint(Constraint.Kind.FAILBACK, "", "", "", new Constraint.Metadata("test", 1, 0, "")))
+                .build("test", "a failback");
+        documents.put(next.configuration().text(), next);
+        all.testNode("c").proposes(next.configuration().text());
+        all.passes(A_MOMENT);
+
+        assertOn("a");
+    }
+
+    @Test
+    void aServerThatHasPausedLeavesTheDatumToALastingFailure() {
+        mature = A_WHILE.minusSeconds(1);
         startWithPenalties();
         fail("b", LIGHT);
+        all.passes(Duration.ofMinutes(1));
 
-        for (int i = 0; i < 5; i++) {
+        all.testNode("a").pauses(Duration.ofSeconds(3));
+        all.passes(A_WHILE.dividedBy(2));
+
+        assertOn("b");
+        all.passes(A_WHILE);
+        assertOn("a");
+    }
+
+    @Test
+    void theDelayOfTheFailbackKeepsNothingOnAFailure() {
+        failback = Duration.ofMinutes(5);
+        startWithPenalties();
+        fail("b", LIGHT);
+        all.passes(Duration.ofMinutes(1));
+        fail("a", HEAVY);
+
+        pass("a", HEAVY);
+        all.passes(A_WHILE);
+
+        assertOn("a");
+    }
+
+    /** Ends with a in a pause of 160 s. */
+    private void flapBesideALastingFailure() {
+        startWithPenalties();
+        fail("b", LIGHT);
+        all.passes(Duration.ofMinutes(1));
+        for (int i = 0; i < 7; i++) {
             fail("a", HEAVY);
             assertOn("b");
             pass("a", HEAVY);
             all.passes(Duration.ofSeconds(2));
         }
+        assertOn("b");
     }
 
     @Test
@@ -279,8 +344,12 @@ class RoleAndPenaltyTest {
     }
 
     private ClusterSpec document(HealthCheck... checks) {
-        ClusterSpec next = Given.clusterSpec(
-                documents.size(), Stream.of("a", "b", "c").map(Given::server).toList(), spec(checks));
+        ClusterSpec next = Given.withMature(
+                Given.clusterSpec(
+                        documents.size(),
+                        Stream.of("a", "b", "c").map(Given::server).toList(),
+                        spec(checks)),
+                mature);
         documents.put(next.configuration().text(), next);
         return next;
     }

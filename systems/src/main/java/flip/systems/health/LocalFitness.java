@@ -18,6 +18,12 @@ import java.util.stream.Stream;
  * plan.
  */
 public final class LocalFitness {
+    /** Longest time for which flapping leaves data to a server with a penalty. That may stand for a dead service. */
+    private static final Duration MAX_UNSTABLE_TIME = Duration.ofMinutes(1);
+
+    /** A penalty that is older than this is a lasting one. */
+    private static final Duration WORSENED_TIME = Duration.ofMinutes(1);
+
     private final ServerId self;
     private final SystemHealth health = new SystemHealth();
     private final HoldDown holdDown = new HoldDown();
@@ -40,6 +46,8 @@ public final class LocalFitness {
 
     private Duration pause = Duration.ZERO;
     private Moment pauseEndsAt = Moment.NEVER;
+    private Moment unstableUntil = Moment.NEVER;
+    private Moment worsenedUntil = Moment.NEVER;
 
     /** Place of this server in the cluster. */
     public enum Standing {
@@ -76,6 +84,7 @@ public final class LocalFitness {
         isProving = false;
         backSince = Moment.NEVER;
         pauseEndsAt = Moment.NEVER;
+        unstableUntil = Moment.NEVER;
     }
 
     /** Returns the condition that this server wants in the view. */
@@ -94,9 +103,10 @@ public final class LocalFitness {
             holdDown.end();
         }
         trackRecovery(now, server.standing());
-        HealthCondition report = health.report(now)
-                .withRole(health.role())
-                .with(Flag.HOLD_DOWN, holdDown.endsAt().isAfter(now));
+        HealthCondition found = health.report(now);
+        HealthCondition report = found.withRole(health.role())
+                .with(Flag.HOLD_DOWN, holdDown.endsAt().isAfter(now))
+                .with(Flag.WORSENED, severity > 0 && !found.isOutOfService() && worsenedUntil.isAfter(now));
         boolean isFit = report.fitness() == Fitness.FIT;
         if (health.role() == ServiceRole.STANDBY) {
             return isFit ? report.withReason(health.standbyReason()) : report;
@@ -104,9 +114,12 @@ public final class LocalFitness {
         if (spec.followsRole() || report.now().isFailed()) {
             return report;
         }
+        boolean isUnstable = unstableUntil.isAfter(now) || !server.isMature();
         return whyUnheard(link, server.standing())
                 .or(() -> whyNotReady(now, spec, server))
-                .map(why -> (isFit ? report.withReason(why) : report).withReady(false))
+                .map(why -> (isFit ? report.withReason(why) : report)
+                        .withReady(false)
+                        .with(Flag.UNSTABLE, isUnstable))
                 .orElse(report);
     }
 
@@ -126,11 +139,14 @@ public final class LocalFitness {
     private void trackRecovery(Moment now, Standing standing) {
         int former = severity;
         severity = health.severity();
-        hasWorsened |= severity > former;
-        if (severity < former) {
+        if (severity > former) {
+            hasWorsened = true;
+            worsenedUntil = now.plus(WORSENED_TIME);
+        } else if (severity < former) {
             backSince = now;
             pause = hasWorsened ? damping.recovered(now) : pause;
             pauseEndsAt = now.plus(pause);
+            unstableUntil = Moment.earlier(pauseEndsAt, now.plus(MAX_UNSTABLE_TIME));
             hasWorsened = false;
         }
         backSince = standing == Standing.RETURNING ? Moment.FOREVER : Moment.earlier(backSince, now);
@@ -180,7 +196,8 @@ public final class LocalFitness {
     /** Moment at which {@link #update} is due. */
     public Moment wakeAt(Moment now, SystemSpec spec) {
         return follower.map(it -> Stream.of(it.wakeAt(), it.startEndsAt()))
-                .orElseGet(() -> Stream.of(delayEndsAt(spec), pauseEndsAt, holdDown.endsAt()))
+                .orElseGet(() ->
+                        Stream.of(delayEndsAt(spec), pauseEndsAt, unstableUntil, worsenedUntil, holdDown.endsAt()))
                 .filter(now::isBefore)
                 .reduce(health.wakeAt(now), Moment::earlier);
     }

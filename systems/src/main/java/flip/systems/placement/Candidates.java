@@ -36,6 +36,7 @@ public final class Candidates {
     private final View view;
     private final ImmutableMap<ServerId, HealthCondition> health;
     private final ImmutableSet<ServerId> allowed;
+    private final ImmutableSet<ServerId> unstable;
 
     /** Groups from which a server is excluded. */
     private final ImmutableSet<String> excludedGroups;
@@ -54,6 +55,7 @@ public final class Candidates {
         allowed = only(
                 spec.servers(),
                 it -> isUsable(it) && !Leadership.lacksLock(spec, view, it) && !Primaries.lacksRole(spec, view, it));
+        unstable = only(allowed, it -> health(it).isUnstable());
         excludedGroups = view.exclusions().stream()
                 .filter(it -> it.system().equals(spec.name()))
                 .map(Exclusion::group)
@@ -127,6 +129,17 @@ public final class Candidates {
                             all.stream().map(this::health).min(FITTEST_FIRST).orElseThrow();
                     return only(all, it -> FITTEST_FIRST.compare(health(it), best) == 0);
                 });
+    }
+
+    /**
+     * Returns the fittest of the owner and the servers that may take over from it. An unstable server may do so only if
+     * the owner is failing. Otherwise each of its recoveries would take the group from a lasting penalty.
+     */
+    ImmutableSet<ServerId> fittestBeside(ImmutableSet<ServerId> servers, ServerId owner) {
+        return fittest(
+                unstable.isEmpty() || health(owner).isFailing()
+                        ? servers
+                        : only(servers, it -> it.equals(owner) || !unstable.contains(it)));
     }
 
     private boolean isUsable(ServerId server) {

@@ -28,7 +28,8 @@ import java.util.function.Supplier;
  *
  * <ol>
  *   <li>A group <b>must move</b> if it has no owner that can hold it.
- *   <li>It moves if another server is <b>surely better</b>: the worst grade of that one beats the best of the owner.
+ *   <li>It moves if another server is <b>surely better</b>: the worst grade of that one beats the best of the owner. A
+ *       server that has just flapped or paused counts only beside an owner that is failing.
  *   <li>It <b>goes home</b> to a server that is preferred, ready and no worse, if the failback is automatic or ordered.
  *   <li>The new owner is the first by worst grade, present grade, readiness and preference.
  * </ol>
@@ -119,12 +120,11 @@ public final class PlacementRules {
     }
 
     private ServerId owner(DataGroup group, DataGroup former, ImmutableSet<ServerId> able, List<ServerId> owners) {
-        Set<ServerId> fittest = candidates.fittest(able);
-        ServerId first = Placement.first(spec, group, fittest::contains);
         if (owners.size() != 1 || !able.contains(owners.get(0))) {
-            return first; // Rule 1.
+            return Placement.first(spec, group, candidates.fittest(able)::contains); // Rule 1.
         }
         ServerId owner = owners.get(0);
+        ServerId first = Placement.first(spec, group, candidates.fittestBeside(able, owner)::contains);
         if (owner.equals(first) || (candidates.health(owner).has(Flag.HOLD_DOWN) && !isRevised)) {
             return owner;
         }
@@ -143,7 +143,9 @@ public final class PlacementRules {
         ImmutableList<ServerId> fittest = candidates.fittest(able).asList();
         ServerId first = fittest.get(0);
         Set<ServerId> staying = owners.stream()
-                .filter(it -> able.contains(it) && !isSurelyBetter(first, it))
+                .filter(it -> able.contains(it)
+                        && !isSurelyBetter(
+                                candidates.fittestBeside(able, it).asList().get(0), it))
                 .collect(ImmutableSet.toImmutableSet());
         Collection<ServerId> holders = staying.isEmpty() ? fittest : staying;
         return able.stream()

@@ -486,7 +486,7 @@ public final class NodeLoop {
 
         @Override
         public void persist(PersistentState persistentState, long number) {
-            if (!unsafe.isEmpty() && persistentState.isFirstStart()) {
+            if (!unsafe.isEmpty() && persistentState.isFounding()) {
                 // A cluster forms only when every voter has written its first view.
                 ended(new NodeExit.Halted("no new cluster forms: " + String.join("; ", unsafe)));
             } else {
