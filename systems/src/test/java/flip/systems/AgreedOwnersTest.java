@@ -12,10 +12,13 @@ import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
+import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.health.Routing;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.Move;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -96,6 +99,24 @@ class AgreedOwnersTest {
         change(it -> it.removeIf(order -> true));
 
         assertThat(all.table()).containsExactly("x b", "y c");
+    }
+
+    @Test
+    void aDrillReturnsToTheOwnerOfAGroupThatWaitsForItsFailback() {
+        start(false, Supervision.MANUAL);
+        change(it -> it.add(order(Constraint.Kind.BAN, "b", "x")));
+        change(it -> it.removeIf(order -> true));
+        SystemSpec spec = Given.ip(file);
+
+        assertThat(Candidates.toStandIn(
+                        spec, all.testNode("c").node().view(), spec.groups().get(0)))
+                .flatMap(Move::to)
+                .containsExactly(Given.id("b"));
+        change(it -> it.add(order(Constraint.Kind.DRILL, "b", "x")));
+        assertThat(all.table()).containsExactly("x b", "y c");
+
+        change(it -> it.removeIf(order -> true));
+        assertThat(all.table()).containsExactly("x c", "y c");
     }
 
     @Test

@@ -14,6 +14,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.Routing;
 import java.util.Collection;
@@ -22,6 +23,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -174,27 +176,46 @@ public final class Candidates {
     }
 
     /**
-     * Handover of a group to the next server that is as fit; empty if there is none, or if the group would not return.
+     * Returns the moves of a drill: from the owner to the next server in the {@link #drillOrder}. They are empty if
+     * there is none, or if the group would not return.
      */
     public static ImmutableList<Move> toStandIn(SystemSpec spec, View view, DataGroup group) {
-        Candidates candidates = new Candidates(spec, view);
-        Set<ServerId> fittest = candidates.fittest(candidates.able(group));
-        ImmutableList<ServerId> order = only(
-                        Placement.candidates(spec, group),
-                        it -> fittest.contains(it)
-                                && candidates.health(it).ready()
-                                && !candidates.health(it).worst().isFailed())
-                .asList();
-        if (spec.kind() == SystemSpec.Kind.REPLICATE
-                || spec.followsRole()
-                || order.size() < 2
-                || !new Placement(spec, view)
-                        .owners(Collections.binarySearch(spec.groups(), group))
-                        .contains(order.get(0))) {
+        ImmutableList<ServerId> owners =
+                new Placement(spec, view).owners(Collections.binarySearch(spec.groups(), group));
+        if (spec.kind() == SystemSpec.Kind.REPLICATE || spec.followsRole() || owners.isEmpty()) {
             return ImmutableList.of();
         }
+        ImmutableList<ServerId> order = new Candidates(spec, view).drillOrder(group, it -> false);
+        int at = order.indexOf(owners.get(0));
+        if (order.size() < 2
+                || at < 0
+                || (at > 0 && !spec.supervision().failback().equals(Supervision.MANUAL))) {
+            return ImmutableList.of();
+        }
+        ImmutableList<ServerId> standIn = ImmutableList.of(order.get((at + 1) % order.size()));
         return group.data().stream()
-                .map(it -> new Move(new DatumName(spec.name(), it.id()), order.subList(0, 1), order.subList(1, 2)))
+                .map(it -> new Move(new DatumName(spec.name(), it.id()), owners, standIn))
                 .collect(ImmutableList.toImmutableList());
+    }
+
+    /** Returns the server from which a drill has moved the group to that stand-in; empty if none can take it back. */
+    Optional<ServerId> beforeDrill(DataGroup group, ServerId standIn) {
+        ImmutableList<ServerId> order = drillOrder(group, standIn::equals);
+        int at = order.indexOf(standIn);
+        return at < 0 || order.size() < 2
+                ? Optional.empty()
+                : Optional.of(order.get(Math.floorMod(at - 1, order.size())));
+    }
+
+    /** Returns the fittest servers that are ready, by preference. A drill goes one step round this ring, and back. */
+    private ImmutableList<ServerId> drillOrder(DataGroup group, Predicate<ServerId> isIncluded) {
+        Set<ServerId> fittest = fittest(able(group));
+        return only(
+                        Placement.candidates(spec, group),
+                        it -> isIncluded.test(it)
+                                || (fittest.contains(it)
+                                        && health(it).ready()
+                                        && !health(it).worst().isFailed()))
+                .asList();
     }
 }

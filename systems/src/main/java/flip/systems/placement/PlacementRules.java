@@ -120,6 +120,10 @@ public final class PlacementRules {
     }
 
     private ServerId owner(DataGroup group, DataGroup former, ImmutableSet<ServerId> able, List<ServerId> owners) {
+        Optional<ServerId> origin = endedDrill(group, former).flatMap(it -> candidates.beforeDrill(group, it));
+        if (origin.isPresent()) {
+            return origin.get();
+        }
         if (owners.size() != 1 || !able.contains(owners.get(0))) {
             return Placement.first(spec, group, candidates.fittest(able)::contains); // Rule 1.
         }
@@ -194,6 +198,16 @@ public final class PlacementRules {
                         && (isNewHome(server, group, former)
                                 || isForgiven(server, group)
                                 || isDrainAborted(server, former)));
+    }
+
+    /** Returns the stand-in of a drill that ends in this view, if the group may have been waiting for its failback. */
+    private Optional<ServerId> endedDrill(DataGroup group, DataGroup former) {
+        return former.move()
+                .filter(it -> it.kind() == Constraint.Kind.DRILL
+                        && !group.constraints().contains(it))
+                .filter(it -> spec.supervision().failback().equals(Supervision.MANUAL) && failbacks.isEmpty())
+                .filter(it -> former.constraints().containsAll(group.constraints()))
+                .map(it -> new ServerId(it.server()));
     }
 
     /** A drain that fails takes its steps back. One that succeeds leaves the server unable to hold the group. */

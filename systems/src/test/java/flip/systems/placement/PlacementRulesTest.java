@@ -16,6 +16,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -150,6 +151,29 @@ class PlacementRulesTest {
         assertThat(Placement.of(Given.ip(document), after).values())
                 .map(it -> it.get(0).value())
                 .containsExactly("c", "b", "c", "c", "b", "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, c", "c, a"})
+    void underManualFailbackADrillGoesToTheNextServerAndBack(String owner, String standIn) {
+        ClusterSpec document = document(3, 1, false, true);
+        View allUp = Given.view(2, document, "a", "b", "c");
+        View before = allUp.with(PlacementRules.place(document, Given.view(1, document, owner), document, allUp));
+        SystemSpec spec = Given.ip(document);
+        assertThat(Candidates.toStandIn(spec, before, spec.groups().get(0)))
+                .flatMap(Move::to)
+                .containsExactly(Given.id(standIn));
+
+        ClusterSpec drilling = new DocumentDraft(document, before)
+                .add(new Constraint(
+                        Constraint.Kind.DRILL, standIn, "ip", "x0", new Constraint.Metadata("test", 1, 0, "")))
+                .build("test", "a drill");
+        View during = allUp.with(PlacementRules.place(document, before, drilling, allUp));
+        DocumentDraft end = new DocumentDraft(drilling, during).removeIf(order -> true);
+
+        assertThat(end.moves(end.build("test", "its end")))
+                .extracting(it -> it.from() + " " + it.to())
+                .containsExactly("[" + standIn + "] [" + owner + "]");
     }
 
     @Test

@@ -150,8 +150,7 @@ final class StepRunner {
             for (DataGroup group : selection.groups()) {
                 if (!moves.addAll(Candidates.toStandIn(spec, agreed.view(), group))
                         && spec.kind() != SystemSpec.Kind.REPLICATE) {
-                    warnings.add(
-                            spec.label(group.name()) + " has no stand-in that is ready, or waits for its failback");
+                    warnings.add(spec.label(group.name()) + " has no stand-in that is ready");
                 }
             }
         }
