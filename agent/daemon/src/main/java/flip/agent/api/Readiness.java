@@ -70,7 +70,8 @@ public final class Readiness {
 
     private static Stream<String> checks(String id, ServerReport self) {
         return self.checks().entrySet().stream()
-                .filter(it -> !ABLE.contains(it.getValue().fitness()))
+                .filter(it ->
+                        !ABLE.contains(it.getValue().fitness()) || it.getValue().outOfService())
                 .map(it -> id + " is not fit for " + it.getKey() + reason(it.getValue()));
     }
 

@@ -174,8 +174,9 @@ public record StatusReport(
      * @param reason why the server is not fit, or else why it is no primary; may be empty
      * @param role primary or standby, by the role checks; empty if there is no result
      * @param penalty sum of the penalties of an avoided server; 0 if a cause has none
+     * @param outOfService whether the server is unfit, or fails all its checks, whatever their penalties
      */
-    public record CheckReport(String fitness, String reason, String role, int penalty) {}
+    public record CheckReport(String fitness, String reason, String role, int penalty, boolean outOfService) {}
 
     /**
      * A network path or an interface.

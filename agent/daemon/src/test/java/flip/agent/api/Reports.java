@@ -56,7 +56,7 @@ public final class Reports {
                                 7,
                                 false,
                                 false,
-                                Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0)),
+                                Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0, false)),
                                 List.of(),
                                 "1.0"),
                         "flip2",
@@ -74,7 +74,7 @@ public final class Reports {
                                 -1,
                                 true,
                                 false,
-                                Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0)),
+                                Map.of("ip", new StatusReport.CheckReport("fit", "", "", 0, false)),
                                 List.of(),
                                 "")),
                 Map.of(

@@ -198,7 +198,8 @@ public final class StatusReportBuilder {
                                         isStandby ? "standby" : health.word(),
                                         health.reasonOf(id),
                                         role,
-                                        health.penalty()));
+                                        health.penalty(),
+                                        health.isOutOfService()));
             });
         }
         status.servers()

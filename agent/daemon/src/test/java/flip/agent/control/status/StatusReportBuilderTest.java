@@ -12,12 +12,14 @@ import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
+import flip.agent.api.Readiness;
 import flip.agent.api.Reports;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.api.WitnessReport;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.control.command.StepsCommandsTest;
 import flip.agent.runtime.NodeSnapshot;
 import flip.membership.StaleState;
@@ -639,24 +641,40 @@ class StatusReportBuilderTest {
     void anOwnerThatFailsAllItsChecksIsCriticalWhateverTheirPenalty() {
         HealthCondition dead = HealthCondition.of(new Grade(2), new Grade(2), "no haproxy")
                 .with(HealthCondition.Flag.ALL_CHECKS_FAIL, true);
-        List.of(SELF, OTHER)
-                .forEach(it -> conditions.put(
-                        it,
-                        new ServerConditions(
-                                ImmutableSortedMap.of("ip", dead), ImmutableSortedSet.of(), ImmutableSortedSet.of())));
+        reports(SELF, dead);
+        reports(OTHER, dead);
 
         assertThat(report().health()).isEqualTo(StatusReport.Health.CRITICAL);
         assertThat(tree()).contains("owner_unfit");
     }
 
     @Test
+    void aServerThatFailsAllItsChecksCannotStandInWhateverTheirPenalty() {
+        systems = new AgreedSpecReader(SELF).read("""
+                        {"servers": {"flip": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
+                         "cluster": {"system": {"ip": {"alive": "up", "down": "down", "data": ["10.0.0.1"]}}}}
+                        """).systems().values().asList();
+        HealthCondition avoided = HealthCondition.of(new Grade(2), new Grade(2), "no haproxy");
+
+        reports(SELF, avoided);
+        assertThat(Readiness.obstacle(report())).isEmpty();
+
+        reports(SELF, avoided.with(HealthCondition.Flag.ALL_CHECKS_FAIL, true));
+        assertThat(Readiness.obstacle(report())).get().asString().contains("is not fit for ip: no haproxy");
+    }
+
+    private void reports(ServerId server, HealthCondition condition) {
+        conditions.put(
+                server,
+                new ServerConditions(
+                        ImmutableSortedMap.of("ip", condition), ImmutableSortedSet.of(), ImmutableSortedSet.of()));
+    }
+
+    @Test
     void anOwnerWithoutARouteIsSilentForThatReason() {
         HealthCondition condition =
                 HealthCondition.of(Fitness.AVOIDED, "no route").withFlags(List.of(HealthCondition.Flag.NO_ROUTE));
-        conditions.put(
-                SELF,
-                new ServerConditions(
-                        ImmutableSortedMap.of("ip", condition), ImmutableSortedSet.of(), ImmutableSortedSet.of()));
+        reports(SELF, condition);
         silences = List.of(new AddressPings.Silence(new DatumName("ip", "10.0.0.1"), SELF, ImmutableList.of(OTHER)));
 
         assertThat(tree()).isEqualTo("unfit -no_answer");
