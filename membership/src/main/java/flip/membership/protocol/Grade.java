@@ -12,11 +12,13 @@ public record Grade(int weight) implements Comparable<Grade> {
     /** Highest sum of penalties. */
     public static final int MAX_PENALTY = 32_000;
 
+    /** All checks pass. */
     public static final Grade OK = new Grade(0);
 
     /** Degraded for a cause without a penalty. That outweighs any sum. */
     public static final Grade AVOIDED = new Grade(MAX_PENALTY + 1);
 
+    /** The server cannot serve. */
     public static final Grade FAILED = new Grade(MAX_PENALTY + 2);
 
     public Grade {

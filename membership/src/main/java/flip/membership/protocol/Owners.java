@@ -28,6 +28,7 @@ public record Owners(
      */
     public record Overrides(
             ImmutableSortedSet<Integer> skipped, ImmutableSortedMap<Integer, ImmutableSortedSet<Integer>> groups) {
+        /** Each group of the system is on its first available server. */
         public static final Overrides NONE = new Overrides(ImmutableSortedSet.of(), ImmutableSortedMap.of());
     }
 

@@ -77,10 +77,12 @@ public final class DesiredState {
         return self;
     }
 
+    /** The installed view. It may be newer than that of the {@link #plan}. */
     public View view() {
         return view;
     }
 
+    /** The plan in force. */
     public Plan plan() {
         return plan;
     }

@@ -253,6 +253,7 @@ public final class Holdings {
         return holdings.getOrDefault(name, List.of());
     }
 
+    /** Finds a step of a datum. The positions count from 0, in the order in which the steps are acquired. */
     public Optional<Holding> find(DatumName name, int position) {
         List<Holding> steps = steps(name);
         return position < steps.size() ? Optional.of(steps.get(position)) : Optional.empty();

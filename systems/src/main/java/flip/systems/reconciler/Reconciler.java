@@ -243,6 +243,11 @@ public final class Reconciler {
         }
     }
 
+    /**
+     * Takes the results of the link probes.
+     *
+     * @param member whether this server is up, and has a lease
+     */
     public void linksProbed(List<LinkProbe> results, boolean member) {
         if (links.probed(results, member)) {
             trigger.change();
@@ -473,6 +478,7 @@ public final class Reconciler {
         return Moment.earlier(trigger.wakeAt(), lastWill.wakeAt());
     }
 
+    /** Number of times that {@link #reconcile} has had something to decide. */
     public long reconciliations() {
         return reconciliations;
     }
@@ -497,6 +503,7 @@ public final class Reconciler {
         return conflictResolver;
     }
 
+    /** Returns whether the datum was released only for a lost lease, so that its connections may go on. */
     public boolean isSuspended(DatumName name) {
         return releaser.isSuspended(name);
     }
@@ -509,10 +516,12 @@ public final class Reconciler {
                         .anyMatch(it -> it.name().system().equals(system)));
     }
 
+    /** Returns whether the start sweep is over. */
     public boolean isSwept() {
         return swept;
     }
 
+    /** Returns whether a datum may be held, or a script still runs. */
     public boolean isAnythingHeld() {
         return !runs.isEmpty() || holdings.isAnythingHeld();
     }
@@ -521,6 +530,7 @@ public final class Reconciler {
         return settlement;
     }
 
+    /** All reasons why this server is not fit, by system. */
     public ImmutableListMultimap<String, HealthCondition> healthProblems() {
         return healthReporter.healthProblems();
     }

@@ -48,6 +48,7 @@ public final class Settlement {
         this.holdings = holdings;
     }
 
+    /** Epoch up to which this server has released what it no longer owns. */
     public long epoch() {
         return epoch;
     }
