@@ -214,7 +214,7 @@ class RoleAndPenaltyTest {
         mature = A_WHILE.minusSeconds(1);
         startWithPenalties();
         fail("b", LIGHT);
-        all.passes(Duration.ofMinutes(1));
+        all.passes(A_WHILE.multipliedBy(2));
 
         all.testNode("a").pauses(Duration.ofSeconds(3));
         all.passes(A_WHILE.dividedBy(2));
@@ -229,7 +229,7 @@ class RoleAndPenaltyTest {
         failback = Duration.ofMinutes(5);
         startWithPenalties();
         fail("b", LIGHT);
-        all.passes(Duration.ofMinutes(1));
+        all.passes(A_WHILE.multipliedBy(2));
         fail("a", HEAVY);
 
         pass("a", HEAVY);
@@ -242,7 +242,7 @@ class RoleAndPenaltyTest {
     private void flapBesideALastingFailure() {
         startWithPenalties();
         fail("b", LIGHT);
-        all.passes(Duration.ofMinutes(1));
+        all.passes(A_WHILE.multipliedBy(2));
         for (int i = 0; i < 7; i++) {
             fail("a", HEAVY);
             assertOn("b");

@@ -36,7 +36,7 @@ public record HealthCondition(Grade now, Grade next, ServiceRole role, boolean r
         ADVISORY_PENDING(128),
         /** The server is not ready, because it has just flapped or paused. It may soon fail again. */
         UNSTABLE(256),
-        /** The server still serves, but its grade has got worse within the last minute. */
+        /** The server still serves, but its grade has just got worse. */
         WORSENED(512);
 
         private final long bit;

@@ -22,7 +22,7 @@ public final class LocalFitness {
     private static final Duration MAX_UNSTABLE_TIME = Duration.ofMinutes(1);
 
     /** A penalty that is older than this is a lasting one. */
-    private static final Duration WORSENED_TIME = Duration.ofMinutes(1);
+    private static final Duration WORSENED_TIME = Duration.ofSeconds(15);
 
     private final ServerId self;
     private final SystemHealth health = new SystemHealth();
