@@ -152,6 +152,20 @@ class AgreedOwnersTest {
         assertThat(all.table()).containsExactly("x b", "y c");
     }
 
+    /** Seeds 851073 with a store, and 855011. */
+    @Test
+    void aServerWhoseScriptFailedLongAgoTakesOverFromAnAvoidedOwner() {
+        start(false, Duration.ZERO);
+        tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
+        tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
+        all.passes(Given.ip(file).failureTimeout().multipliedBy(2));
+        assertThat(all.table()).containsExactly("x c", "y c");
+
+        tell("c", new Event.Checked("ip", Fitness.FIT, "no route", Routing.MISSING));
+
+        assertThat(all.table()).containsExactly("x b", "y b");
+    }
+
     @Test
     void theServerThatRecoversFirstKeepsItsAddress() {
         start(true, Duration.ZERO);

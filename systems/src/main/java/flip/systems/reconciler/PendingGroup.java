@@ -78,7 +78,7 @@ final class PendingGroup {
     /**
      * Takes the group as it is in a new plan.
      *
-     * @param elsewhere whether another server has it, so that a new try here would take it away
+     * @param elsewhere whether a server that is as fit has it, so that a new try here would take it away
      */
     void planned(PlacedGroup present, boolean elsewhere) {
         placed = present;

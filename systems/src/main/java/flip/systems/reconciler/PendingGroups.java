@@ -12,6 +12,7 @@ import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.placement.Candidates;
 import flip.systems.placement.PlacedGroup;
 import flip.systems.placement.Plan;
 import java.util.List;
@@ -91,13 +92,23 @@ public final class PendingGroups {
         for (PendingGroup pendingGroup : pendingGroups.values()) {
             PlacedGroup placed = Objects.requireNonNull(
                     plan.groups().get(pendingGroup.placed().name()));
-            pendingGroup.planned(placed, canAnotherHave(placed, placed.owners()));
+            List<ServerId> asFit = placed.owners().stream()
+                    .filter(it -> !isFitterThan(it, placed.spec()))
+                    .toList();
+            pendingGroup.planned(placed, canAnotherHave(placed, asFit));
             if (placed.owners().contains(self)) {
                 pendingGroup.givenHere(now);
             } else {
                 pendingGroup.stopWaiting();
             }
         }
+    }
+
+    /** An avoided owner may be of no use to its clients, so an old failure here must not keep the group there. */
+    private boolean isFitterThan(ServerId owner, SystemSpec spec) {
+        return Candidates.health(spec, view, self)
+                .worst()
+                .isBetterThan(Candidates.health(spec, view, owner).best());
     }
 
     /** Returns whether {@code alive} would do the same for the group in this plan. */
