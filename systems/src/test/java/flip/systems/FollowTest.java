@@ -123,7 +123,7 @@ class FollowTest {
 
         locks("b", "/db");
         assertThat(acquisitions("b")).isZero();
-        assertThat(whyUnowned()).endsWith("whose leader is on b, but b is unfit");
+        assertThat(whyUnowned()).endsWith("whose new leader on b has not passed its checks yet");
 
         tell("b", new Event.Probed("ip", CHECK.id(), Optional.empty()));
         assertThat(all.table()).containsExactly("x b");

@@ -49,12 +49,22 @@ public final class Leadership {
         return spec.supervision().follow().map(path -> "it follows " + path + ", " + describeLeader(spec, view, group));
     }
 
+    /** Returns whether the system has a new leader, whose checks have not passed yet. */
+    public static boolean isStarting(SystemSpec spec, View view) {
+        return leader(spec, view)
+                .filter(it -> view.health(it, spec.name()).has(Flag.STARTING) && canServe(spec, view, it))
+                .isPresent();
+    }
+
     private static String describeLeader(SystemSpec spec, View view, DataGroup group) {
         Optional<ServerId> leader = leader(spec, view);
         if (leader.isEmpty()) {
             return "which has no leader";
         }
         ServerId server = leader.get();
+        if (isStarting(spec, view)) {
+            return "whose new leader on " + server + " has not passed its checks yet";
+        }
         String obstacle = spec.servers().contains(server)
                 ? "is " + Obstacles.of(spec, view, server, group).orElse("not ready")
                 : "does not carry system " + spec.name();

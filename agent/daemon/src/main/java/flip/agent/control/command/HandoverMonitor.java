@@ -14,6 +14,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.command.Handover;
 import flip.systems.command.RollingDrain;
 import flip.systems.election.ElectionLimits;
+import flip.systems.placement.Leadership;
 import flip.systems.placement.Move;
 import flip.systems.placement.Placement;
 import java.time.Duration;
@@ -226,8 +227,13 @@ final class HandoverMonitor {
             Predicate<Agreed> isPlaced = it -> Placement.of(spec, it.view()).values().stream()
                     .noneMatch(owners -> owners.isEmpty() || formerOwners.containsAll(owners));
             if (!awaitAgreed(isPlaced, timeout.minus(watch.elapsed()))) {
-                return Optional.of("system %s is on no server, because %s has no leader on a fit one"
-                        .formatted(spec.name(), path));
+                boolean isStarting = cluster.lastAgreed()
+                        .filter(it -> Leadership.isStarting(spec, it.view()))
+                        .isPresent();
+                return Optional.of("system " + spec.name() + " is on no server, because "
+                        + (isStarting
+                                ? "the new leader of " + path + " has not passed its checks yet"
+                                : path + " has no leader on a fit one"));
             }
         }
         return Optional.empty();

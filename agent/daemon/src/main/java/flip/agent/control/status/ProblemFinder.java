@@ -372,7 +372,9 @@ final class ProblemFinder {
                     Primaries.whyUnowned(spec, status.view(), group),
                     "Bring the primary back, or promote a standby. `flip why ADDRESS` has the result of each check."));
         }
-        String remedy = "Run a candidate on a fit server of the system. Stop a leader on any other server.";
+        String remedy = Leadership.isStarting(spec, status.view())
+                ? "Wait for the leader's service to start. After five minutes, flip asks that leader to step down."
+                : "Run a candidate on a fit server of the system. Stop a leader on any other server.";
         return Explanation.whyNoLeader(spec, status.view(), agent.elections())
                 .map(why -> new Vacancy(why, "Wait, with a candidate on a fit server. See `flip status --elections`."))
                 .or(() -> Leadership.whyUnowned(spec, status.view(), group).map(why -> new Vacancy(why, remedy)));
