@@ -91,6 +91,23 @@ class AgreedOwnersTest {
     }
 
     @Test
+    void underManualFailbackAMovedAddressReturnsWhenTheMoveIsRepeated() {
+        start(false, Supervision.MANUAL);
+        change(it -> it.add(order(Constraint.Kind.MOVE, "c", "x")));
+        change(it -> it.add(order(Constraint.Kind.BAN, "c", "x")));
+        change(it -> it.removeIf(order -> order.kind() == Constraint.Kind.BAN));
+        assertThat(all.table()).containsExactly("x b", "y c");
+        assertThat(all.testNode("a").notices)
+                .extracting(Notice::sentence)
+                .contains("c waits for the failback of ip: run `flip move` again");
+
+        change(it -> it.add(
+                new Constraint(Constraint.Kind.MOVE, "c", "ip", "x", new Constraint.Metadata("test", 2, 0, ""))));
+
+        assertThat(all.table()).containsExactly("x c", "y c");
+    }
+
+    @Test
     void anAbortedDrainTakesItsStepBackUnderManualFailback() {
         start(false, Supervision.MANUAL);
         change(it -> it.add(order(Constraint.Kind.DRAIN_STEP, "b", "x")));

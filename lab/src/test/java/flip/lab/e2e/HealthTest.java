@@ -74,7 +74,7 @@ class HealthTest {
         fixture.awaitProblem("flip2", "flip is unfit");
         fixture.assertNeverOnTwoSince(begun);
         assertThat(fixture.ask("flip", "events", "--details"))
-                .containsSubsequence("is held back for 5 s", "is held back for 10 s");
+                .containsSubsequence("is held back for up to 5 s", "is held back for up to 10 s");
     }
 
     @Test

@@ -162,7 +162,7 @@ public final class LocalFitness {
 
     private Optional<String> whyNotReady(Moment now, SystemSpec spec, ServerFacts server) {
         if (pauseEndsAt.isAfter(now)) {
-            return Optional.of("it failed again, and is held back for " + pause.toSeconds() + " s");
+            return Optional.of("it failed again, and is held back for up to " + pause.toSeconds() + " s");
         }
         if (delayEndsAt(spec).isAfter(now)) {
             return Optional.of(

@@ -14,8 +14,10 @@ import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Tells people what keeps data away from a server. No decision depends on this. */
@@ -28,7 +30,8 @@ public final class Obstacles {
      */
     public static ImmutableMap<ServerId, HealthCondition> conditions(SystemSpec spec, View view) {
         Set<ServerId> holders = new TreeSet<>();
-        Set<ServerId> passedOver = new TreeSet<>();
+        // The command that would bring a group back to each server that is passed over.
+        Map<ServerId, String> passedOver = new TreeMap<>();
         boolean mayWait = view.owners().systems().containsKey(spec.name())
                 || spec.servers().stream()
                         .anyMatch(it -> !view.health(it, spec.name()).ready());
@@ -45,28 +48,33 @@ public final class Obstacles {
                             it -> owners.contains(it)
                                     || (view.isAvailable(it) && Candidates.isAble(spec, view, it, group)));
                     if (!owners.contains(first)) {
-                        passedOver.add(first);
+                        // A failback would end the move.
+                        boolean isMoved = group.movedTo().filter(first::equals).isPresent();
+                        passedOver.putIfAbsent(first, isMoved ? "run `flip move` again" : "run `flip failback`");
                     }
                 }
             }
         }
         return Maps.toMap(
                 spec.servers(),
-                it -> shown(spec, Candidates.health(spec, view, it), holders.contains(it), passedOver.contains(it)));
+                it -> shown(
+                        spec,
+                        Candidates.health(spec, view, it),
+                        holders.contains(it),
+                        Optional.ofNullable(passedOver.get(it))));
     }
 
     private static HealthCondition shown(
-            SystemSpec spec, HealthCondition report, boolean isHolder, boolean isPassedOver) {
+            SystemSpec spec, HealthCondition report, boolean isHolder, Optional<String> remedy) {
         HealthCondition health = spec.isFollower() ? report.withRole(ServiceRole.UNKNOWN) : report;
         if (health.fitness() != Fitness.FIT || health.role() == ServiceRole.STANDBY) {
             return health;
         }
-        if (isPassedOver && spec.supervision().failback().equals(Supervision.MANUAL)) {
-            return health.withReady(false)
-                    .withReason((health.ready() ? "" : health.reason() + "; ") + "run `flip failback`");
+        if (remedy.isPresent() && spec.supervision().failback().equals(Supervision.MANUAL)) {
+            return health.withReady(false).withReason((health.ready() ? "" : health.reason() + "; ") + remedy.get());
         }
         if (!health.ready()) {
-            return isHolder && !isPassedOver ? health.withReady(true).withReason("") : health;
+            return isHolder && remedy.isEmpty() ? health.withReady(true).withReason("") : health;
         }
         // If no server has a route, flip may just not see how they route.
         return health.has(Flag.NO_ROUTE) ? health.withReason("") : health;

@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.Streams;
 import flip.agent.api.EventRecord;
 import flip.agent.api.Failover;
+import flip.agent.api.Problem;
 import flip.agent.api.StatusReport;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,12 @@ final class EventFilter {
         return matchesServer(values(fields, "server", "from", "to", "by").flatMap(Splitter.on(' ')::splitToStream))
                 && system().map(ofSystem::equals).orElse(true)
                 && matchesDatum(ofSystem, values(fields, "datum", "group"));
+    }
+
+    /** A problem that names no datum, such as a lost quorum, concerns all. */
+    boolean matches(Problem problem) {
+        Map<String, String> fields = problem.fields();
+        return !fields.containsKey("datum") || matchesDatum(fields.getOrDefault("system", ""), values(fields, "datum"));
     }
 
     private boolean matchesServer(Stream<String> servers) {

@@ -21,12 +21,19 @@ final class ExplanationTable {
         Table table = new Table("SERVER", "ROLE", "COULD HAVE IT");
         it.servers()
                 .forEach(each -> table.add(
-                        each.server(), each.role(), each.obstacle().isEmpty() ? "yes" : "no: " + each.obstacle()));
+                        each.server(), each.role(), answer(each, it.owners().contains(each.server()))));
         lines.addAll(table.lines(TextColors.ofOutput(), columns));
         if (!it.wouldMove().isEmpty()) {
             lines.addAll(List.of("", "It moves"));
             it.wouldMove().forEach(line -> lines.add(Terminal.wrapped("  " + line, columns)));
         }
         return lines;
+    }
+
+    private static String answer(Explanation.Candidate server, boolean isOwner) {
+        if (server.obstacle().isEmpty()) {
+            return "yes";
+        }
+        return (isOwner ? "yes, but it is " : "no: ") + server.obstacle();
     }
 }

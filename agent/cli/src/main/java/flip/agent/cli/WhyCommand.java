@@ -131,7 +131,8 @@ final class WhyCommand implements Callable<Integer> {
         status.problems().stream()
                 .filter(it -> it.severity() == Severity.CRITICAL)
                 .findFirst()
-                .map(it -> Terminal.wrapped("Now: " + it.message() + ". See `flip status`.", COLUMNS) + "\n")
+                .map(it -> (filter.matches(it) ? "Now: " : "Elsewhere: ") + it.message() + ". See `flip status`.")
+                .map(it -> Terminal.wrapped(it, COLUMNS) + "\n")
                 .ifPresent(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
     }

@@ -8,6 +8,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Candidates;
 import flip.systems.placement.Leadership;
@@ -247,17 +248,26 @@ public record Explanation(
                                 spec.displayName(bar.get().group()));
                 return "after `" + undo + "`";
             }
-            String failback = "`" + ShellQuoting.flip("failback", spec.name()) + "`";
-            String wait = spec.supervision().failback().isZero() ? "" : ", and the wait of `failback` is over";
+            // A failback would end the move.
+            String order = group.movedTo().filter(server::equals).isPresent()
+                    ? "`" + ShellQuoting.flip("move", spec.name(), spec.displayName(group.name()), server.value()) + "`"
+                    : "`" + ShellQuoting.flip("failback", spec.name()) + "`";
+            boolean isManual = spec.supervision().failback().equals(Supervision.MANUAL);
+            String delay = spec.supervision().failback().isZero() ? "" : ", and the wait of `failback` is over";
+            String wait = isManual ? ", after " + order : delay;
             if (!view.isUp(server)) {
                 return "when that is up" + wait;
             }
             if (view.health(server, spec.name()).penalty() > 0) {
                 return "when that has the least penalty, or is fit" + wait;
             }
-            return !Candidates.health(spec, view, server).worst().isOk()
-                    ? "when that is fit" + wait
-                    : "after " + failback;
+            if (!Candidates.health(spec, view, server).worst().isOk()) {
+                return "when that is fit" + wait;
+            }
+            boolean endsByItself = !isManual
+                    && !view.health(server, spec.name()).ready()
+                    && !view.isExcluded(server, spec.name(), group.name());
+            return (endsByItself ? "when its wait is over, or after " : "after ") + order;
         }
     }
 }

@@ -72,7 +72,7 @@ public final class ConstraintCommands {
             name = "move",
             description = {
                 "Moves one address to another server, and keeps it there.",
-                "It still fails over when that server fails, and returns when that is back. `flip failback` ends this."
+                "It still fails over when that server fails, and returns unless the failback is manual. `flip failback` ends this."
             },
             footer = {"  flip move 10.0.0.50 web2", "  flip move ip 10.0.0.50 web2 --for 1h"})
     static final class Move implements Callable<Integer> {

@@ -372,7 +372,9 @@ final class ChangeFactory {
                 new Constraint(
                         Kind.MOVE, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
                 command.duration(),
-                moveInForce(what).orElse(flip("failback", what.systemName(), what.datum())));
+                moveInForce(what)
+                        .filter(it -> !it.equals(flip("move", what.systemName(), what.datum(), id)))
+                        .orElse(flip("failback", what.systemName(), what.datum())));
     }
 
     /** The command that repeats the operator's present move of a group. */

@@ -5,19 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import flip.agent.api.BadRequestException;
 import flip.agent.api.CommandException;
 import flip.agent.api.CommandResponse;
+import flip.agent.api.Explanation;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.os.Threads;
+import flip.membership.protocol.Fitness;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
 import flip.systems.command.ConstraintTimers;
 import flip.systems.placement.DocumentDraft;
+import flip.systems.placement.PlacementRules;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -168,6 +177,34 @@ class OrdersTest {
         assertThat(orders()).isEmpty();
         assertThat(cluster.order("'command': 'drain', 'server': 'b'").complete())
                 .isTrue();
+    }
+
+    @Test
+    void aRepeatedMoveIsUndoneByAFailback() {
+        String move = "'command': 'move', 'datum': '1', 'server': 'c'";
+        cluster.order(move);
+
+        assertThat(cluster.order(move + ", 'reason': 'again'").undo()).isEqualTo("flip failback job 1");
+    }
+
+    @Test
+    void theExplanationSaysThatAWaitEndsByItself() {
+        ClusterSpec document = cluster.document;
+        reports("a", HealthCondition.of(Fitness.UNFIT, "dead"));
+        View before = cluster.now().view();
+        reports("a", HealthCondition.FIT.withReady(false).withReason("it has flapped"));
+        View facts = cluster.now().view();
+        View view = facts.with(PlacementRules.place(document, before, document, facts));
+
+        assertThat(Explanation.of(document, view, cluster.elections, "", "1").wouldMove())
+                .contains("to a when its wait is over, or after `flip failback job`");
+    }
+
+    private void reports(String server, HealthCondition health) {
+        cluster.conditions = Map.of(
+                new ServerId(server),
+                new ServerConditions(
+                        ImmutableSortedMap.of("job", health), ImmutableSortedSet.of(), ImmutableSortedSet.of()));
     }
 
     @Test
