@@ -55,7 +55,10 @@ final class FailoverTimeline {
 
     /** Ends the gap with the figure of the new owner, so that all servers show the same. */
     void endAsReported(Moment at, ServerId owner, Duration gap) {
-        Moment start = at.minus(gap);
+        // The new owner may have missed the report of the last good try.
+        boolean isTooShort =
+                has(Stage.LAST_SERVED) && at(Stage.LAST_SERVED).plus(NOTABLE).isBefore(at.minus(gap));
+        Moment start = isTooShort ? at(Stage.LAST_SERVED) : at.minus(gap);
         marks.replaceAll((stage, it) ->
                 new Mark(Moment.earlier(at, Moment.later(start, it.at())), it.server(), it.estimated()));
         mark(Stage.ACQUIRED, at, owner, false);

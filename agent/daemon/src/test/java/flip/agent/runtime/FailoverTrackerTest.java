@@ -165,6 +165,20 @@ class FailoverTrackerTest {
     }
 
     @Test
+    void theFormerOwnerKeepsItsLastGoodTryIfTheNewOneHasMissedThat() {
+        TrackedCluster checked = new TrackedCluster(1, ", \"health\": [{\"tcp\": \"127.0.0.1:80\"}]");
+        checked.server("a").losesReports = true;
+
+        for (boolean passes : List.of(true, true, true, false, false, false)) {
+            checked.server("a").tried(passes);
+            checked.server("b").tried(true);
+            checked.runFor(1);
+        }
+
+        assertThat(checked.server("a").only().gapMs()).isBetween(3060L, 3100L);
+    }
+
+    @Test
     void withoutTheReportOfTheNewOwnerTheNextPingEndsTheGap() {
         standby.losesReports = true;
 
