@@ -3,6 +3,7 @@ package flip.systems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
@@ -105,6 +106,28 @@ class AgreedOwnersTest {
                 new Constraint(Constraint.Kind.MOVE, "c", "ip", "x", new Constraint.Metadata("test", 2, 0, ""))));
 
         assertThat(all.table()).containsExactly("x c", "y c");
+    }
+
+    @Test
+    void theLogNamesTheOrderBehindEachMove() {
+        start(false, Supervision.MANUAL);
+
+        for (Constraint.Kind kind : List.of(Constraint.Kind.DRILL, Constraint.Kind.MOVE)) {
+            change(it -> it.add(order(kind, "c", "x")));
+            change(it -> it.removeIf(order -> true));
+        }
+        change(it -> it.add(order(Constraint.Kind.MOVE, "c", "x")));
+        change(it -> it.add(order(Constraint.Kind.FAILBACK, "", "")));
+
+        assertThat(Iterables.filter(all.testNode("a").notices, Notice.Assigned.class))
+                .extracting(Notice.Assigned::reason)
+                .endsWith(
+                        "a drill has begun",
+                        "a drill has ended",
+                        "an operator ordered the move",
+                        "an operator's move has ended",
+                        "an operator ordered the move",
+                        "an operator ordered the failback");
     }
 
     @Test

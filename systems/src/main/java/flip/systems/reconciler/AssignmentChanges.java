@@ -12,6 +12,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.catalog.Constraint;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HoldDown;
 import flip.systems.placement.Candidates;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -165,10 +167,29 @@ final class AssignmentChanges {
         return Stream.concat(left, came)
                 .findFirst()
                 .map(why -> why + rule)
-                .orElse(
-                        isRevised(before, after)
-                                ? "the orders or the configuration changed"
-                                : "the share of missing servers is dealt anew");
+                .orElseGet(() -> isRevised(before, after)
+                        ? order(before, after, placed)
+                        : "the share of missing servers is dealt anew");
+    }
+
+    /** Names the order of a new document that has moved a group. */
+    private static String order(Plan before, Plan after, PlacedGroup placed) {
+        Optional<Constraint> move = placed.group().move();
+        Optional<Constraint> former = Optional.ofNullable(before.groups().get(placed.name()))
+                .flatMap(it -> it.group().move());
+        Set<String> failbacks =
+                after.revision().failbacksSince(before.revision(), placed.spec().name());
+        if (failbacks.contains("") || failbacks.contains(placed.group().name())) {
+            return "an operator ordered the failback";
+        }
+        if (move.equals(former)) {
+            return "the orders or the configuration changed";
+        }
+        if (former.filter(it -> it.kind() == Constraint.Kind.DRILL).isPresent()) {
+            return "a drill has ended";
+        }
+        return move.map(it -> it.kind() == Constraint.Kind.DRILL ? "a drill has begun" : "an operator ordered the move")
+                .orElse("an operator's move has ended");
     }
 
     private static boolean isRevised(Plan before, Plan after) {
