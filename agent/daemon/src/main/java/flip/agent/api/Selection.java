@@ -40,7 +40,9 @@ public record Selection(SystemSpec spec, String group) {
         if (system.isEmpty()) {
             throw BadRequestException.missing("system");
         }
-        return document.systems().containsKey(system) || find(all, system).isEmpty()
+        return document.systems().containsKey(system)
+                        || (find(all, system).isEmpty()
+                                && IpAddress.ofDatum(system).isEmpty())
                 ? new Selection(system(document, system), "")
                 : of(document, "", system);
     }

@@ -54,7 +54,7 @@ final class WaitCommand implements Callable<Integer> {
     @Option(
             names = "--ready",
             description =
-                    "Until this server is up, holds its share, and can take more. Wait for that before you restart the next one.")
+                    "Until this server is up, holds what it is given, and can take more. Wait for that before you restart the next one.")
     private boolean ready;
 
     @Option(

@@ -41,6 +41,7 @@ import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.Constraint.Kind;
+import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.command.ConfigPolicy.Trigger;
@@ -400,26 +401,26 @@ final class ChangeFactory {
     private PlannedChange failbackGroup(Selection what) {
         String system = what.systemName();
         View view = agreed.view();
-        Optional<ServerId> home = what.groups().get(0).preferenceList().stream().findFirst();
+        DataGroup group = what.groups().get(0);
+        Optional<ServerId> home = group.preferenceList().stream().findFirst();
         if (!what.spec().isFollower()
                 && home.filter(it -> !view.health(it, system).ready()
                                 || !Candidates.health(what.spec(), view, it)
                                         .worst()
                                         .isOk()
                                 || Primaries.lacksRole(what.spec(), view, it)
-                                || view.isExcluded(it, system, what.group()))
+                                || view.isExcluded(it, system, what.group())
+                                || (group.movedTo().isEmpty()
+                                        && (!view.isAvailable(it)
+                                                || group.blockingConstraint(it).isPresent())))
                         .isPresent()) {
             throw new RefusedChangeException("its home %s cannot take %s back now: `%s` says why"
                     .formatted(home.get(), what.label(), flip("why", system, what.datum())));
         }
         List<ServerId> owners = Placement.of(what.spec(), view).getOrDefault(what.group(), ImmutableList.of());
         if (!what.spec().isFollower()
-                && what.groups().get(0).movedTo().isEmpty()
-                && home.filter(it -> view.isAvailable(it)
-                                && Candidates.isAble(
-                                        what.spec(), view, it, what.groups().get(0))
-                                && !owners.contains(it))
-                        .isPresent()) {
+                && group.movedTo().isEmpty()
+                && home.filter(it -> !owners.contains(it)).isPresent()) {
             return give(new Constraint(Kind.FAILBACK, "", system, what.group(), note("", "")), "", "");
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
@@ -469,7 +470,7 @@ final class ChangeFactory {
                 new Constraint(Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
                 command.duration(),
                 flip("resume"));
-        return new PlannedChange(draft, change.summary(), change.undo(), "Nothing fails over meanwhile", List.of());
+        return change.described(change.summary(), change.undo(), "Nothing fails over meanwhile");
     }
 
     private PlannedChange resume() {
@@ -484,7 +485,12 @@ final class ChangeFactory {
         String summary = order.sentence(agreed.clusterSpec().systems().values())
                 + (duration.isEmpty() ? "" : " for " + duration)
                 + (reason.isEmpty() ? "" : " (" + reason + ")");
-        return new PlannedChange(draft.add(order), summary, undo);
+        List<String> warnings = agreed.clusterSpec().revision().constraints().stream()
+                .filter(it -> order.replaces(it) && it.note().untilMillis() > 0 && duration.isEmpty())
+                .map(it ->
+                        "this replaces an order that would have ended by itself; repeat it with --for to keep a limit")
+                .toList();
+        return new PlannedChange(draft.add(order), summary, undo, "", List.of(), warnings, List.of());
     }
 
     // The fields.

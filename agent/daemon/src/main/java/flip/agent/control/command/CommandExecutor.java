@@ -409,6 +409,9 @@ public final class CommandExecutor {
                     return clause.get() + ", and is kept there";
                 }
             }
+            if (command instanceof AdminCommand.Failback && !request.dryRun()) {
+                clause = clause.or(() -> Optional.of("nothing moves now"));
+            }
             return (request.dryRun() ? "dry run: " : "")
                     + summary
                     + clause.map(it -> ": " + it).orElse("");

@@ -72,6 +72,7 @@ class OrdersTest {
                     author | one line | 'resume', 'author': 'a\\tb'
                     author | one line | 'resume', 'author': '\\ud800'
                     revision | whole number | 'pause', 'revision': 9999999999999999999
+                    datum | there is no address or job 10.0.0.5 | 'failback', 'system': '10.0.0.5'
                     system | there is no system ip | 'drain', 'server': 'a', 'system': 'ip'
                     datum | no address or job 9 | 'move', 'server': 'a', 'datum': '9'
                     datum | is missing | 'drill'
@@ -177,6 +178,25 @@ class OrdersTest {
         assertThat(orders()).isEmpty();
         assertThat(cluster.order("'command': 'drain', 'server': 'b'").complete())
                 .isTrue();
+    }
+
+    @Test
+    void aRepeatedOrderWarnsIfItLosesItsEnd() {
+        assertThat(cluster.order(DRAIN + ", 'for': '1h'").warnings()).isEmpty();
+        assertThat(cluster.order(DRAIN + ", 'for': '2h'").warnings()).isEmpty();
+
+        assertThat(cluster.order(DRAIN).warnings()).singleElement().asString().contains("would have ended by itself");
+    }
+
+    @Test
+    void aFailbackThatMovesNothingSaysSo() {
+        cluster.order("'command': 'failback', 'system': 'job'");
+        assertThat(cluster.order("'command': 'failback'").message()).endsWith("nothing moves now");
+
+        cluster.order(DRAIN);
+
+        assertThatThrownBy(() -> cluster.order("'command': 'failback', 'datum': '1'"))
+                .hasMessageContaining("its home a cannot take job/1 back now");
     }
 
     @Test
