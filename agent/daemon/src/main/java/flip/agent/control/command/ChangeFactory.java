@@ -470,7 +470,8 @@ final class ChangeFactory {
                 new Constraint(Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
                 command.duration(),
                 flip("resume"));
-        return change.described(change.summary(), change.undo(), "Nothing fails over meanwhile");
+        String hint = "Nothing fails over meanwhile" + (change.hint().isEmpty() ? "" : ". " + change.hint());
+        return change.described(change.summary(), change.undo(), hint);
     }
 
     private PlannedChange resume() {
@@ -485,12 +486,11 @@ final class ChangeFactory {
         String summary = order.sentence(agreed.clusterSpec().systems().values())
                 + (duration.isEmpty() ? "" : " for " + duration)
                 + (reason.isEmpty() ? "" : " (" + reason + ")");
-        List<String> warnings = agreed.clusterSpec().revision().constraints().stream()
-                .filter(it -> order.replaces(it) && it.note().untilMillis() > 0 && duration.isEmpty())
-                .map(it ->
-                        "this replaces an order that would have ended by itself; repeat it with --for to keep a limit")
-                .toList();
-        return new PlannedChange(draft.add(order), summary, undo, "", List.of(), warnings, List.of());
+        boolean losesEnd = duration.isEmpty()
+                && agreed.clusterSpec().revision().constraints().stream()
+                        .anyMatch(it -> order.replaces(it) && it.note().untilMillis() > 0);
+        String hint = losesEnd ? "It no longer ends by itself: add --for if it should" : "";
+        return new PlannedChange(draft.add(order), summary, undo, hint, List.of());
     }
 
     // The fields.

@@ -182,10 +182,10 @@ class OrdersTest {
 
     @Test
     void aRepeatedOrderWarnsIfItLosesItsEnd() {
-        assertThat(cluster.order(DRAIN + ", 'for': '1h'").warnings()).isEmpty();
-        assertThat(cluster.order(DRAIN + ", 'for': '2h'").warnings()).isEmpty();
+        cluster.order(DRAIN + ", 'for': '1h'");
+        assertThat(cluster.order(DRAIN + ", 'for': '2h'").message()).isEqualTo("a is drained for 2h");
 
-        assertThat(cluster.order(DRAIN).warnings()).singleElement().asString().contains("would have ended by itself");
+        assertThat(cluster.order(DRAIN).message()).contains("It no longer ends by itself");
     }
 
     @Test
