@@ -3,6 +3,8 @@ package flip.lab.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import flip.lab.e2e.WebServers.Trouble;
@@ -18,6 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -87,6 +92,58 @@ class HealthTest {
         fixture.awaitProblem("flip2", "it is on flip1, which fails all its checks");
         fixture.awaitStatus(
                 "flip2", status -> status.json().get("failures_tolerated").getAsInt() == 0);
+    }
+
+    /** The second fault leaves a thousand groups away from their first server, so the view lists them. */
+    @Test
+    @Tag("long")
+    @RunsAlone("5,000 addresses keep both processors busy")
+    void failedChecksMoveThousandsOfAddresses() {
+        String[] addresses = IntStream.range(0, 5000)
+                .mapToObj(it -> "10.77." + it / 250 + "." + (it % 250 + 1))
+                .toArray(String[]::new);
+        // Three such agents starve each other on two processors. No lease may end for that.
+        Timings timings = new Timings(Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(2));
+        ClusterFile file = fixture.cluster(HOSTS, List.of(addresses[0]), hosts -> ClusterFile.bare(timings));
+        for (String host : HOSTS) {
+            file.server(fixture.host(host), true);
+            run(host, "ip link add up0 up type veth peer name up1 && ip link set up1 up");
+        }
+        file.addresses(addresses);
+        file.driver("ip_driver")
+                .policy("stop")
+                .with("ip", "{'kernel_lease': true, 'failback': 'manual', 'health': [{'interface': 'up0'}]}");
+        fixture.agents().startAll();
+        awaitHolders(addresses.length, HOSTS);
+
+        run("flip", "ip link set up1 down");
+        awaitHolders(addresses.length, List.of("flip1", "flip2"));
+
+        run("flip", "ip link set up1 up");
+        fixture.awaitLogLine(Pattern.compile("flip waits for the failback"), "flip2");
+        run("flip1", "ip link set up1 down");
+        awaitHolders(addresses.length, List.of("flip", "flip2"));
+    }
+
+    private String run(String host, String command) {
+        return fixture.host(host).namespace().run("sh", "-c", command);
+    }
+
+    /** Waits until exactly these servers share that many addresses. */
+    private void awaitHolders(int count, List<String> holders) {
+        Awaitility.await()
+                .atMost(ClusterExtension.TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(() -> {
+                    Map<String, List<String>> held = Maps.toMap(
+                            HOSTS,
+                            it -> run(it, "ip -o addr show to 10.77.0.0/16 | awk '{ print $4 }'")
+                                    .lines()
+                                    .toList());
+                    assertThat(Maps.filterValues(held, it -> !it.isEmpty()).keySet())
+                            .containsExactlyElementsOf(holders);
+                    assertThat(Iterables.concat(held.values())).hasSize(count).doesNotHaveDuplicates();
+                });
     }
 
     @Test
