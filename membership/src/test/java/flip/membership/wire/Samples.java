@@ -38,6 +38,7 @@ import flip.membership.protocol.ViewExtensions;
 import flip.membership.protocol.Vote;
 import flip.membership.protocol.WitnessState;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -397,7 +398,9 @@ public final class Samples {
                                 new ServerConditions(
                                         ImmutableSortedMap.of(
                                                 "ip",
-                                                HealthCondition.FIT.withFlags(List.of(HealthCondition.Flag.values()))),
+                                                HealthCondition.FIT.withFlags(EnumSet.range(
+                                                        HealthCondition.Flag.NO_ROUTE,
+                                                        HealthCondition.Flag.ADVISORY_PENDING))),
                                         ImmutableSortedSet.of(),
                                         ImmutableSortedSet.of())))
                 .put("keys-wanted", new Message.KeysWanted(7))
