@@ -94,11 +94,8 @@ final class Testbed implements AutoCloseable {
     private void startAll() {
         subject.servers().forEach(subject::start);
         await("all servers are up", subject::isWhole);
-        settle(this::eachAddressIsOnOne);
+        settle(it -> eachAddressIsOnOne(it) && it.holders(Contender.ADDRESS).contains(Contender.OWNER));
         home = lab.timeline().table(new TreeSet<>(size.addressList()));
-        if (!Contender.OWNER.equals(home.get(Contender.ADDRESS))) {
-            throw new IllegalStateException("not where it belongs: " + home);
-        }
     }
 
     private boolean eachAddressIsOnOne(Timeline timeline) {
