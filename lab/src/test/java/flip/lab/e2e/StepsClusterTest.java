@@ -77,7 +77,7 @@ class StepsClusterTest {
         file.system("ip").getAsJsonObject("config").addProperty("folder", folder.toString());
         file.with("ip", """
                 {'alive': '%1$s', 'down': '%1$s', 'check': '%1$s', 'run': '%2$s',
-                 'script_timeout': '5 min', 'check_interval': 500, 'retries': 1, 'retry_delay': 100,
+                 'script_timeout': '5 min', 'check_interval': 500, 'retries': 1,
                  'health': [{'command': ['/bin/sh', '-c', 'test ! -e %3$s/unfit.$FLIP_SERVER'],
                              'interval': 2000, 'rise': 1, 'fall': 2}]}
                 """.formatted(
