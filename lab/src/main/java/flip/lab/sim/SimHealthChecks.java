@@ -221,6 +221,8 @@ final class SimHealthChecks {
         return INTERVAL.multipliedBy(most == 0 ? 0 : 3)
                 .plus(flapPause(most))
                 .plusSeconds(most == 0 ? 0 : 2)
+                // A penalty counts as a new one for so long (docs/guides/health.md), and then causes one more view.
+                .plusSeconds(lasting.containsValue(true) ? 15 : 0)
                 .plus(scans);
     }
 
