@@ -212,6 +212,10 @@ class HealthTest {
                 {'file': '%s', 'exists': false, 'interval': 200}]}
                 """.formatted(trouble));
         fixture.agents().startAll();
+        // The server whose check fails last may have got both addresses. Between avoided servers, only an order moves
+        // one.
+        List.of("flip", "flip1").forEach(it -> fixture.awaitProblem("flip2", it + " is avoided for ip"));
+        fixture.ask("flip2", "failback");
         fixture.awaitAllUp();
 
         fixture.assertNothingMovesFor(Duration.ofSeconds(3));
