@@ -80,7 +80,9 @@ class SystemdTest {
         host.run("systemctl start flip");
         awaitAddresses("10.0.1.1", "fd00::1", "10.0.2.1");
         assertThat(host.run("nft list ruleset")).contains("10.0.1.1 timeout");
-        assertThat(host.run("cat /proc/" + AGENT + "/maps")).contains("/var/cache/flip/flip-");
+        assertThat(host.run("grep -F .jsa /proc/" + AGENT + "/maps || true"))
+                .as(() -> host.run("cd /var/cache/flip; ls -l; tail -n 15 ./*.log ./*.key || true"))
+                .contains("/var/cache/flip/flip-");
         assertThat(host.run("cat /proc/$(cat /var/lib/flip/ip_driver.lock)/maps"))
                 .contains("/var/cache/flip/flip-helper-", "/usr/lib/flip/lib/jna-");
         assertThat(
