@@ -1,14 +1,15 @@
 ------------------------------ MODULE Witness ------------------------------
 (***************************************************************************)
 (* Two voters and a store that writes each name once. Both vote, both hold *)
-(* leases, and both may restart. Rules W3 to W5, R6 and R12, and the       *)
+(* leases, and both may restart. Rules W3 to W5, W9, R6 and R12, and the   *)
 (* invariants I1, I10 and I19, are those of ../design.md. The constant     *)
 (* Without names the rules that are switched off, as in Agreement.tla.     *)
 (*                                                                         *)
 (* What the model leaves out:                                              *)
 (* - When a server claims, yields or renews (W2, W6). It may do so at any  *)
 (*   time, so only progress depends on that.                               *)
-(* - Stores that lie (W7, W8), and the gateway. The simulator has those.   *)
+(* - Stores and disks that lie (W7, W8, W10), and the gateway. The         *)
+(*   simulator has those.                                                  *)
 (* - Incarnations: a server that is down stays down. See Agreement.tla.    *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets, TLC
@@ -84,6 +85,7 @@ Restart(v) ==
 (* The casting vote.                                                       *)
 (***************************************************************************)
 \* A claim may land at any time, also long after a yield, a restart or the end of its generation.
+\* That covers the claim which follows a win by yield.
 Land(v, g) ==
     /\ g <= known[v].gen
     /\ store[g] /= v /\ (Rule("write once") => store[g] = Nobody)
@@ -169,16 +171,27 @@ Choose(b) ==
     /\ chosen' = chosen \cup {rounds[b].view}
     /\ UNCHANGED <<now, paxos, witness, memory, rounds, restarts>>
 
-Learn(v, view) ==
+Learn(v, view, wait) ==
     /\ view.epoch > known[v].epoch
     /\ known' = [known EXCEPT ![v] = view]
     /\ IF view.gen > known[v].gen
        THEN /\ promised' = [promised EXCEPT ![v] = 0]
             /\ acceptedIn' = [acceptedIn EXCEPT ![v] = 0]
             /\ accepted' = [accepted EXCEPT ![v] = view]
-            /\ boundUntil' = [boundUntil EXCEPT ![v] = now + L + Guard]
+            /\ boundUntil' = IF wait THEN [boundUntil EXCEPT ![v] = now + L + Guard] ELSE boundUntil
        ELSE UNCHANGED <<promised, acceptedIn, accepted, boundUntil>>
     /\ UNCHANGED <<now, leaseUntil, witness, rounds, chosen, restarts>>
+
+(***************************************************************************)
+(* The handoff (W9). A winner is a quorum, so it may end its generation    *)
+(* alone. A record has any later view that its writer knows to be chosen.  *)
+(* The write may land at any time, or never, and so may the read. Without  *)
+(* the rule, the writer stores a view that it has only proposed.           *)
+(***************************************************************************)
+Records == IF Rule("W9") THEN chosen ELSE chosen \cup {rounds[b].view : b \in 1..LastBallot}
+
+\* The reader waits as in any new generation: the winner may have started again, with a lease.
+ReadRecord(v, view) == view.gen > known[v].gen /\ Learn(v, view, Rule("R6 after a record"))
 
 -----------------------------------------------------------------------------
 Init ==
@@ -196,7 +209,8 @@ Next ==
     \/ \E v \in Voters :
         \/ Restart(v) \/ Yield(v) \/ Win(v) \/ Renew(v)
         \/ \E g \in Generations : Land(v, g)
-        \/ \E view \in chosen : Learn(v, view)
+        \/ \E view \in chosen : Learn(v, view, TRUE)
+        \/ \E view \in Records : ReadRecord(v, view)
     \/ \E b \in 1..LastBallot :
         \/ Choose(b)
         \/ \E S \in SUBSET Voters : Propose(b, S)

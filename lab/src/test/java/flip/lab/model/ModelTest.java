@@ -67,7 +67,7 @@ class ModelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Renewals", "Yields", "Restarts"})
+    @ValueSource(strings = {"Renewals", "Yields", "Restarts", "Handoffs"})
     void aPairWithAWitnessBreaksNoInvariant(String instance) throws Exception {
         Tlc.Verdict verdict = check("Witness", instance, "");
 
@@ -85,6 +85,8 @@ class ModelTest {
         "durable win, Yields, LeaseIsOver",
         "write once, Yields, OneWinner",
         "R6, Yields, LeaseIsOver",
+        "W9, Handoffs, LeaseIsOver",
+        "R6 after a record, Handoffs, LeaseIsOver",
     })
     void withoutOneRuleAPairBreaksAnInvariant(String rule, String instance, String invariant) throws Exception {
         Tlc.Verdict verdict = check("Witness", instance, rule);
