@@ -203,8 +203,10 @@ final class QuorumAgreed implements Invariant {
                     .filter(voter -> chosenViews.isVoter(chosen.round(), view, voter.getKey(), voter.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
-            // W5: a renewal needs both voters.
-            int count = change instanceof Change.Renew
+            // W5: a renewal needs both voters. W9: a winner that is out, and holds nothing, is enough.
+            boolean hasLeft =
+                    !view.isUp(server) && truth.holds().byServer(server).isEmpty();
+            int count = change instanceof Change.Renew && !hasLeft
                     ? agreeing.size()
                     : chosenViews.countVotes(
                             chosen.round().clusterId(), chosen.round().generation(), agreeing);
