@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses a folder that both servers have mounted as witness: witness_dir NAME VALUE
+# Uses a folder that both servers have mounted as witness: witness_dir NAME VALUE | get NAME | put NAME LENGTH
 #
-# It stores VALUE under NAME unless something is there, and prints what is there. /etc/flip/witness_dir.conf has:
+# docs/guides/witness.md, "Write your own program", explains the three forms. /etc/flip/witness_dir.conf has:
 #
 #   directory=/mnt/flip/share/claims
 #
@@ -16,4 +16,4 @@ directory=
 read_conf
 case $directory in /*) ;; *) fail "$conf needs directory=/ABSOLUTE/PATH" ;; esac
 cd "$directory" 2>/dev/null || fail "the directory of $conf cannot be entered: is it mounted?"
-exec "$lib/witness_claim.sh" "$1" "$2"
+exec "$lib/witness_claim.sh" "$@"

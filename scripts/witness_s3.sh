@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses a bucket as witness: witness_s3 NAME VALUE
+# Uses a bucket as witness: witness_s3 NAME VALUE | get NAME | put NAME LENGTH
 #
-# It stores VALUE under NAME unless something is there, and prints what is there.
+# docs/guides/witness.md, "Write your own program", explains the three forms.
 # The store must obey `If-None-Match: *` in a PUT. This needs curl 7.75 or later. /etc/flip/witness_s3.conf has:
 #
 #   url=https://BUCKET.s3.eu-central-1.amazonaws.com
@@ -13,7 +13,6 @@ program=witness_s3
 # shellcheck source-path=SCRIPTDIR source=lib/witness.sh
 . "$(dirname "$0")/lib/witness.sh"
 
-name=$1 value=$2
 url='' region=us-east-1 access_key='' secret_key=''
 
 # Sends one request with the body $1 and further options of curl. Sets $status and $body.
@@ -49,10 +48,31 @@ if [ -z "$url" ] || [ -z "$access_key" ] || [ -z "$secret_key" ]; then
 	fail "$conf needs url, access_key and secret_key"
 fi
 
+case $form in
+get)
+	request ''
+	case $status in
+	200) printf '%s\n' "$body" ;;
+	404) case $body in *NoSuchBucket*) refused GET ;; *) echo absent ;; esac ;;
+	*) refused GET ;;
+	esac
+	exit
+	;;
+put)
+	# The dot keeps final line feeds.
+	value=$(head -c "$3" && echo .)
+	value=${value%.}
+	[ "$(printf %s "$value" | wc -c)" -eq "$3" ] || fail "the value is cut short"
+	case $value in @*) fail "a value must not begin with @" ;; esac # curl would send that file.
+	;;
+*) value=$2 ;;
+esac
+
 request "$value" --request PUT --header 'If-None-Match: *' --header 'Content-Type: text/plain' --data-binary "$value"
-case $status in
-200) echo "$value" ;;
-412)
+case $form:$status in
+put:200 | put:412) ;;
+claim:200) echo "$value" ;;
+claim:412)
 	request ''
 	[ "$status" = 200 ] || refused GET
 	printf '%s\n' "$body"

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses an account on any third host as witness: witness_ssh NAME VALUE
+# Uses an account on any third host as witness: witness_ssh NAME VALUE | get NAME | put NAME LENGTH
 #
-# It stores VALUE under NAME unless something is there, and prints what is there.
+# docs/guides/witness.md, "Write your own program", explains the three forms.
 # The account runs lib/witness_claim.sh as a forced command. /etc/flip/witness_ssh.conf is an ssh_config:
 #
 #   HostName nas.example.com
@@ -16,8 +16,9 @@ program=witness_ssh
 . "$(dirname "$0")/lib/witness.sh"
 
 command -v ssh >/dev/null || fail "ssh is not installed"
-if output=$(ssh -F "$conf" -nT -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes \
-	-o UpdateHostKeys=no -o ConnectTimeout=4 -o LogLevel=ERROR witness "$1 $2" 2>&1); then
+[ "$form" = put ] || exec </dev/null
+if output=$(ssh -F "$conf" -T -o BatchMode=yes -o IdentitiesOnly=yes -o StrictHostKeyChecking=yes \
+	-o UpdateHostKeys=no -o ConnectTimeout=4 -o LogLevel=ERROR witness "$*" 2>&1); then
 	printf '%s\n' "$output"
 else
 	# The end of the last line has the cause, without the account and the host.

@@ -1,5 +1,5 @@
-# shellcheck shell=sh disable=SC2154
-# The start of witness_dir, witness_ssh and witness_s3. It checks the arguments, and sets $conf.
+# shellcheck shell=sh disable=SC2154,SC2034
+# The start of witness_dir, witness_ssh and witness_s3. It checks the arguments, and sets $form, $name and $conf.
 # An error goes to the status and the log, so it names neither the place nor the credentials.
 
 fail() {
@@ -13,9 +13,19 @@ read_conf() {
 	command . "$conf" 2>/dev/null || fail "$conf has an error: write lines such as name='value'"
 }
 
-[ $# = 2 ] || fail "usage: $program NAME VALUE"
-case $1 in '' | -* | *[!a-z0-9-]*) fail "NAME may have only lower-case letters, digits and hyphens" ;; esac
-case $2 in '' | *[!A-Za-z0-9_.]*) fail "VALUE may have only letters, digits, _ and ." ;; esac
+case $#:${1:-} in
+2:get) form=get name=$2 ;;
+3:put)
+	form=put name=$2
+	case $3 in '' | *[!0-9]*) fail "LENGTH must be a number of bytes" ;; esac
+	;;
+2:*)
+	form=claim name=$1
+	case $2 in '' | *[!A-Za-z0-9_.]*) fail "VALUE may have only letters, digits, _ and ." ;; esac
+	;;
+*) fail "usage: $program NAME VALUE | get NAME | put NAME LENGTH" ;;
+esac
+case $name in '' | -* | *[!a-z0-9-]*) fail "NAME may have only lower-case letters, digits and hyphens" ;; esac
 
 conf=${WITNESS_CONF:-/etc/flip/$program.conf}
 [ -f "$conf" ] || fail "there is no file $conf: see docs/guides/witness.md"

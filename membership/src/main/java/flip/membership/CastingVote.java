@@ -22,21 +22,25 @@ import java.util.stream.Stream;
  *
  * <p>The witness answers one question in each generation: which voter may go on alone? The quorums are both voters, or
  * the winner. So the winner is in every quorum and in every lease, and all other rules hold unchanged. Compare Cheap
- * Paxos (Lamport and Massa 2004). A win cannot be given back. When the two meet again, a new generation asks the
- * question anew.
+ * Paxos (Lamport and Massa 2004). A win lasts as long as its generation. A new one asks the question anew. It begins
+ * when the two meet again, or when the winner stops alone ({@link HandoffProtocol}).
  *
- * <p>W1 to W8 are in docs/internals/design.md, "A witness".
+ * <p>W1 to W10 are in docs/internals/design.md, "A witness".
  */
 final class CastingVote {
-    /** Longest pause between two claims at a store. */
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(5);
+    /** Time after a pause in which this server claims last. A host that has stalled once often does so again. */
+    private static final Duration DOUBT_PERIOD = Duration.ofSeconds(10);
+
+    /** Longest time for which a stop waits for one step of the agreement. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final LocalServer self;
     private final LocalProblems problems;
     private final LocalIncarnation local;
     private final WitnessClient client;
     private final WitnessTester tester;
-    private final Moment startedAt;
+    private final StoreBackoff backoff;
+    private final HandoffProtocol handoff;
     private Ownership ownership = Ownership.NONE;
 
     /** W6: whether a claim of this server may be in the store. An earlier process may have made one. */
@@ -53,13 +57,36 @@ final class CastingVote {
 
     private Moment retryAt = Moment.NEVER;
 
+    /** No silence of the peer counts before this moment: the start, and later by each pause of this process. */
+    private Moment awakeSince;
+
+    private Moment doubtUntil = Moment.NEVER;
+    private boolean isCarrierMissing;
+
+    /** Start of the write that shows whether the disk could keep a win; NEVER while there is no need to claim. */
+    private Moment trialWriteAt = Moment.NEVER;
+
+    /** Whether this server has claimed since it lost its peer. The first claim waits for no pause. */
+    private boolean isRetrying;
+
+    /** Whether the store has answered a claim of this process in this generation. */
+    private boolean isClaimStored;
+
+    /** W10: whether the peer has refused the state of this server, and has not been reached since. */
+    private boolean isRefused;
+
+    private Moment stopBeganAt = Moment.FOREVER;
+    private long epochAtStop;
+
     CastingVote(LocalServer self, LocalIncarnation local, LocalProblems problems, Moment now) {
         this.self = self;
         this.problems = problems;
         this.local = local;
-        client = new WitnessClient(self, 0);
-        tester = new WitnessTester(self);
-        startedAt = now;
+        client = new WitnessClient(self, WitnessClient.Purpose.CLAIM);
+        backoff = new StoreBackoff(self);
+        tester = new WitnessTester(self, backoff);
+        handoff = new HandoffProtocol(self, local, tester, backoff);
+        awakeSince = now;
         if (self.witness() instanceof Witness.Gateway) {
             // The other voter may have won while this one was off.
             setOutcome(outcome().hasWon() ? Outcome.SUSPENDED : Outcome.OPEN);
@@ -74,14 +101,79 @@ final class CastingVote {
         ownership = planned;
     }
 
+    HandoffProtocol handoff() {
+        return handoff;
+    }
+
+    void setCarrierMissing(boolean missing) {
+        isCarrierMissing = missing;
+    }
+
+    /**
+     * W2: takes a pause of this process off the silence of the peer. It is called before every event.
+     *
+     * @param due moment at which an event was due at the latest
+     */
+    void resumed(Moment now, Moment lastEventAt, Moment due) {
+        // The time until the first write is the start of the agent, and no pause.
+        if (now.isAfter(due) && self.stateTracker().isReady() && self.peer().isPresent()) {
+            awakeSince = silentSince().plus(now.since(due));
+            if (now.since(lastEventAt).compareTo(self.pingTimeout().dividedBy(2)) >= 0) {
+                doubtItself(now);
+            }
+        }
+    }
+
+    /** Notes that this host has just stood still. */
+    void doubtItself(Moment now) {
+        doubtUntil = now.plus(DOUBT_PERIOD);
+    }
+
+    void stopBegan(Moment now) {
+        stopBeganAt = now;
+        epochAtStop = self.knownView().epoch();
+    }
+
+    /**
+     * W10: gives up the vote if the peer refuses this server. Its disk may have forgotten a yield or a whole
+     * generation.
+     */
+    void stateRefused(Moment now, StaleState stale, Effects effects) {
+        if (isRefused || self.peer().filter(stale.refusedBy()::equals).isEmpty() || isPeerReached(now)) {
+            return;
+        }
+        isRefused = true;
+        client.forget();
+        if (outcome().hasWon()) {
+            setOutcome(Outcome.SUSPENDED);
+        }
+        if (local.isLiving()) {
+            local.end(peer() + " refuses the state of this server", effects);
+        }
+    }
+
     /** Forgets all of the generation that has ended. */
     void generationEntered() {
         mayHaveClaimed = false;
         hasLost = false;
         hasSeenOwner = false;
         retryAt = Moment.NEVER;
+        isRetrying = false;
+        isClaimStored = false;
         client.forget();
         tester.generationEntered();
+        handoff.generationEntered();
+    }
+
+    /** Tests the witness if that is due. It is called once in a probe period. */
+    void tick(Moment now, Effects effects) {
+        boolean isBusy = self.peer().isPresent() && isStore() && (isRefused || local.isStopping() || needsStore(now));
+        tester.tick(now, !isBusy, effects);
+    }
+
+    /** Returns whether this server waits for a claim or for a handoff record. */
+    private boolean needsStore(Moment now) {
+        return isWinUnstored() || (!isInContact(now) && (mayClaim() || cannotWin() || handoff.isRecordMissing()));
     }
 
     /** Wins by a yield, yields, or asks the witness. It is called after every event. */
@@ -90,34 +182,166 @@ final class CastingVote {
             return;
         }
         client.expired(now).ifPresent(answer -> answered(now, answer, effects));
+        handoff.expire(now, effects);
+        isRefused &= !isPeerReached(now);
+        if (isRefused) {
+            return;
+        }
+        tryDisk(now);
         if (outcome() == Outcome.OPEN && self.peerSays(Header.Problem.YIELDED)) {
             win(peer() + " has stopped", effects);
-        } else if (outcome() == Outcome.OPEN && local.isStopping() && isHandingOver(now)) {
-            // W4. Nobody would hear a yield to a silent peer, and this server could not claim after its next start.
+        } else if (outcome() == Outcome.OPEN && mayYield(now)) {
             setOutcome(Outcome.YIELDED);
-        } else if (!now.isBefore(askAt())) {
+        }
+        if (!now.isBefore(askAt())) {
             mayHaveClaimed = true;
+            isRetrying = true;
             asksAsSenior = outcome() == Outcome.OPEN && isSenior() && now.isBefore(local.leaseUntil());
             client.ask(now, "", self.id(), !asksAsSenior, effects);
         }
+        updateHandoff(now, effects);
+    }
+
+    /**
+     * W4: returns whether this server stops, and its peer will go on. Nobody else may get a yield, because this server
+     * cannot claim after its next start.
+     */
+    private boolean mayYield(Moment now) {
+        View known = self.knownView();
+        // So the peer knows of this stop, and does not yield, too.
+        boolean hasAnswered = !self.peerIdentity().reachedAt().isBefore(stopBeganAt);
+        // A new view shows that the peer's disk works.
+        boolean hasWritten = known.epoch() > epochAtStop || !known.isUp(self.id());
+        return hasAnswered && hasWritten && isHandingOver(now);
+    }
+
+    /** W9: tests the store for a stop, stores what the peer has missed, or looks for what this server has missed. */
+    private void updateHandoff(Moment now, Effects effects) {
+        if (hasLost || self.peerIdentity().isInGenerationOf(self.knownView())) {
+            handoff.peerCaughtUp();
+        }
+        if (!isStore()) {
+            return;
+        }
+        if (mustHandOff(now) && !now.isBefore(local.releasedAt())) {
+            handoff.test(now, effects);
+        } else if (local.isStopping() || (!isInContact(now) && !mayClaim())) {
+            handoff.store(now, effects);
+        }
+        if (cannotWin() && !isInContact(now) && !local.isStopping()) {
+            handoff.read(now, effects);
+        }
+    }
+
+    /** Returns whether this winner stops, and its peer cannot take the vote from it (W5). */
+    private boolean mustHandOff(Moment now) {
+        return isStore() && local.isStopping() && outcome() == Outcome.WON && !state().isSplit() && !goesOn(now);
+    }
+
+    /** W9: returns whether this winner may end its generation alone. It holds nothing, and the store works. */
+    boolean isHandingOff() {
+        return outcome() == Outcome.WON
+                && handoff.hasPassed()
+                && !self.knownView().isUp(self.id());
+    }
+
+    /** Returns whether a stop must wait for the peer or the store. This server holds nothing any more. */
+    boolean delaysStop(Moment now) {
+        if (self.peer().isEmpty() || isRefused) {
+            return false;
+        }
+        // An open claim may win, and that win must be given back. Each request has its own timeout.
+        if (isStore()
+                && (handoff.isStoring() || (client.isWaiting() && !outcome().hasWon()))) {
+            return true;
+        }
+        if (isStore() && !handoff.hasFailed() && (mustHandOff(now) || handoff.isRecordMissing())) {
+            return now.isBefore(
+                    Moment.later(local.releasedAt(), handoff.answeredAt()).plus(STOP_TIMEOUT));
+        }
+        // A peer that stops, too, may have yielded just before.
+        boolean isNeeded = isHandingOver(now) || (isInContact(now) && peerHas(Header.Problem.STOPPING));
+        Duration slowestWrite = Comparators.max(
+                self.writeLatency().estimate(now), self.peerIdentity().writeLatency());
+        // A yield follows a view, which takes several writes. A disk that hangs is not worth that wait.
+        Duration limit = isHandingOver(now) && slowestWrite.compareTo(self.pingTimeout()) < 0
+                ? Comparators.max(STOP_TIMEOUT, self.pingTimeout())
+                : self.pingTimeout();
+        return isNeeded && now.isBefore(local.releasedAt().plus(limit));
+    }
+
+    /** W2: has the state written shortly before a claim. A win that is never durable would only make the peer lose. */
+    private void tryDisk(Moment now) {
+        if (now.isBefore(tryDiskAt())) {
+            trialWriteAt = Moment.NEVER;
+            isRetrying = false;
+        } else if (trialWriteAt.equals(Moment.NEVER)) {
+            trialWriteAt = now;
+            self.stateTracker().rewrite();
+        }
+    }
+
+    /** A peer that works is never silent for so long, because G is at most L / 3. */
+    private Moment tryDiskAt() {
+        if (!isStore() || !mayClaim()) {
+            return Moment.FOREVER;
+        }
+        return isPeerLost()
+                ? Moment.NEVER
+                : silentSince().plus(self.pingTimeout().multipliedBy(3).dividedBy(8));
+    }
+
+    /** Returns whether the peer has said itself that it cannot go on. */
+    private boolean isPeerLost() {
+        return self.peerIdentity().isSilentSinceLastWill() || (isStore() && peerHas(Header.Problem.DISK));
+    }
+
+    private boolean mayClaim() {
+        return (outcome() == Outcome.OPEN || outcome() == Outcome.SUSPENDED)
+                && !hasLost
+                && !state().isSplit()
+                && !problems.isDiskFailing()
+                && !local.isStopping();
+    }
+
+    private boolean cannotWin() {
+        return hasLost || outcome() == Outcome.YIELDED;
+    }
+
+    /** W4: a win by yield goes to the store, too. A peer that forgets its yield then loses there. */
+    private boolean isWinUnstored() {
+        return outcome() == Outcome.WON
+                && !isClaimStored
+                && self.peerSays(Header.Problem.YIELDED)
+                && !local.isStopping();
     }
 
     /** Moment at which the next request is due, if the peer stays silent. */
     private Moment askAt() {
-        boolean isGateway = self.witness() instanceof Witness.Gateway;
-        boolean mayAsk = switch (outcome()) {
-            // A win that cannot be written would never count, and would still make the peer lose.
-            case OPEN, SUSPENDED -> !hasLost && !state().isSplit() && !problems.isDiskFailing();
-            // Before the peer is down, its addresses show no second winner.
-            case WON -> isGateway && isOutranked() && !self.knownView().isUp(peer());
-            case YIELDED -> false;
-        };
         // W6: the next start must know in which generation this one may have claimed.
-        if (!mayAsk || client.isWaiting() || self.witness().equals(Witness.NONE) || !self.isGenerationDurable()) {
+        if (client.isWaiting() || self.witness().equals(Witness.NONE) || !self.isGenerationDurable()) {
             return Moment.FOREVER;
         }
-        boolean isGone = self.peerIdentity().isSilentSinceLastWill();
-        return isGone ? retryAt : Moment.later(retryAt, silentSince().plus(claimDelay(isGateway)));
+        if (!isStore()) {
+            // Before the peer is down, its addresses show no second winner.
+            boolean isWatching = outcome() == Outcome.WON
+                    && isOutranked()
+                    && !self.knownView().isUp(peer());
+            return mayClaim() || isWatching ? claimAt(true) : Moment.FOREVER;
+        }
+        if (isWinUnstored()) {
+            return backoff.notBefore();
+        }
+        boolean canWrite =
+                !trialWriteAt.equals(Moment.NEVER) && self.writeLatency().hasWrittenSince(trialWriteAt);
+        if (!mayClaim() || !canWrite) {
+            return Moment.FOREVER;
+        }
+        return isRetrying ? Moment.later(claimAt(false), backoff.notBefore()) : claimAt(false);
+    }
+
+    private Moment claimAt(boolean isGateway) {
+        return isPeerLost() ? retryAt : Moment.later(retryAt, silentSince().plus(claimDelay(isGateway)));
     }
 
     /** W2: the server that can serve best asks first. */
@@ -126,6 +350,10 @@ final class CastingVote {
         if (isGateway && self.peerSays(Header.Problem.CASTING_VOTE)) {
             // If the peer lives, it takes the addresses after L + g, and then answers for them.
             return lease.plus(self.timing().longestBinding());
+        }
+        if (!isGateway && (isCarrierMissing || silentSince().isBefore(doubtUntil))) {
+            // After any other server, also if that one has noticed the silence a ping later.
+            return lease.plus(self.timing().guard()).plus(lease.dividedBy(2));
         }
         if (ownership == Ownership.DRAINED || isLessFit()) {
             return lease.plus(self.timing().guard());
@@ -186,11 +414,12 @@ final class CastingVote {
                 ? WitnessClient.voterOf(self.knownView(), stored.value())
                 : Optional.empty();
         if (winner.isEmpty()) {
-            // The pause grows with the silence. A store may ban a host that fails to log in four times a second.
-            Duration backoff = Comparators.min(now.since(silentSince()).dividedBy(8), MAX_RETRY_DELAY);
-            retryAt = self.witness() instanceof Witness.Store ? Moment.later(retryAt, now.plus(backoff)) : retryAt;
-            tester.claimFailed(WitnessClient.failure(answer), effects);
-        } else if (winner.get().equals(peer())) {
+            tester.requestFailed(now, WitnessClient.failure(answer), effects);
+            return;
+        }
+        isClaimStored = true;
+        tester.requestSucceeded(effects);
+        if (winner.get().equals(peer()) && outcome() != Outcome.WON) { // A yield outweighs an earlier claim.
             hasLost = true;
             decided(peer(), "the witness has heard it first", effects);
         } else if (outcome() == Outcome.OPEN || outcome() == Outcome.SUSPENDED) { // W4: a yield is never taken back.
@@ -212,7 +441,7 @@ final class CastingVote {
                         "another host answers for an address of the cluster, so this server stops deciding alone"));
             }
         } else if (!probed.gatewayAnswers()) {
-            tester.claimFailed(WitnessClient.failure(probed), effects);
+            tester.requestFailed(now, WitnessClient.failure(probed), effects);
         } else if (asksAsSenior ? now.isBefore(local.leaseUntil()) : !probed.isAddressInUse()) {
             win("it reaches the gateway", effects);
         } else if (hasSeenOwner && !hadSeenOwner) {
@@ -239,8 +468,7 @@ final class CastingVote {
         return self.peer().isPresent()
                 && (mayHaveClaimed || outcome() != Outcome.OPEN || tester.hasWinnerChanged())
                 && agreesToRenewal()
-                && isInContact(now)
-                && !self.peerSays(Header.Problem.STOPPING);
+                && (goesOn(now) || isHandingOff());
     }
 
     /**
@@ -254,11 +482,26 @@ final class CastingVote {
     }
 
     /** W4: returns whether the peer goes on, and does not have the casting vote yet. */
-    boolean isHandingOver(Moment now) {
-        return self.peer().isPresent()
-                && isInContact(now)
-                && !self.peerSays(Header.Problem.CASTING_VOTE)
-                && !self.peerSays(Header.Problem.STOPPING);
+    private boolean isHandingOver(Moment now) {
+        return goesOn(now) && !self.peerSays(Header.Problem.CASTING_VOTE);
+    }
+
+    /** Returns whether the peer answers, does not stop, and can write. */
+    private boolean goesOn(Moment now) {
+        return isInContact(now) && !peerHas(Header.Problem.STOPPING) && !peerHas(Header.Problem.DISK);
+    }
+
+    /** Returns whether the peer has told this in any generation. It may not have followed into the present one. */
+    private boolean peerHas(Header.Problem problem) {
+        return self.peerIdentity().problems().contains(problem);
+    }
+
+    private boolean isPeerReached(Moment now) {
+        return self.isReached(now, peer(), self.peerIdentity().identity());
+    }
+
+    private boolean isStore() {
+        return self.witness() instanceof Witness.Store;
     }
 
     private boolean isInContact(Moment now) {
@@ -268,12 +511,15 @@ final class CastingVote {
     }
 
     private Moment silentSince() {
-        return Moment.later(startedAt, self.peerIdentity().reachedAt());
+        return Moment.later(awakeSince, self.peerIdentity().reachedAt());
     }
 
     /** Moment at which {@link #update} may have something to ask. */
     Moment wakeAt() {
-        return self.peer().isEmpty() ? Moment.FOREVER : askAt();
+        if (self.peer().isEmpty() || isRefused) {
+            return Moment.FOREVER;
+        }
+        return trialWriteAt.equals(Moment.NEVER) ? Moment.earlier(tryDiskAt(), askAt()) : askAt();
     }
 
     /** What the next message tells the other servers. A win and a yield are told only when they are durable. */
@@ -324,7 +570,9 @@ final class CastingVote {
                 notReady.build(),
                 winner,
                 yielded.build(),
-                hasSeenOwner));
+                hasSeenOwner,
+                tester.slowAnswer(),
+                handoff.rejection()));
     }
 
     private ServerId peer() {

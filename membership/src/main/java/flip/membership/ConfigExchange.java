@@ -162,6 +162,14 @@ final class ConfigExchange {
         prober.announce(now, effects); // A quorum must hear which servers have the configuration.
     }
 
+    /** Takes a configuration from a handoff record. It gets on the disk in one write with its view. */
+    void handedOff(ClusterConfig configuration) {
+        if (configuration.configVersion().equals(self.knownView().configVersion())) {
+            self.knownConfigs().takeInForce(configuration);
+            self.rememberConfigurations(self.knownView());
+        }
+    }
+
     /** Takes a text that this server asked for. */
     void offered(Moment now, Header header, Message.ConfigurationOffered offer, Effects effects) {
         Optional<ClusterConfig> usable = read(header.sender(), offer, effects);

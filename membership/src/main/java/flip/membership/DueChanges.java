@@ -105,6 +105,11 @@ final class DueChanges {
         return ImmutableList.copyOf(changes.subList(0, Math.min(changes.size(), Message.Prepare.MAX_CHANGES)));
     }
 
+    /** W9: returns whether this winner stops, and may end its generation alone. */
+    boolean isHandingOff() {
+        return castingVote.isHandingOff();
+    }
+
     /** Returns the due conditions and exclusions of a server that comes up. */
     List<Change> comingWith(Moment now, Change.Up up) {
         return due(now).stream()

@@ -53,6 +53,7 @@ final class LocalIncarnation {
     private Moment readyAt = Moment.NEVER;
 
     private boolean leaving;
+    private Moment releasedAt = Moment.FOREVER;
     private Moment departBy = Moment.FOREVER;
 
     /**
@@ -259,7 +260,8 @@ final class LocalIncarnation {
         }
     }
 
-    private void end(String why, Effects effects) {
+    /** Ends this incarnation, and has everything released. */
+    void end(String why, Effects effects) {
         beginRelease();
         leaseHolder.lapse();
         effects.note(new Notice.Told(Notice.Code.ALL_RELEASED, "everything is released: " + why));
@@ -311,6 +313,7 @@ final class LocalIncarnation {
     void released(Moment now) {
         reserve();
         phase = Phase.RISING;
+        releasedAt = leaving ? now : Moment.FOREVER;
         departBy = leaving ? now.plus(self.pingTimeout()) : Moment.FOREVER;
     }
 
@@ -326,14 +329,14 @@ final class LocalIncarnation {
         return isMature(now) ? departure : Moment.earlier(departure, matureAt());
     }
 
-    /**
-     * Returns whether this server leaves, and need not wait for the others any more.
-     *
-     * @param isNeeded whether another server still lacks something of this one, other than its word that it leaves
-     */
-    boolean mayDepart(Moment now, boolean isNeeded) {
-        View known = self.knownView();
-        return leaving && !isReleasing() && !((isNeeded || known.isUp(self.id())) && now.isBefore(departBy));
+    /** Returns whether this server leaves, holds nothing, and need not wait for a view that says so. */
+    boolean mayDepart(Moment now) {
+        return leaving && !isReleasing() && !(self.knownView().isUp(self.id()) && now.isBefore(departBy));
+    }
+
+    /** Moment since which a server that stops holds nothing; {@link Moment#FOREVER} before. */
+    Moment releasedAt() {
+        return releasedAt;
     }
 
     /**

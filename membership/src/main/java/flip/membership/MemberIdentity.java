@@ -180,7 +180,12 @@ final class MemberIdentity {
 
     /** Returns whether the member has told this in the generation of that view. */
     boolean says(View view, Header.Problem mark) {
-        return problems.contains(mark) && clusterId == view.clusterId() && generation == view.generation();
+        return problems.contains(mark) && isInGenerationOf(view);
+    }
+
+    /** Returns whether the member has a view of that generation on its disk. */
+    boolean isInGenerationOf(View view) {
+        return clusterId == view.clusterId() && generation == view.generation();
     }
 
     long epoch() {

@@ -129,6 +129,9 @@ public final class Membership {
         Effects effects = begin(now);
         Optional<Message> heard = receiver.receive(now, message, effects);
         pauseDetector.checkQuorum(now);
+        if (message.body() instanceof Message.StateRefused) {
+            receiver.staleStates(now).forEach(it -> castingVote.stateRefused(now, it, effects));
+        }
         heard.ifPresent(direct -> {
             // A ping may be a recorded one, and its answer lets the other winner prove itself.
             if (self.isSecondWinner(direct.header()) && !(direct.body() instanceof Message.Ping)) {
@@ -164,7 +167,7 @@ public final class Membership {
             self.exclusionRequests().forget(now, self.longestBinding().plus(self.longestBinding()));
             dispatcher.repeatExclusions(effects);
             recoveryProtocol.tick(now, effects);
-            castingVote.tester().tick(now, effects);
+            castingVote.tick(now, effects);
             joinStatus.update(now, effects);
         }
         prober.repeat(now, effects);
@@ -302,6 +305,7 @@ public final class Membership {
     public List<Effect> leave(Moment now, boolean hasData) {
         Effects effects = begin(now);
         local.leave(now, hasData, effects);
+        castingVote.stopBegan(now);
         prober.announce(now, effects); // The pings tell that this server is about to leave.
         return finish(now, effects);
     }
@@ -336,6 +340,7 @@ public final class Membership {
         self.sequenceNumbers().clockJumped(now, self.stateTracker().durable().sequenceLimit());
         // The machine may have been suspended. The monotonic clock does not show for how long.
         self.members().restartSilence(now);
+        castingVote.doubtItself(now);
         effects.note(new Notice.Told(
                 Notice.Code.CLOCK_JUMPED, "the clock jumped ahead: every lease has to be granted again"));
         dispatcher.grantSelf(now);
@@ -345,7 +350,18 @@ public final class Membership {
 
     /** Takes the answer to an {@link Effect.AskWitness}. A late one is ignored. */
     public List<Effect> witnessAnswered(Moment now, WitnessAnswer answer) {
-        return step(now, effects -> castingVote.answered(now, answer, effects));
+        return step(now, effects -> {
+            castingVote.answered(now, answer, effects);
+            castingVote.handoff().answered(now, answer, effects).ifPresent(record -> {
+                dispatcher.learned(now, record.view(), effects);
+                configExchange.handedOff(record.configuration());
+            });
+        });
+    }
+
+    /** Notes whether an interface of this server's addresses lacks its carrier. */
+    public List<Effect> carrierChanged(Moment now, boolean isMissing) {
+        return step(now, effects -> castingVote.setCarrierMissing(isMissing));
     }
 
     /** Notes what the plan gives to this server. */
@@ -438,7 +454,9 @@ public final class Membership {
     private Effects begin(Moment now) {
         Effects effects = new Effects(self.stateTracker());
         // Only the time since the last event, so that no pause is counted twice.
-        pauseDetector.detect(now, Moment.later(wakeAt, lastEventAt), this::leaseUntil, effects);
+        Moment due = Moment.later(wakeAt, lastEventAt);
+        pauseDetector.detect(now, due, this::leaseUntil, effects);
+        castingVote.resumed(now, lastEventAt, due);
         lastEventAt = now;
         return effects;
     }
@@ -457,7 +475,7 @@ public final class Membership {
         configExchange.update(now, effects);
         proposer.advance(now, effects);
         local.leaseHolder().reportChange(now, local.incarnation(), effects);
-        if (local.isStopping() && local.mayDepart(now, castingVote.isHandingOver(now))) {
+        if (local.mayDepart(now) && !castingVote.delaysStop(now)) {
             effects.add(new Effect.Depart());
         }
         messageBuilder.reserve();

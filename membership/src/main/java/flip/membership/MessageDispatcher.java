@@ -197,7 +197,8 @@ final class MessageDispatcher {
         }
     }
 
-    private void learned(Moment now, View view, Effects effects) {
+    /** Takes a view that another server calls chosen. */
+    void learned(Moment now, View view, Effects effects) {
         pingIfNews(now, learner.learned(now, view, effects), effects);
     }
 

@@ -343,9 +343,11 @@ final class Proposer {
         return self.hasCastingVote(self.knownView(), voter) ? 2 : 1;
     }
 
-    /** W5: a renewal needs both voters. The winner would give its vote up for nothing otherwise. */
+    /**
+     * W5: a renewal needs both voters. The winner would give its vote up for nothing otherwise, unless it stops (W9).
+     */
     private ToIntFunction<ServerId> weightIn(Change change) {
-        return change instanceof Change.Renew ? voter -> 1 : this::weight;
+        return change instanceof Change.Renew && !dueChanges.isHandingOff() ? voter -> 1 : this::weight;
     }
 
     private int votes(Change change) {

@@ -161,9 +161,8 @@ final class StateTracker {
 
     /** R12: takes the first view of a new generation, which begins without a promise and without a winner (W3). */
     void entered(View view) {
-        boolean isSplit =
-                current.witness().isSplit() && view.witness() == knownView().witness();
-        witness(WitnessState.INITIAL.withSplit(isSplit));
+        WitnessState next = current.witness().after(knownView().generation());
+        witness(view.witness() == knownView().witness() ? next : WitnessState.INITIAL);
         change(with(view, Ballot.ZERO, Ballot.ZERO, view));
     }
 

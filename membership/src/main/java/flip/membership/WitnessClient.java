@@ -1,17 +1,25 @@
 package flip.membership;
 
+import com.google.common.collect.ImmutableList;
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import flip.membership.wire.Wire;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
-/**
- * Asks the witness one question at a time. Claims and tests each have a client, so that neither waits for the other.
- */
+/** Asks the witness one question at a time. Each purpose has a client, so that none waits for another. */
 final class WitnessClient {
+    /** The clients of a process. They number their requests in turn. */
+    enum Purpose {
+        CLAIM,
+        TEST,
+        HANDOFF
+    }
+
     /** Time beyond its timeout after which a request counts as lost. */
     private static final Duration ANSWER_GRACE = Duration.ofSeconds(1);
 
@@ -19,14 +27,9 @@ final class WitnessClient {
     private long id;
     private Moment expiresAt = Moment.FOREVER;
 
-    /**
-     * Makes a client.
-     *
-     * @param firstId 0 or 1. Each client takes every second number
-     */
-    WitnessClient(LocalServer self, long firstId) {
+    WitnessClient(LocalServer self, Purpose purpose) {
         this.self = self;
-        id = firstId;
+        id = List.of(Purpose.values()).indexOf(purpose);
     }
 
     /** Value that a voter stores. An id may have any characters, so the value has its digest. */
@@ -53,12 +56,12 @@ final class WitnessClient {
      * @param claimant voter whose value is offered. Only a test may name the peer
      */
     void ask(Moment now, String suffix, ServerId claimant, boolean checksAddresses, Effects effects) {
-        id += 2;
+        nextId();
         View known = self.knownView();
         Witness witness = self.witness();
         WitnessRequest request;
         if (witness instanceof Witness.Store store) {
-            String name = "flip-%016x-%d%s".formatted(known.clusterId(), known.generation(), suffix);
+            String name = name(known.generation(), suffix);
             long identity = claimant.equals(self.id())
                     ? self.stateTracker().current().identity()
                     : known.stateOf(claimant).orElseThrow().identity();
@@ -70,6 +73,35 @@ final class WitnessClient {
         } else {
             throw new AssertionError("no witness to ask in " + known);
         }
+        send(now, request, effects);
+    }
+
+    /** Reads a name of the present generation. Only beside a store. */
+    void get(Moment now, String suffix, Effects effects) {
+        String name = name(self.knownView().generation(), suffix);
+        send(now, new WitnessRequest.Get(nextId(), WitnessRequest.Claim.TIMEOUT, program(), name), effects);
+    }
+
+    /** Stores a handoff record under a name of that generation. Only beside a store. */
+    void put(Moment now, long generation, String suffix, Handoff handoff, Effects effects) {
+        String name = name(generation, suffix);
+        send(now, new WitnessRequest.Put(nextId(), WitnessRequest.Claim.TIMEOUT, program(), name, handoff), effects);
+    }
+
+    private ImmutableList<String> program() {
+        return ((Witness.Store) self.witness()).program();
+    }
+
+    private String name(long generation, String suffix) {
+        return "flip-%016x-%d%s".formatted(self.knownView().clusterId(), generation, suffix);
+    }
+
+    private long nextId() {
+        id += Purpose.values().length;
+        return id;
+    }
+
+    private void send(Moment now, WitnessRequest request, Effects effects) {
         expiresAt = now.plus(request.timeout()).plus(ANSWER_GRACE);
         effects.add(new Effect.AskWitness(request));
     }
@@ -102,8 +134,11 @@ final class WitnessClient {
         if (answer instanceof WitnessAnswer.Unknown unknown) {
             return unknown.reason();
         }
-        return answer instanceof WitnessAnswer.Stored stored
-                ? "the answer \"" + stored.value() + "\" was stored by neither server"
-                : "the gateway does not answer";
+        if (answer instanceof WitnessAnswer.Stored stored) {
+            return "the answer \"" + stored.value() + "\" was stored by neither server";
+        }
+        return answer instanceof WitnessAnswer.Probed
+                ? "the gateway does not answer"
+                : "the program does not read what it has stored";
     }
 }

@@ -1,7 +1,10 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.math.LongMath;
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Timing;
+import java.math.RoundingMode;
 import java.time.Duration;
 
 /** Question to the witness. A {@link WitnessAnswer} with the same id should follow soon after the timeout. */
@@ -22,7 +25,19 @@ public sealed interface WitnessRequest {
             implements WitnessRequest {
         /** Longest time for a claim. A fresh TLS connection to another continent takes about a second. */
         public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+        /** The {@code ping_timeout} for claims that take so long. They then need a third of it, and may take half. */
+        public static Duration pingTimeoutFor(Duration took) {
+            return Duration.ofMillis(LongMath.divide(3 * took.toMillis(), 100, RoundingMode.CEILING) * 100);
+        }
     }
+
+    /** Reads what the store has under the name. */
+    record Get(long id, Duration timeout, ImmutableList<String> program, String name) implements WitnessRequest {}
+
+    /** Stores a handoff record under the name, unless something is there. The agent seals it. */
+    record Put(long id, Duration timeout, ImmutableList<String> program, String name, Handoff handoff)
+            implements WitnessRequest {}
 
     /**
      * Asks the gateway by ARP or NDP.

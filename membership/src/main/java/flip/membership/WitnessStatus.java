@@ -3,6 +3,7 @@ package flip.membership;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Witness;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -13,6 +14,8 @@ import java.util.Optional;
  * @param winner voter that decides alone; the store may name one that is off
  * @param yielded voters that cannot win in this generation
  * @param isAddressInUse whether this server stays passive, because another host has answered its last probe
+ * @param slowAnswer time that the store needs, if that would cost the owner its lease; otherwise zero
+ * @param rejectedRecord why the winner's handoff record is ignored; empty if none was found
  */
 public record WitnessStatus(
         Witness witness,
@@ -21,7 +24,9 @@ public record WitnessStatus(
         ImmutableSortedSet<ServerId> notReadyOn,
         Optional<ServerId> winner,
         ImmutableSortedSet<ServerId> yielded,
-        boolean isAddressInUse) {
+        boolean isAddressInUse,
+        Duration slowAnswer,
+        String rejectedRecord) {
 
     /** Result of this server's test (W7). A server without a vote makes none, and is always ready. */
     public enum State {

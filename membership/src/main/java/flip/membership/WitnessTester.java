@@ -1,5 +1,6 @@
 package flip.membership;
 
+import com.google.common.collect.Comparators;
 import flip.membership.WitnessStatus.State;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
@@ -16,18 +17,24 @@ import java.util.Optional;
  *
  * <p>Once the two agree, each repetition offers the value of the loser. So the answer changes if a server was moved to
  * another store, or if the store has lost the name. The pair then needs a new generation, and with it a fresh test.
+ *
+ * <p>Until that has worked once, a test also reads the name back. The handoff record needs a program that can read.
  */
 final class WitnessTester {
     private static final Duration PERIOD = Duration.ofMinutes(1);
 
-    /** Pause after a test that has not passed. */
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-
     /** Failed tests in a row after which a witness that was ready is not. One lost request raises no alarm. */
     private static final int MAX_FAILURES = 2;
 
+    /** Slow tests in a row after which the store counts as slow. */
+    private static final int MAX_SLOW_TESTS = 3;
+
+    private static final String SUFFIX = "-test";
+
     private final LocalServer self;
     private final WitnessClient client;
+    private final StoreBackoff backoff;
+    private Moment askedAt = Moment.NEVER;
     private Moment answeredAt = Moment.NEVER;
     private Optional<ServerId> readHere = Optional.empty();
     private Optional<ServerId> readByPeer = Optional.empty();
@@ -36,9 +43,21 @@ final class WitnessTester {
     private String reason = "";
     private State reported = State.READY;
 
-    WitnessTester(LocalServer self) {
+    /** The last store whose program has read a name for this process. */
+    private Witness readable = Witness.NONE;
+
+    /** Whether the open request, or else the last one, is the read. */
+    private boolean isReading;
+
+    /** Tests in a row that took half a lease or more, and the longest of them. */
+    private int slowTests;
+
+    private Duration slowest = Duration.ZERO;
+
+    WitnessTester(LocalServer self, StoreBackoff backoff) {
         this.self = self;
-        client = new WitnessClient(self, 1);
+        this.backoff = backoff;
+        client = new WitnessClient(self, WitnessClient.Purpose.TEST);
     }
 
     /** Begins anew, with the test name of another generation. */
@@ -50,22 +69,38 @@ final class WitnessTester {
         readByPeer = Optional.empty();
     }
 
-    /** Does what is due, once in a probe period. */
-    void tick(Moment now, Effects effects) {
+    /**
+     * Does what is due, once in a probe period.
+     *
+     * @param mayAsk false while the store has more urgent requests. Their results stand in for a test
+     */
+    void tick(Moment now, boolean mayAsk, Effects effects) {
         if (self.peer().isEmpty()) {
             return;
         }
         client.expired(now).ifPresent(answer -> answered(now, answer, effects));
-        boolean isCalm = failures == 0 && (state() == State.READY || readByPeer.isEmpty());
-        if (!client.isWaiting()
-                && !self.witness().equals(Witness.NONE)
-                && !now.isBefore(answeredAt.plus(isCalm ? PERIOD : RETRY_DELAY))) {
+        if (mayAsk && !client.isWaiting() && !self.witness().equals(Witness.NONE) && !now.isBefore(testAt())) {
+            askedAt = now;
+            isReading = false;
             // A gateway is asked as for a claim, so that a dead interface shows before a failure.
-            client.ask(now, "-test", claimant(), true, effects);
+            client.ask(now, SUFFIX, claimant(), true, effects);
         }
         if (state() != State.READY || self.peerSays(Header.Problem.WITNESS_NOT_READY)) {
             tellPeer(effects);
         }
+    }
+
+    private Moment testAt() {
+        boolean hasPassed = failures == 0 && (state() == State.READY || readByPeer.isEmpty());
+        boolean isSlowInDoubt = slowTests > 0 && slowTests < MAX_SLOW_TESTS;
+        // Such a test costs two logins, and only an operator can mend the program.
+        boolean cannotRead = isReading && failures > MAX_FAILURES;
+        Duration pause = (hasPassed && !isSlowInDoubt) || cannotRead ? PERIOD : StoreBackoff.MAX_DELAY;
+        return Moment.later(answeredAt.plus(pause), backoff.notBefore());
+    }
+
+    private boolean isReadUntested() {
+        return self.witness() instanceof Witness.Store && !self.witness().equals(readable);
     }
 
     private ServerId claimant() {
@@ -84,17 +119,48 @@ final class WitnessTester {
         }
         answeredAt = now;
         Optional<ServerId> winner = winner(answer);
-        if (winner.isPresent()) {
-            failures = 0;
-            hasWinnerChanged |= readHere.isPresent() && !readHere.equals(winner);
-            readHere = winner;
-            compare();
-            tellPeer(effects);
-        } else {
+        if (winner.isEmpty()) {
             failures++;
-            reason = WitnessClient.failure(answer);
+            reason = (isReading ? "the form `get NAME` fails: " : "") + WitnessClient.failure(answer);
+            backoff.failed(now);
+        } else if (isReading) {
+            readable = self.witness();
+            failures = 0;
+        } else {
+            claimed(now, winner, effects);
         }
         report(effects);
+    }
+
+    private void claimed(Moment now, Optional<ServerId> winner, Effects effects) {
+        backoff.succeeded();
+        measured(now.since(askedAt));
+        hasWinnerChanged |= readHere.isPresent() && !readHere.equals(winner);
+        readHere = winner;
+        compare();
+        tellPeer(effects);
+        if (isReadUntested()) {
+            isReading = true;
+            client.get(now, SUFFIX, effects);
+        } else {
+            failures = 0;
+        }
+    }
+
+    private void measured(Duration took) {
+        boolean isSlow = self.witness() instanceof Witness.Store && isSlow(took);
+        slowTests = isSlow ? Math.min(slowTests + 1, MAX_SLOW_TESTS) : 0;
+        slowest = isSlow ? Comparators.max(slowest, took) : Duration.ZERO;
+    }
+
+    /** W2: the owner claims when half of its lease is left. */
+    private boolean isSlow(Duration took) {
+        return took.compareTo(self.pingTimeout().dividedBy(2)) >= 0;
+    }
+
+    /** Longest of the last tests, if several in a row would have cost the owner its lease; otherwise zero. */
+    Duration slowAnswer() {
+        return slowTests == MAX_SLOW_TESTS && isSlow(slowest) ? slowest : Duration.ZERO;
     }
 
     private Optional<ServerId> winner(WitnessAnswer answer) {
@@ -105,11 +171,21 @@ final class WitnessTester {
                 .filter(it -> answer instanceof WitnessAnswer.Probed probe && probe.gatewayAnswers());
     }
 
-    /** Notes that a claim has failed. That tells more than the last test. */
-    void claimFailed(String why, Effects effects) {
+    /** Notes that a request has failed which was no test. That tells more than the last test. */
+    void requestFailed(Moment now, String why, Effects effects) {
         failures = MAX_FAILURES;
         reason = why;
+        backoff.failed(now);
         report(effects);
+    }
+
+    /** Notes that the store has answered a request which was no test. */
+    void requestSucceeded(Effects effects) {
+        backoff.succeeded();
+        if (!(isReading && isReadUntested())) {
+            failures = 0;
+            report(effects);
+        }
     }
 
     /** Takes the result of the other voter. */
@@ -156,14 +232,14 @@ final class WitnessTester {
         if (self.peer().isEmpty()) {
             return State.READY;
         }
-        if (failures >= MAX_FAILURES || (failures > 0 && readHere.isEmpty())) {
+        if (failures >= MAX_FAILURES || (failures > 0 && (readHere.isEmpty() || isReadUntested()))) {
             return State.UNREACHED;
         }
         if (self.stateTracker().current().witness().isSplit()) {
             return State.SPLIT;
         }
         boolean isComplete = readByPeer.isPresent() || self.witness() instanceof Witness.Gateway;
-        return readHere.isPresent() && isComplete ? State.READY : State.UNTESTED;
+        return readHere.isPresent() && isComplete && !isReadUntested() ? State.READY : State.UNTESTED;
     }
 
     /** Reason why the witness is not reached; empty in any other state. */

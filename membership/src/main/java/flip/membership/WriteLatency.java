@@ -19,6 +19,9 @@ final class WriteLatency {
     private Duration last = Duration.ZERO;
     private Duration previous = Duration.ZERO;
 
+    /** Start of the newest write that is durable. */
+    private Moment writtenAt = Moment.NEVER;
+
     void submitted(Moment now, long number) {
         pending.add(new Write(number, now));
     }
@@ -26,10 +29,18 @@ final class WriteLatency {
     /** Notes that all writes up to that number are durable. */
     void persisted(Moment now, long number) {
         Duration took = oldestPending(now);
-        if (pending.removeIf(write -> write.number() <= number)) {
+        if (!pending.isEmpty() && pending.getFirst().number() <= number) {
             previous = last;
             last = took;
         }
+        while (!pending.isEmpty() && pending.getFirst().number() <= number) {
+            writtenAt = pending.removeFirst().submittedAt();
+        }
+    }
+
+    /** Returns whether the disk has taken a write that began at that moment or later. */
+    boolean hasWrittenSince(Moment moment) {
+        return !writtenAt.isBefore(moment);
     }
 
     /** Expected latency of the next write. It grows while a write takes longer than the last one. */

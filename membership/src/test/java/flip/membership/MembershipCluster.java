@@ -350,7 +350,7 @@ final class MembershipCluster {
                 later(Duration.ZERO, () -> perform(name, membership.released(now)));
             } else if (effect instanceof Effect.AskWitness ask) {
                 later(store.delay(), () -> {
-                    WitnessAnswer answer = store.claim(name, (WitnessRequest.Claim) ask.request());
+                    WitnessAnswer answer = store.ask(name, ask.request());
                     if (Objects.equals(running.get(name), membership)) {
                         perform(name, membership.witnessAnswered(now, answer));
                     }

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Ownership;
+import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,11 +249,257 @@ final class WitnessTest {
     void claimsThatFailBecomeRare() {
         store.cut("b");
         cluster.crash("a").runFor(Duration.ofMinutes(1));
-        int before = store.claims();
+        int before = store.requests();
 
         cluster.runFor(Duration.ofMinutes(1));
 
-        assertThat(store.claims() - before).as("claims and tests").isBetween(12, 25);
+        assertThat(store.requests() - before).as("claims and tests").isBetween(7, 8);
+    }
+
+    @Test
+    void theFirstClaimWaitsForNoPause() {
+        store.cut("b");
+        cluster.runFor(Duration.ofMinutes(2));
+        int before = store.requests();
+        cluster.runUntil(() -> store.requests() > before);
+        store.mend();
+
+        cluster.crash("a");
+
+        assertThat(until("b", "a down, b up")).isLessThan(LEASE.plus(GUARD).plusMillis(50));
+    }
+
+    @Test
+    void aServerThatWaitsForAHandoffStaysBelowTheLimitOfAFirewall() {
+        cluster.crash("b").runFor(CALM).crash("a").start("b").runFor(CALM);
+        int before = store.requests();
+
+        cluster.runFor(Duration.ofMinutes(2));
+
+        assertThat(store.requests() - before).isBetween(14, 15);
+    }
+
+    @Test
+    void aSlowStoreIsNamedAfterSeveralTestsUntilItIsFastAgain() {
+        store.delay(Duration.ofSeconds(2));
+
+        cluster.runFor(Duration.ofMinutes(1));
+        assertThat(witness("a").slowAnswer()).isZero();
+        cluster.runFor(Duration.ofSeconds(25));
+        assertThat(witness("a").slowAnswer()).isEqualTo(Duration.ofSeconds(2));
+
+        store.delay(Duration.ofMillis(10));
+        cluster.runFor(Duration.ofMinutes(1));
+        assertThat(witness("a").slowAnswer()).isZero();
+    }
+
+    @Test
+    void aProgramThatCannotReadFailsItsTest() {
+        store.refuse(WitnessRequest.Get.class::isInstance);
+
+        cluster.crash("b").start("b").runFor(Duration.ofMinutes(2));
+
+        assertThat(witness("b").state()).isEqualTo(WitnessStatus.State.UNREACHED);
+        assertThat(witness("b").reason()).contains("get NAME");
+        store.mend();
+        cluster.runFor(Duration.ofMinutes(1));
+        assertHeals();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 21})
+    void aServerThatRestartsGivesNoVoteToAPeerThatCannotWrite(int secondsBefore) {
+        cluster.fullDisks.add("b");
+        cluster.runFor(Duration.ofSeconds(secondsBefore));
+
+        stop("a");
+        cluster.runFor(Duration.ofSeconds(3))
+                .start("a")
+                .runFor(Duration.ofSeconds(1))
+                .crash("b");
+
+        cluster.runUntil(() -> cluster.isLeased("a"));
+    }
+
+    @Test
+    void aServerGoesOnBesideAPeerThatCannotWriteAndSharesTheVoteAgainLater() {
+        cluster.fullDisks.add("b");
+        stop("a");
+
+        cluster.start("a").runFor(Duration.ofSeconds(15));
+
+        assertThat(cluster.isLeased("a")).isTrue();
+        cluster.fullDisks.clear();
+        cluster.crash("b").start("b");
+        assertHeals();
+    }
+
+    @Test
+    void aServerWithAnOldDiskGivesWay() {
+        PersistentState old = disk("b");
+        for (int restarts = 0; restarts < 8; restarts++) {
+            cluster.crash("b").start("b").runFor(Duration.ofSeconds(1));
+        }
+        cluster.crash("b").runFor(CALM).disks.put("b", old);
+
+        cluster.start("b").runFor(CALM);
+
+        assertThat(cluster.isLeased("a")).isTrue();
+        assertThat(disk("b").witness().outcome().hasWon()).isFalse();
+        assertThat(cluster.cutBoth("a", "b").runFor(CALM).isLeased("b")).isFalse();
+    }
+
+    @Test
+    void anOldDiskWithAWinGivesWayAndStoresNothing() {
+        cluster.crash("a").runFor(CALM);
+        PersistentState old = disk("b");
+        cluster.start("a");
+        for (int restarts = 0; restarts < 8; restarts++) {
+            cluster.crash("b").start("b").runFor(Duration.ofSeconds(1));
+        }
+        cluster.crash("b").runFor(CALM).disks.put("b", old);
+
+        cluster.start("b").runFor(Duration.ofMillis(600));
+
+        assertThat(cluster.isLeased("b")).isFalse();
+        stop("b");
+        assertThat(cluster.noticesWith("handoff")).isEmpty();
+    }
+
+    @Test
+    void aServerThatForgetsItsYieldLosesAtTheStore() {
+        PersistentState old = disk("a");
+        stop("a");
+        cluster.runFor(Duration.ofSeconds(1)).cutBoth("a", "b").disks.put("a", old);
+
+        cluster.start("a").runFor(CALM);
+
+        assertThat(cluster.isLeased("a")).isFalse();
+        assertThat(cluster.isLeased("b")).isTrue();
+    }
+
+    private PersistentState disk(String process) {
+        return Objects.requireNonNull(cluster.disks.get(process));
+    }
+
+    /** Stops a process, and returns the time that this took. */
+    private Duration stop(String process) {
+        Moment start = cluster.now();
+        cluster.leave(process);
+        return cluster.runUntil(() -> !cluster.isRunning(process)).now().since(start);
+    }
+
+    private void assertServesAlone(String process) {
+        cluster.start(process).runUntil(() -> cluster.isLeased(process));
+        assertThat(cluster.violations()).isEmpty();
+    }
+
+    @Test
+    void theFirstToStopServesAloneWithEachChangeOfTheOther() {
+        stop("a");
+        for (int version = 2; version <= 4; version++) {
+            cluster.offers("b", Files.of(version, TIMING, "a", "b").with(STORE));
+            cluster.runFor(LEASE);
+            stop("b");
+            assertServesAlone("b");
+        }
+        long epoch = cluster.get("b").view().epoch();
+        stop("b");
+
+        assertServesAlone("a");
+
+        assertThat(cluster.get("a").configuration().orElseThrow().version()).isEqualTo(4);
+        assertThat(cluster.get("a").view().epoch()).isGreaterThan(epoch);
+        cluster.start("b");
+        assertHeals();
+    }
+
+    @Test
+    void aLoserThatRunsTakesOverWhenTheWinnerStops() {
+        cluster.cutBoth("a", "b").runFor(CALM);
+
+        stop("a");
+
+        cluster.runUntil(() -> cluster.isLeased("b"));
+        assertThat(cluster.start("a").runFor(CALM).isLeased("a")).isFalse();
+        assertThat(cluster.violations()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void eitherServesAfterBothHaveStoppedAtOnce(String returning) {
+        cluster.leave("a");
+        stop("b");
+        cluster.runUntil(() -> !cluster.isRunning("a"));
+
+        assertServesAlone(returning);
+    }
+
+    @Test
+    void aWinnerKeepsItsWinIfTheStoreHangsDuringItsStop() {
+        cluster.crash("b").runFor(CALM);
+        store.delay(Duration.ofHours(1));
+
+        cluster.leave("a");
+        cluster.runFor(WitnessRequest.Claim.TIMEOUT.plusSeconds(2));
+
+        assertThat(cluster.isRunning("a")).isFalse();
+        assertServesAlone("a");
+    }
+
+    @Test
+    void recordsThatWereNotStoredAreStoredAfterTheNextStart() {
+        cluster.crash("b").runFor(CALM);
+        store.refuse(it -> it instanceof WitnessRequest.Put put && !put.name().contains("test"));
+        stop("a");
+        assertServesAlone("a");
+        stop("a");
+        assertThat(cluster.start("b").runFor(CALM).isLeased("b")).isFalse();
+
+        store.mend();
+        cluster.cutBoth("a", "b");
+        assertServesAlone("a");
+        stop("a");
+
+        cluster.runUntil(() -> cluster.isLeased("b"));
+    }
+
+    @Test
+    void aClaimThatIsAnsweredAfterAYieldWinsNothing() {
+        store.delay(Duration.ofSeconds(2));
+        cluster.cutBoth("a", "b").runFor(Duration.ofMillis(600)).heal();
+
+        stop("a");
+
+        assertThat(cluster.noticesWith("a: a decides alone")).isEmpty();
+        assertThat(witness("b").winner()).contains(new ServerId("b"));
+        assertKeepsItsLease("b");
+    }
+
+    @Test
+    void aStopAwaitsAnOpenClaimAndGivesThatWinBack() {
+        store.delay(Duration.ofSeconds(2));
+        cluster.crash("b").runFor(LEASE);
+
+        stop("a");
+
+        store.delay(Duration.ofMillis(10));
+        assertServesAlone("b");
+    }
+
+    @Test
+    void aRecordOfAnotherClusterOrGenerationIsIgnoredAndNamed() {
+        View before = cluster.get("a").view();
+        stop("a");
+        stop("b");
+        store.alterRecords(it -> new Handoff(before, it.configurationText()));
+        assertThat(cluster.start("a").runFor(CALM).isLeased("a")).isFalse();
+        assertThat(witness("a").rejectedRecord()).contains("does not follow");
+
+        store.alterRecords(it -> new Handoff(View.NONE, it.configurationText()));
+
+        assertThat(cluster.runFor(CALM.multipliedBy(2)).isLeased("a")).isFalse();
+        assertThat(witness("a").rejectedRecord()).contains("another cluster");
     }
 
     @Test

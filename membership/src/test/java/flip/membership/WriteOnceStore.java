@@ -1,11 +1,14 @@
 package flip.membership;
 
+import flip.membership.protocol.Handoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** The witness of a {@link MembershipCluster}. */
 final class WriteOnceStore {
@@ -14,7 +17,9 @@ final class WriteOnceStore {
     private final Set<String> moved = new HashSet<>();
     private Duration delay = Duration.ofMillis(10);
     private boolean isSeparate;
-    private int claims;
+    private final Map<String, Handoff> records = new HashMap<>();
+    private Predicate<WitnessRequest> refused = it -> false;
+    private int requests;
 
     void cut(String... processes) {
         cutOff.addAll(List.of(processes));
@@ -22,6 +27,7 @@ final class WriteOnceStore {
 
     void mend() {
         cutOff.clear();
+        refused = it -> false;
     }
 
     /** Sets whether each process has a store of its own. */
@@ -34,9 +40,9 @@ final class WriteOnceStore {
         moved.add(process);
     }
 
-    /** Number of claims so far, with those that have failed. */
-    int claims() {
-        return claims;
+    /** Number of requests so far, with those that have failed. */
+    int requests() {
+        return requests;
     }
 
     /** Sets the time after which a claim lands. */
@@ -48,12 +54,39 @@ final class WriteOnceStore {
         return delay;
     }
 
-    WitnessAnswer claim(String process, WitnessRequest.Claim claim) {
-        claims++;
-        if (cutOff.contains(process)) {
-            return new WitnessAnswer.Unknown(claim.id(), "no route");
+    /** Fails the matching requests from now on. */
+    void refuse(Predicate<WitnessRequest> which) {
+        refused = which;
+    }
+
+    /** Changes each record that is stored. */
+    void alterRecords(UnaryOperator<Handoff> change) {
+        records.replaceAll((name, record) -> change.apply(record));
+    }
+
+    WitnessAnswer ask(String process, WitnessRequest request) {
+        requests++;
+        if (cutOff.contains(process) || refused.test(request)) {
+            return new WitnessAnswer.Unknown(request.id(), "no route");
         }
-        String name = (isSeparate || moved.contains(process) ? process : "") + claim.name();
-        return new WitnessAnswer.Stored(claim.id(), values.computeIfAbsent(name, it -> claim.value()));
+        String store = isSeparate || moved.contains(process) ? process : "";
+        if (request instanceof WitnessRequest.Put put) {
+            records.putIfAbsent(store + put.name(), put.handoff());
+            return new WitnessAnswer.Written(put.id());
+        }
+        if (request instanceof WitnessRequest.Get get) {
+            return read(get.id(), store + get.name());
+        }
+        WitnessRequest.Claim claim = (WitnessRequest.Claim) request;
+        return new WitnessAnswer.Stored(claim.id(), values.computeIfAbsent(store + claim.name(), it -> claim.value()));
+    }
+
+    private WitnessAnswer read(long id, String name) {
+        Handoff record = records.get(name);
+        if (record != null) {
+            return new WitnessAnswer.Found(id, record);
+        }
+        String value = values.get(name);
+        return value == null ? new WitnessAnswer.Absent(id) : new WitnessAnswer.Stored(id, value);
     }
 }

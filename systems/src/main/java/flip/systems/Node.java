@@ -190,6 +190,8 @@ public final class Node {
             reconciler.lastWillTakenBack(back.driver());
         } else if (event instanceof Event.WitnessAnswered witness) {
             effects.addAll(membership.witnessAnswered(now, witness.answer()));
+        } else if (event instanceof Event.CarrierChanged carrier) {
+            effects.addAll(membership.carrierChanged(now, carrier.isMissing()));
         } else if (event instanceof Event.LeaderReturned) {
             comeUpEarly(now, world);
         } else if (event instanceof Event.ClockJumped) {

@@ -5,9 +5,11 @@ import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,6 +81,32 @@ class StoreWitnessTest {
 
         await().atMost(TIMEOUT).until(() -> fixture.agents().recover("a", "b") == 0);
         awaitOwner("a");
+    }
+
+    @Test
+    void theFirstToStopServesAloneWithTheOrdersOfTheOther() throws IOException {
+        fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
+        Path claims = share();
+        PAIR.forEach(this::start);
+        awaitReady();
+        stop("a");
+        awaitOwner("b");
+        fixture.ask("b", "drain", "b", "--force", "--reason", "made alone");
+        stop("b");
+        Path record;
+        try (DirectoryStream<Path> records = Files.newDirectoryStream(claims, "*[0-9]-handoff")) {
+            record = Iterables.getOnlyElement(records);
+        }
+        String whole = Files.readString(record);
+        Files.writeString(record, whole.substring(0, whole.length() - 8));
+
+        start("a");
+        fixture.awaitProblem("a", "its handoff record is ignored, because it is damaged");
+        Files.writeString(record, whole);
+
+        awaitOwner("a");
+        fixture.awaitStatus("a", status -> status.json().toString().contains("made alone"));
+        fixture.assertNeverOnTwoSince(begin);
     }
 
     @Test

@@ -49,6 +49,7 @@ class WitnessGuideTest {
 
         guide.follow("Start the pair");
         assertFailover();
+        assertEitherServesAfterAShutdown();
 
         nas.run("rm ~flip-witness/.ssh/authorized_keys");
         assertThat(first.run("! /usr/share/flip/scripts/witness_ssh.sh flip-1 a"))
@@ -80,6 +81,7 @@ class WitnessGuideTest {
 
         guide.follow("Start the pair");
         assertFailover();
+        assertEitherServesAfterAShutdown();
 
         first.run("sed -i s/SECRET_KEY/wrong/ /etc/flip/witness_s3.conf");
         assertThat(first.run("! /usr/share/flip/scripts/witness_s3.sh flip-1 a"))
@@ -163,6 +165,26 @@ class WitnessGuideTest {
 
         router.run("ip link set " + port + " master br0");
         awaitReady();
+    }
+
+    /** Both servers are shut down in turn, and then at once. Each time only one of them starts again. */
+    private void assertEitherServesAfterAShutdown() {
+        first.run("systemctl stop flip");
+        second.awaitSuccess(HAS_ADDRESS);
+        second.run(
+                "sed 's/10.0.0.50/10.0.0.51/' /etc/flip/flip.json >/etc/flip/next.json; chmod 600 /etc/flip/next.json");
+        second.run("flip apply /etc/flip/next.json --yes --force; systemctl stop flip");
+
+        first.run("systemctl start flip");
+        first.awaitSuccess("ip address | grep -F 10.0.0.51/");
+
+        second.run("systemctl start flip");
+        second.awaitSuccess("flip status | grep 'tolerates 1 more failure'");
+        pair.forEach(host -> host.run("systemctl stop --no-block flip"));
+        pair.forEach(host -> host.awaitSuccess("systemctl show -p ActiveState flip | grep inactive"));
+
+        second.run("systemctl start flip");
+        second.awaitSuccess("ip address | grep -F 10.0.0.51/");
     }
 
     private void awaitReady() {

@@ -32,7 +32,9 @@ public sealed interface Change {
     /** These conditions replace those that the server reported before. */
     record SetConditions(ServerId server, ServerConditions conditions) implements Change {}
 
-    /** The generation ends, so that the witness can be asked anew. Both voters must agree (W5). */
+    /**
+     * The generation ends, so that the witness can be asked anew. Both voters agree (W5), or a winner that stops (W9).
+     */
     record Renew(long generation) implements Change {}
 
     /** The cluster is formed. All voters of this configuration must agree. */

@@ -5,9 +5,10 @@ package flip.membership.protocol;
  *
  * @param outcome of the casting vote on this server, in the generation of its known view
  * @param isSplit whether the last test had two winners (W7). That outlasts a generation
+ * @param unstoredFrom first ended generation whose handoff record the peer may still need (W9); 0 if there is none
  */
-public record WitnessState(Outcome outcome, boolean isSplit) {
-    public static final WitnessState INITIAL = new WitnessState(Outcome.OPEN, false);
+public record WitnessState(Outcome outcome, boolean isSplit, long unstoredFrom) {
+    public static final WitnessState INITIAL = new WitnessState(Outcome.OPEN, false, 0);
 
     /** The order is part of the state file. */
     public enum Outcome {
@@ -27,10 +28,20 @@ public record WitnessState(Outcome outcome, boolean isSplit) {
     }
 
     public WitnessState with(Outcome next) {
-        return new WitnessState(next, isSplit);
+        return new WitnessState(next, isSplit, unstoredFrom);
     }
 
     public WitnessState withSplit(boolean split) {
-        return new WitnessState(outcome, split);
+        return new WitnessState(outcome, split, unstoredFrom);
+    }
+
+    public WitnessState withUnstoredFrom(long generation) {
+        return new WitnessState(outcome, isSplit, generation);
+    }
+
+    /** State after the end of that generation, beside the same witness. The peer of a winner may miss that end. */
+    public WitnessState after(long generation) {
+        return new WitnessState(
+                Outcome.OPEN, isSplit, unstoredFrom == 0 && outcome.hasWon() ? generation : unstoredFrom);
     }
 }

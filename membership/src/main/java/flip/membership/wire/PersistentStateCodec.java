@@ -69,6 +69,7 @@ final class PersistentStateCodec {
         if (persistentState.knownView().hasWitness()) {
             out.octet(OUTCOMES.indexOf(persistentState.witness().outcome()));
             out.flag(persistentState.witness().isSplit());
+            out.number(persistentState.witness().unstoredFrom());
         }
     }
 
@@ -103,7 +104,8 @@ final class PersistentStateCodec {
     private static WitnessState readWitness(WireReader in) throws WireException {
         return new WitnessState(
                 OUTCOMES.get(in.choice(OUTCOMES.size() - 1, "the outcome of the casting vote")),
-                in.flag("whether the witness has named two winners"));
+                in.flag("whether the witness has named two winners"),
+                in.number("the first generation without a handoff record"));
     }
 
     /** Writes an empty text for the configuration that the state already has, so that it is not written twice. */

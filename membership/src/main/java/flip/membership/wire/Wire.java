@@ -1,5 +1,6 @@
 package flip.membership.wire;
 
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.RecoveryOrder;
@@ -71,6 +72,25 @@ public final class Wire {
      */
     public static boolean isStateOfOtherVersion(byte[] bytes) {
         return bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) != PersistentStateCodec.VERSION;
+    }
+
+    /** Encodes the content of a handoff record. The agent compresses and seals it. */
+    public static byte[] encodeHandoff(Handoff handoff) {
+        WireWriter out = new WireWriter();
+        out.octet(VERSION);
+        ViewCodec.write(out, handoff.view());
+        out.text(handoff.configurationText(), MessageCodec.MAX_CONFIGURATION);
+        return out.toBytes();
+    }
+
+    /**
+     * Decodes the content of a handoff record.
+     *
+     * @throws WireException when the bytes are something else
+     */
+    public static Handoff decodeHandoff(byte[] bytes) throws WireException {
+        WireReader in = begin(bytes, MAX_MESSAGE_BYTES, VERSION, Message.MAX_NUMBER);
+        return new Handoff(ViewCodec.read(in), MessageCodec.readConfigurationText(in));
     }
 
     /** Digest of a recovery order: equal on all servers that were given the same order. */

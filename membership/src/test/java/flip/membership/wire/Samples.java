@@ -291,7 +291,7 @@ public final class Samples {
                 "",
                 PossibleHoldings.NOTHING,
                 RecoveryOrder.NONE,
-                new WitnessState(outcome, outcome == WitnessState.Outcome.OPEN));
+                new WitnessState(outcome, outcome == WitnessState.Outcome.OPEN, outcome.hasWon() ? 2 : 0));
     }
 
     private static View viewWithWitness() {

@@ -86,6 +86,9 @@ public sealed interface Event {
     /** A request of {@link World#askWitness} has ended. */
     record WitnessAnswered(WitnessAnswer answer) implements Event {}
 
+    /** An interface of this server's addresses has lost its carrier, or all have one again. */
+    record CarrierChanged(boolean isMissing) implements Event {}
+
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
 

@@ -52,6 +52,11 @@ public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> def
         return ImmutableSortedMap.copyOf(reasons);
     }
 
+    /** Returns whether an interface of some system is missing or has no carrier, also while this server is cut off. */
+    public boolean isCarrierMissing() {
+        return defects.stream().anyMatch(it -> it.kind() == Kind.NO_CARRIER || it.kind() == Kind.NO_INTERFACE);
+    }
+
     /** Returns the systems with that kind of defect, each with its first reason. */
     Map<String, String> reasons(Kind kind) {
         Map<String, String> reasons = new TreeMap<>();

@@ -36,6 +36,7 @@ public enum ProblemCode {
     WITNESS_SPLIT(
             Severity.ERROR,
             "Name the same store on both servers. If they do, `flip doctor` checks that it writes each name only once."),
+    WITNESS_SLOW(Severity.WARNING, "Use a nearer store, or raise ping_timeout."),
     WITNESS_DECIDED(Severity.NOTICE, "That ends by itself when both servers reach each other."),
 
     // Servers.

@@ -4,6 +4,7 @@ import com.google.common.base.CaseFormat;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
@@ -51,6 +52,8 @@ final class DumpLineCodec {
             writeHex(Wire.encode(message), out);
         } else if (value instanceof PersistentState state) {
             writeHex(Wire.encodeState(state), out);
+        } else if (value instanceof Handoff handoff) {
+            writeHex(Wire.encodeHandoff(handoff), out);
         } else if (value instanceof Duration duration) {
             out.print(duration.toNanos());
         } else if (value instanceof Record) {
@@ -113,6 +116,8 @@ final class DumpLineCodec {
             return Wire.decode(HEX.parseHex(word));
         } else if (type == PersistentState.class) {
             return Wire.decodeState(HEX.parseHex(word));
+        } else if (type == Handoff.class) {
+            return Wire.decodeHandoff(HEX.parseHex(word));
         } else if (type == Duration.class) {
             return Duration.ofNanos(Long.parseLong(word));
         } else if (type == long.class || type == Long.class) {

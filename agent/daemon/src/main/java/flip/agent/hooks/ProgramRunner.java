@@ -131,9 +131,11 @@ public final class ProgramRunner implements AutoCloseable {
      * Runs a program that is not about a datum, in the root folder, until the result is cancelled.
      *
      * @param arguments follow those of the program
+     * @param input standard input of the program
      * @param sink takes each line that the program prints
      */
-    CompletableFuture<RunOutcome> run(Program program, List<String> arguments, Duration limit, Consumer<String> sink) {
+    CompletableFuture<RunOutcome> run(
+            Program program, List<String> arguments, String input, Duration limit, Consumer<String> sink) {
         ScriptRun run = new ScriptRun(
                 runs.incrementAndGet(),
                 program.name(),
@@ -142,7 +144,9 @@ public final class ProgramRunner implements AutoCloseable {
                 Path.of("/"),
                 limit,
                 false,
-                ScriptRun.NO_LEASE);
+                ScriptRun.NO_LEASE,
+                Optional.empty(),
+                input);
         return submit(program, run, sink);
     }
 

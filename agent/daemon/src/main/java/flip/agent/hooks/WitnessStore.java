@@ -1,19 +1,37 @@
 package flip.agent.hooks;
 
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
+import flip.agent.net.KeyRing;
+import flip.agent.os.Threads;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.systems.catalog.Program;
 import flip.systems.event.RunOutcome;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Makes claims at a store that is the witness, by {@code PROGRAM NAME VALUE}. The program's last line is the answer.
- * Earlier lines may be warnings, because its two outputs are read as one. Thread-safe.
+ * Asks a store that is the witness, through its program. Thread-safe.
+ *
+ * <pre>
+ * PROGRAM NAME VALUE          prints the value that is stored under NAME, after it has stored VALUE unless there was one
+ * PROGRAM get NAME            prints what is stored under NAME, or "absent"
+ * PROGRAM put NAME LENGTH     stores LENGTH bytes of standard input, unless something is there
+ * </pre>
+ *
+ * <p>The program's last line is the answer, unless it prints a record. Earlier lines may be warnings, because its two
+ * outputs are read as one. No method blocks. Each failure is a {@link WitnessAnswer.Unknown}. A program that ignores
+ * TERM delays the answer until it is killed.
  */
 public final class WitnessStore {
+    private static final String ABSENT = "absent";
+
     /** Covers each value that a server stores, and keeps an error page out of the status. */
     private static final Pattern VALUE = Pattern.compile("\\p{Graph}{1,128}");
 
@@ -22,35 +40,97 @@ public final class WitnessStore {
 
     private final ProgramRunner programs;
 
-    public WitnessStore(ProgramRunner programs) {
-        this.programs = programs;
-    }
+    private final Supplier<KeyRing> keys;
 
     /**
-     * Starts a claim, and does not block. Each failure is a {@link WitnessAnswer.Unknown}. A program that ignores TERM
-     * delays the answer until it is killed.
+     * Makes a store.
+     *
+     * @param keys returns the keys with which records are sealed and opened now
      */
-    public CompletableFuture<WitnessAnswer> claim(WitnessRequest.Claim claim) {
-        Program program = new Program(claim.program());
-        AtomicReference<String> lastLine = new AtomicReference<>("");
-        return programs.run(program, List.of(claim.name(), claim.value()), claim.timeout(), line -> {
-                    if (!line.isBlank()) {
-                        lastLine.set(line.strip());
-                    }
-                })
-                .thenApply(outcome -> answer(claim.id(), program, outcome, String.valueOf(lastLine.get())));
+    public WitnessStore(ProgramRunner programs, Supplier<KeyRing> keys) {
+        this.programs = programs;
+        this.keys = keys;
     }
 
-    private static WitnessAnswer answer(long id, Program program, RunOutcome outcome, String lastLine) {
-        if (!(outcome instanceof RunOutcome.Succeeded)) {
-            return new WitnessAnswer.Unknown(id, program.name() + ": " + outcome.reason());
+    /** Starts a claim. */
+    public CompletableFuture<WitnessAnswer> claim(WitnessRequest.Claim claim) {
+        Call call = new Call(claim, new Program(claim.program()));
+        return call.run(List.of(claim.name(), claim.value()), "", lines -> {
+            String last = Iterables.getLast(lines, "");
+            if (VALUE.matcher(last).matches()) {
+                return new WitnessAnswer.Stored(claim.id(), last);
+            }
+            String printed = last.isEmpty() ? "nothing" : '"' + Ascii.truncate(last, MAX_QUOTED, "") + '"';
+            return call.failure(" printed " + printed + " in place of the stored value");
+        });
+    }
+
+    /** Starts to read a name. */
+    public CompletableFuture<WitnessAnswer> get(WitnessRequest.Get get) {
+        Call call = new Call(get, new Program(get.program()));
+        return call.run(
+                List.of("get", get.name()),
+                "",
+                lines -> lines.isEmpty() ? call.failure(" printed neither a value nor " + ABSENT) : read(get, lines));
+    }
+
+    private WitnessAnswer read(WitnessRequest.Get get, List<String> lines) {
+        if (lines.stream().anyMatch(HandoffCodec::isPart)) {
+            try {
+                return new WitnessAnswer.Found(get.id(), HandoffCodec.decode(get.name(), lines, keys.get()));
+            } catch (IOException e) {
+                return new WitnessAnswer.Invalid(get.id(), String.valueOf(e.getMessage()));
+            }
         }
-        if (VALUE.matcher(lastLine).matches()) {
-            return new WitnessAnswer.Stored(id, lastLine);
+        String last = Iterables.getLast(lines);
+        if (last.equals(ABSENT)) {
+            return new WitnessAnswer.Absent(get.id());
         }
-        String printed = lastLine.isEmpty()
-                ? "nothing"
-                : '"' + lastLine.substring(0, Math.min(lastLine.length(), MAX_QUOTED)) + '"';
-        return new WitnessAnswer.Unknown(id, program.name() + " printed " + printed + " in place of the stored value");
+        return VALUE.matcher(last).matches()
+                ? new WitnessAnswer.Stored(get.id(), last)
+                : new WitnessAnswer.Invalid(get.id(), "it is no record");
+    }
+
+    /** Starts to store a handoff record. */
+    public CompletableFuture<WitnessAnswer> put(WitnessRequest.Put put) {
+        Call call = new Call(put, new Program(put.program()));
+        String tooLong = "the handoff record would have over " + HandoffCodec.MAX_BYTES + " bytes";
+        return Threads.supplyAsync(() -> HandoffCodec.encode(put.name(), put.handoff(), keys.get()))
+                .thenCompose(record -> record.map(text -> call.run(
+                                List.of("put", put.name(), Integer.toString(text.length())),
+                                text,
+                                lines -> new WitnessAnswer.Written(put.id())))
+                        .orElseGet(
+                                () -> CompletableFuture.completedFuture(new WitnessAnswer.Unknown(put.id(), tooLong))))
+                .exceptionally(fault -> call.failure(" was not started: " + fault));
+    }
+
+    /** One run of the program. */
+    private final class Call {
+        private final WitnessRequest request;
+        private final Program program;
+
+        Call(WitnessRequest request, Program program) {
+            this.request = request;
+            this.program = program;
+        }
+
+        /** Runs the program. If that succeeds, its lines give the answer. */
+        CompletableFuture<WitnessAnswer> run(
+                List<String> arguments, String input, Function<List<String>, WitnessAnswer> answer) {
+            List<String> lines = new CopyOnWriteArrayList<>();
+            return programs.run(program, arguments, input, request.timeout(), line -> {
+                        if (!line.isBlank()) {
+                            lines.add(line.strip());
+                        }
+                    })
+                    .thenApply(outcome -> outcome instanceof RunOutcome.Succeeded
+                            ? answer.apply(lines)
+                            : failure(": " + outcome.reason()));
+        }
+
+        WitnessAnswer failure(String predicate) {
+            return new WitnessAnswer.Unknown(request.id(), program.name() + predicate);
+        }
     }
 }

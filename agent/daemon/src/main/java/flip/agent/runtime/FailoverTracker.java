@@ -78,6 +78,8 @@ final class FailoverTracker {
     /** Time for which a report waits for its failover. It may come before this server has the view. */
     private static final Duration REPORT_RETENTION = Duration.ofSeconds(2);
 
+    private static final String WITNESS_ADVICE = "`flip doctor` tries it, and names the ping_timeout that it needs.";
+
     /** Most open failovers that are all looked at after each step. */
     private static final int MAX_EAGER_FAILOVERS = 16;
 
@@ -124,6 +126,9 @@ final class FailoverTracker {
     /** Latest moment at which this server had no lease. */
     private Moment unleasedAt = Moment.NEVER;
 
+    /** Latest moment at which the witness has named a winner. */
+    private Moment witnessDecidedAt = Moment.NEVER;
+
     /** Latest moment at which the others may have gone on without this server. */
     private Moment absentAt = Moment.NEVER;
 
@@ -163,6 +168,8 @@ final class FailoverTracker {
                 reports.add(new Heard(told.from(), told.report(), now));
             } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.LEASE_LOST) {
                 reportReleases();
+            } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.WITNESS_DECIDED) {
+                witnessDecidedAt = now;
             }
         }
         trackLease(now, time);
@@ -270,8 +277,9 @@ final class FailoverTracker {
                         new OpenFailover(spec, groups, self, Cause.LEASE_LOST, self + " lost its lease", timeline);
                 outage.witnessed = true;
                 outage.retarget(now, List.of(self));
-                outage.obstacle =
-                        "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells.";
+                outage.obstacle = witnessDecidedAt.isAfter(ended.at())
+                        ? "The lease ended while this server waited for the witness. " + WITNESS_ADVICE
+                        : "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells.";
                 open.put(spec.name(), outage);
             }
         }
@@ -464,7 +472,9 @@ final class FailoverTracker {
                 heard = silence.lastHeard();
                 timeline.mark(Stage.LAST_HEARD, heard, from, false);
                 timeline.mark(Stage.SUSPECTED, silence.suspected(), from, false);
-                if (unleasedAt.isAfter(heard.plus(timing.longestBinding()))) {
+                if (witnessDecidedAt.isAfter(heard.plus(timing.longestBinding()))) {
+                    obstacle = "The failover waited for the witness. " + WITNESS_ADVICE;
+                } else if (unleasedAt.isAfter(heard.plus(timing.longestBinding()))) {
                     obstacle = "The failover waited for a quorum. No setting shortens that.";
                 }
             } else { // Only the voters have watched it, and they wait for so long.

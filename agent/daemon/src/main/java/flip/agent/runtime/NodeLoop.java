@@ -130,7 +130,7 @@ public final class NodeLoop {
         slowReleases = new SlowReleases(settings.dataDir());
         host = new HostAdapter(settings, endpoint::address, node, input, clock, services, links, watch::holds);
         reachability = new ReachabilityAdapter(self, node, input, loop, clock, addresses::of);
-        witness = new WitnessAdapter(settings, node, input, clock, services.programs());
+        witness = new WitnessAdapter(settings, node, input, clock, services);
         adapters = List.of(
                 drivers,
                 watch,

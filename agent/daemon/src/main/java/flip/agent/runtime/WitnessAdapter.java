@@ -2,7 +2,6 @@ package flip.agent.runtime;
 
 import com.google.common.base.Suppliers;
 import flip.agent.config.Settings;
-import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.WitnessStore;
 import flip.agent.host.GatewayWitness;
 import flip.agent.os.Threads;
@@ -33,12 +32,12 @@ final class WitnessAdapter implements NodeAdapter {
     /** Made by its first probe, off the event loop. */
     private Supplier<GatewayWitness> gateway;
 
-    WitnessAdapter(Settings settings, Node node, NodeInput input, AgentClock clock, ProgramRunner programs) {
+    WitnessAdapter(Settings settings, Node node, NodeInput input, AgentClock clock, NodeServices services) {
         this.node = node;
         this.clock = clock;
         generationSince = clock.now();
         this.input = input;
-        store = new WitnessStore(programs);
+        store = new WitnessStore(services.programs(), services.keys()::ring);
         self = settings.self();
         gateway = gatewayOf(settings.clusterSpec(), self);
     }
@@ -67,6 +66,10 @@ final class WitnessAdapter implements NodeAdapter {
     void ask(WitnessRequest request) {
         if (request instanceof WitnessRequest.Claim claim) {
             Threads.reportIfFails(store.claim(claim).thenAccept(this::answer));
+        } else if (request instanceof WitnessRequest.Get get) {
+            Threads.reportIfFails(store.get(get).thenAccept(this::answer));
+        } else if (request instanceof WitnessRequest.Put put) {
+            Threads.reportIfFails(store.put(put).thenAccept(this::answer));
         } else if (request instanceof WitnessRequest.Probe probe) {
             probe(probe);
         }

@@ -10,6 +10,8 @@ import flip.systems.event.RunOutcome;
 import flip.systems.reconciler.ScriptEnvironment;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -223,6 +225,9 @@ final class ScriptExecution implements Runnable {
                 .redirectOutput(output.map(OutputPipe::writingEnd)
                         .filter(File::exists) // Hosts clean folders for temporary files.
                         .orElseGet(() -> new File("/dev/null")));
+        if (!run.input().isEmpty()) {
+            prepared.redirectInput(ProcessBuilder.Redirect.PIPE);
+        }
         mayLaunch(prepared.environment());
         Process process = prepared.start();
         // Runs on another thread than the reader, because the output of the script may fill the
@@ -230,7 +235,19 @@ final class ScriptExecution implements Runnable {
         output.ifPresent(pipe -> Threads.onExit(process, pipe::end));
         output.ifPresent(OutputPipe::delete);
         started(process);
+        if (!run.input().isEmpty()) {
+            writeInput(process);
+        }
         return process;
+    }
+
+    /** The time limit runs already, so a script that does not read cannot hold this thread. */
+    private void writeInput(Process process) {
+        try (OutputStream input = process.getOutputStream()) {
+            input.write(run.input().getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            sink.accept("(this run has not read its input: %s)".formatted(e.getMessage()));
+        }
     }
 
     /** Thrown when a run was ended before it had a process, or when its lease has ended. */

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
  * @param leaseLeft returns the rest of the lease under which the run may start. It is called right before the start, on
  *     another thread, because the lease may have been renewed or have ended since the request (I4)
  * @param user user of the script, if it is not that of the agent. Such a script starts in the root folder
+ * @param input standard input of the script. It should fit into a pipe, which has 64 KiB
  */
 public record ScriptRun(
         long id,
@@ -29,7 +30,8 @@ public record ScriptRun(
         Duration timeLimit,
         boolean releases,
         Supplier<Duration> leaseLeft,
-        Optional<RunAs> user) {
+        Optional<RunAs> user,
+        String input) {
     /** Lease of a run that needs none. */
     public static final Supplier<Duration> NO_LEASE = () -> Duration.ofNanos(Long.MAX_VALUE);
 
@@ -39,6 +41,20 @@ public record ScriptRun(
         if (timeLimit.isNegative() || timeLimit.isZero()) {
             throw new IllegalArgumentException("the time limit of a script must be more than 0, not " + timeLimit);
         }
+    }
+
+    /** Makes a request to run a script without input. */
+    public ScriptRun(
+            long id,
+            String script,
+            List<String> arguments,
+            Map<String, String> environment,
+            Path workingDirectory,
+            Duration timeLimit,
+            boolean releases,
+            Supplier<Duration> leaseLeft,
+            Optional<RunAs> user) {
+        this(id, script, arguments, environment, workingDirectory, timeLimit, releases, leaseLeft, user, "");
     }
 
     /** Makes a request to run a script as the user of the agent. */

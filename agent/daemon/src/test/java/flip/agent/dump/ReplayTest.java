@@ -10,10 +10,12 @@ import flip.agent.dump.Replay.Verdict;
 import flip.membership.WitnessAnswer;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.Step;
 import flip.systems.event.Event;
 import flip.systems.event.RunOutcome;
@@ -247,6 +249,11 @@ class ReplayTest {
                 new Event.WitnessAnswered(new WitnessAnswer.Stored(1, text)),
                 new Event.WitnessAnswered(new WitnessAnswer.Probed(2, true, false)),
                 new Event.WitnessAnswered(new WitnessAnswer.Unknown(3, text)),
+                new Event.WitnessAnswered(new WitnessAnswer.Found(4, new Handoff(View.NONE, text))),
+                new Event.WitnessAnswered(new WitnessAnswer.Absent(5)),
+                new Event.WitnessAnswered(new WitnessAnswer.Invalid(6, text)),
+                new Event.WitnessAnswered(new WitnessAnswer.Written(7)),
+                new Event.CarrierChanged(true),
                 new Event.DriverReady(text),
                 new Event.DriverEnded(text),
                 new Event.WillTakenBack(text),

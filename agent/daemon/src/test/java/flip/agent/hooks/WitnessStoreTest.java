@@ -10,9 +10,12 @@ import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
+import flip.agent.net.KeyRing;
 import flip.agent.script.ScriptResolver;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
+import flip.membership.protocol.Handoff;
+import flip.membership.protocol.View;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,8 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -40,6 +45,7 @@ class WitnessStoreTest {
     private Path folder;
 
     private ProgramRunner programs;
+    private KeyRing keys = KeyRing.of("correct horse battery");
 
     @BeforeEach
     void open() {
@@ -92,7 +98,7 @@ class WitnessStoreTest {
         WitnessRequest.Claim claim =
                 new WitnessRequest.Claim(7, TIMEOUT, ImmutableList.of("claim", "--evil"), "flip-1", "a.1");
 
-        assertThat(new WitnessStore(programs).claim(claim).join().toString()).contains("with these arguments");
+        assertThat(store().claim(claim).join().toString()).contains("with these arguments");
     }
 
     @Test
@@ -108,6 +114,57 @@ class WitnessStoreTest {
                 .containsOnly(new WitnessAnswer.Stored(
                         7, Files.readString(claims.resolve("flip-1")).strip()));
         assertThat(claims.toFile().list()).containsExactly("flip-1");
+    }
+
+    @Test
+    void aFolderKeepsTheFirstRecordAndReadsAClaim() throws IOException {
+        shipped("witness_dir", "directory=" + folder);
+
+        assertKeepsTheFirstRecord();
+        assertThat(claim("a.1")).isEqualTo(get("flip-1"));
+        assertThat(put("flip-3", record(HandoffCodec.MAX_BYTES)).toString()).contains("over 45000 bytes");
+    }
+
+    @Test
+    void aRecordCountsOnlyWholeUnderItsNameAndWithItsKey() throws IOException {
+        shipped("witness_dir", "directory=" + folder);
+        put("flip-1", record(3000));
+        String text = Files.readString(folder.resolve("flip-1"));
+        Map<String, String> reasons = Map.of(
+                text,
+                "another cluster or name",
+                text.substring(0, text.lastIndexOf('\n')),
+                "damaged",
+                text.substring(0, 500) + (text.charAt(500) == 'A' ? 'B' : 'A') + text.substring(501),
+                "forged",
+                text + "?",
+                "damaged",
+                text.lines().findFirst().orElseThrow().concat("\n").repeat(1000),
+                "too long",
+                "<html> a page",
+                "no record");
+
+        for (Map.Entry<String, String> each : reasons.entrySet()) {
+            Files.writeString(folder.resolve("flip-2"), each.getKey());
+            assertThat(get("flip-2").toString()).contains("Invalid", each.getValue());
+        }
+        keys = KeyRing.of("another secret of the same length");
+        assertThat(get("flip-1").toString()).contains("Invalid", "a key that this server lacks");
+    }
+
+    @Test
+    void aValueThatIsCutShortIsNotStored() throws IOException {
+        program("cd '%s' && head -c 10 | '%s/lib/witness_claim.sh' \"$@\"".formatted(folder, SCRIPTS));
+
+        assertThat(put("flip-1", record(100)).toString()).contains("cut short");
+        assertThat(get("flip-1")).isEqualTo(new WitnessAnswer.Absent(7));
+    }
+
+    @Test
+    void aProgramThatPrintsNothingHasNotFoundANameAbsent() throws IOException {
+        program("true");
+
+        assertThat(get("flip-1")).isInstanceOf(WitnessAnswer.Unknown.class);
     }
 
     @Test
@@ -128,10 +185,21 @@ class WitnessStoreTest {
     }
 
     @Test
-    void theForcedCommandTakesOnlyClaims() throws IOException {
-        for (String command : List.of("", "flip-1", "claim a", "flip-/../claim a", "flip-1 a;id", "flip-1 a b")) {
+    void theForcedCommandTakesOnlyItsThreeForms() throws IOException {
+        for (String command : List.of(
+                "",
+                "flip-1",
+                "claim a",
+                "flip-/../claim a",
+                "flip-1 a;id",
+                "flip-1 a b",
+                "get claim",
+                "get flip-/../claim",
+                "put claim 1",
+                "put flip-1 100000",
+                "put flip-1 -1")) {
             forcedCommand(command);
-            assertThat(failure()).as(command).containsPattern("bad NAME|bad VALUE|only NAME VALUE");
+            assertThat(failure()).as(command).containsPattern("bad NAME|bad VALUE|bad LENGTH|only NAME VALUE");
         }
 
         forcedCommand("flip-1 b.2");
@@ -150,9 +218,11 @@ class WitnessStoreTest {
             shipped("witness_s3", conf + "good");
             assertThat(List.of(claim("a.1"), claim("b.2"))).containsOnly(new WitnessAnswer.Stored(7, "a.1"));
             assertThat(objects).containsOnlyKeys("/pail/flip-1");
+            assertKeepsTheFirstRecord();
 
             shipped("witness_s3", conf + "expired");
             assertThat(failure()).contains("HTTP 403 InvalidAccessKeyId").doesNotContain("expired", "pail");
+            assertThat(get("flip-3")).isInstanceOf(WitnessAnswer.Unknown.class);
         } finally {
             bucket.stop(0);
         }
@@ -165,7 +235,7 @@ class WitnessStoreTest {
         if (!signature.startsWith("AWS4-HMAC-SHA256 Credential=good/")) {
             reply(exchange, 403, "<Error><Code>InvalidAccessKeyId</Code><Key>" + signature + "</Key></Error>");
         } else if (exchange.getRequestMethod().equals("GET")) {
-            reply(exchange, 200, objects.getOrDefault(name, ""));
+            reply(exchange, objects.containsKey(name) ? 200 : 404, objects.getOrDefault(name, ""));
         } else if (objects.containsKey(name) && exchange.getRequestHeaders().containsKey("If-None-Match")) {
             reply(exchange, 412, "");
         } else {
@@ -205,12 +275,40 @@ class WitnessStoreTest {
         return ((WitnessAnswer.Unknown) answer).reason();
     }
 
+    private WitnessStore store() {
+        return new WitnessStore(programs, () -> keys);
+    }
+
+    private WitnessAnswer put(String name, Handoff record) {
+        return store().put(new WitnessRequest.Put(7, TIMEOUT, ImmutableList.of("claim"), name, record))
+                .join();
+    }
+
+    private WitnessAnswer get(String name) {
+        return store().get(new WitnessRequest.Get(7, TIMEOUT, ImmutableList.of("claim"), name))
+                .join();
+    }
+
+    /** Makes a record that has so many bytes after compression, and a few more. */
+    private static Handoff record(int bytes) {
+        byte[] filler = new byte[bytes];
+        new Random(bytes).nextBytes(filler);
+        return new Handoff(View.NONE, Base64.getEncoder().encodeToString(filler));
+    }
+
+    private void assertKeepsTheFirstRecord() {
+        Handoff longest = record(HandoffCodec.MAX_BYTES - 1000);
+        assertThat(get("flip-2")).isEqualTo(new WitnessAnswer.Absent(7));
+        assertThat(List.of(put("flip-2", longest), put("flip-2", record(1))))
+                .containsOnly(new WitnessAnswer.Written(7));
+        assertThat(get("flip-2")).isEqualTo(new WitnessAnswer.Found(7, longest));
+    }
+
     private WitnessAnswer claim(String value) {
         return start(value, TIMEOUT).join();
     }
 
     private CompletableFuture<WitnessAnswer> start(String value, Duration timeout) {
-        return new WitnessStore(programs)
-                .claim(new WitnessRequest.Claim(7, timeout, ImmutableList.of("claim"), "flip-1", value));
+        return store().claim(new WitnessRequest.Claim(7, timeout, ImmutableList.of("claim"), "flip-1", value));
     }
 }

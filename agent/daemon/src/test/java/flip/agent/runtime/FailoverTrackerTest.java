@@ -260,6 +260,18 @@ class FailoverTrackerTest {
         assertThat(arbiter.only().gapMs()).isNull();
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void aWaitForTheWitnessIsNamed(String lost, String left) {
+        TrackedCluster pair = TrackedCluster.pair();
+        pair.storeTime = Duration.ofSeconds(2);
+
+        pair.server(lost).isCutOff = true;
+        pair.runFor(10);
+
+        assertThat(pair.server(left).only().advice()).contains("waited for the witness");
+    }
+
     private Moment cutOffOwner() {
         Moment cut = cluster.now();
         owner.isCutOff = true;

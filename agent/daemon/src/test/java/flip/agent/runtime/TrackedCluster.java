@@ -6,6 +6,7 @@ import flip.agent.api.Failover;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -59,6 +60,8 @@ final class TrackedCluster {
     private final TreeMap<Moment, List<Runnable>> tasks = new TreeMap<>();
     private final Map<String, Server> servers = new TreeMap<>();
     private final ClusterSpecReader reader = new AgreedSpecReader(new ServerId("c"));
+    private final Map<String, String> stored = new TreeMap<>();
+    Duration storeTime = Duration.ofMillis(10);
     private ClusterSpec document;
     private Moment now = new Moment(0);
 
@@ -69,12 +72,24 @@ final class TrackedCluster {
 
     /** The same with more keys of the system, each after a comma. */
     TrackedCluster(int data, String keys) {
+        this(CONFIGURATION, data, keys);
+    }
+
+    /** Forms a pair whose store has a latency of {@link #storeTime}. */
+    static TrackedCluster pair() {
+        String withWitness = CONFIGURATION
+                .replaceFirst(",\\s*\"c\": .*", "")
+                .replace("\"servers\"", "\"witness\": {\"program\": \"store\"}, \"servers\"");
+        return new TrackedCluster(withWitness, 1, "");
+    }
+
+    private TrackedCluster(String configuration, int data, String keys) {
         String ids = IntStream.range(0, data)
                 .mapToObj(it -> "\"d" + it + "\"")
                 .toList()
                 .toString();
-        document = DocumentDraft.first(reader.read(CONFIGURATION.replace("DATA", ids + keys)));
-        List.of("a", "b", "c").forEach(id -> servers.put(id, new Server(new ServerId(id))));
+        document = DocumentDraft.first(reader.read(configuration.replace("DATA", ids + keys)));
+        document.configuration().roster().ids().forEach(id -> servers.put(id.value(), new Server(id)));
         runFor(20);
         servers.values().forEach(it -> it.failovers.clear());
     }
@@ -242,7 +257,20 @@ final class TrackedCluster {
         public void takeBack(String driver) {}
 
         @Override
-        public void askWitness(WitnessRequest request) {}
+        public void askWitness(WitnessRequest request) {
+            if (!isCutOff) {
+                after(storeTime, () -> step(new Event.WitnessAnswered(answer(request))));
+            }
+        }
+
+        private WitnessAnswer answer(WitnessRequest request) {
+            String value = request instanceof WitnessRequest.Claim claim
+                    ? stored.computeIfAbsent(claim.name(), it -> claim.value())
+                    : stored.get(((WitnessRequest.Get) request).name());
+            return value == null
+                    ? new WitnessAnswer.Absent(request.id())
+                    : new WitnessAnswer.Stored(request.id(), value);
+        }
 
         @Override
         public void ended(NodeExit exit) {}

@@ -5,22 +5,30 @@ import flip.agent.api.StatusReport;
 import flip.agent.config.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.WitnessStore;
+import flip.agent.net.KeyRing;
 import flip.agent.script.ScriptResolver;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Handoff;
+import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
-/** Tries and times a claim at the store that is the witness. It uses a name of its own, so it decides nothing. */
+/**
+ * Tries a claim and a handoff record at the store that is the witness. It uses names of its own, so it decides nothing.
+ */
 final class StoreCheck {
     private static final String CHECK = "witness";
 
     private static final String FIRST_VALUE = "doctor.1";
     private static final String SECOND_VALUE = "doctor.2";
+    private static final int RECORD_BYTES = 2000;
 
     private StoreCheck() {}
 
@@ -34,7 +42,9 @@ final class StoreCheck {
         ScriptResolver scripts = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
         try (ProgramRunner programs = new ProgramRunner(scripts, settings, file)) {
             return List.of(claimTwice(
-                    new WitnessStore(programs), store, configuration.timing().pingTimeout()));
+                    new WitnessStore(programs, () -> KeyRing.of(settings.keys().values())),
+                    store,
+                    configuration.timing().pingTimeout()));
         }
     }
 
@@ -71,7 +81,34 @@ final class StoreCheck {
                         "use a store that writes each name only once");
             }
         }
-        return timed(program, took, pingTimeout);
+        Duration claimTime = took;
+        return storeAndRead(witness, store, name + "-handoff")
+                .map(reason -> Finding.fail(
+                        CHECK,
+                        "no handoff record can be stored and read: " + reason,
+                        "the program needs the forms `get` and `put`: see docs/guides/witness.md"))
+                .orElseGet(() -> timed(program, claimTime, pingTimeout));
+    }
+
+    /** Returns why a record does not come back as it was stored; empty if it does. */
+    private static Optional<String> storeAndRead(WitnessStore witness, Witness.Store store, String name) {
+        // Random bytes, so that the record has several lines, as a real one may.
+        byte[] filler = new byte[RECORD_BYTES];
+        new SecureRandom().nextBytes(filler);
+        Handoff record = new Handoff(View.NONE, HexFormat.of().formatHex(filler));
+        Duration timeout = WitnessRequest.Claim.TIMEOUT;
+        WitnessAnswer answer = witness.put(new WitnessRequest.Put(0, timeout, store.program(), name, record))
+                .join();
+        if (answer instanceof WitnessAnswer.Written) {
+            answer = witness.get(new WitnessRequest.Get(0, timeout, store.program(), name))
+                    .join();
+        }
+        if (answer instanceof WitnessAnswer.Unknown unknown) {
+            return Optional.of(unknown.reason());
+        }
+        return answer.equals(new WitnessAnswer.Found(0, record))
+                ? Optional.empty()
+                : Optional.of("`get` prints something else than `put` was given");
     }
 
     /** W2: the owner claims when half of its lease is left. */
@@ -82,6 +119,7 @@ final class StoreCheck {
                 : Finding.warn(
                         CHECK,
                         found + ". The owner's lease would end meanwhile",
-                        "use a nearer store, or raise ping_timeout to " + 3 * took.toMillis());
+                        "use a nearer store, or raise ping_timeout to "
+                                + WitnessRequest.Claim.pingTimeoutFor(took).toMillis());
     }
 }

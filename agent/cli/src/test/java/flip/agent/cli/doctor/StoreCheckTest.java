@@ -22,12 +22,17 @@ class StoreCheckTest {
          "servers": {"a": {"ip": "127.0.0.1", "port": 1}, "b": {"ip": "127.0.0.1", "port": 2}}}
         """;
 
+    private static final String CLAIM = "cd \"${0%/*}\"; [ -e \"$1\" ] || echo \"$2\" >\"$1\"; cat \"$1\"";
+
     @TempDir
     private Path folder;
 
     @Test
     void aStoreThatKeepsTheFirstClaimPasses() throws IOException {
-        Finding finding = check("cd \"${0%/*}\"; [ -e \"$1\" ] || echo \"$2\" >\"$1\"; cat \"$1\"");
+        Finding finding = check("""
+                cd "${0%/*}"
+                case $1 in get) exec cat "$2" ;; put) exec cat >"$2" ;; esac
+                """ + CLAIM);
 
         assertThat(finding.level()).isEqualTo(Level.OK);
         assertThat(finding.found()).containsPattern("answers in \\d+ ms");
@@ -38,6 +43,11 @@ class StoreCheckTest {
     void aStoreThatOverwritesOrFailsDoesNot() throws IOException {
         assertThat(check("echo \"$2\"").toString()).contains("FAIL", "both servers could win");
         assertThat(check("echo 'HTTP 403'; exit 1").toString()).contains("FAIL", "claim: HTTP 403");
+    }
+
+    @Test
+    void aProgramThatKnowsOnlyClaimsDoesNot() throws IOException {
+        assertThat(check(CLAIM).toString()).contains("FAIL", "no handoff record", "`get` and `put`");
     }
 
     @Test

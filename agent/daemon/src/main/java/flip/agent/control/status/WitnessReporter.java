@@ -5,6 +5,7 @@ import flip.agent.api.ProblemCode;
 import flip.agent.api.WitnessReport;
 import flip.agent.config.Guarantees;
 import flip.agent.os.ShellQuoting;
+import flip.membership.WitnessRequest;
 import flip.membership.WitnessStatus;
 import flip.membership.WitnessStatus.State;
 import flip.membership.protocol.ServerId;
@@ -77,11 +78,24 @@ final class WitnessReporter {
                     .forEach(it -> problems.add(
                             unreached(it, "has not passed its test of the witness: `flip status` there says why")));
         }
+        if (!witness.slowAnswer().isZero() && witness.state() != State.UNREACHED) {
+            problems.add(slow(witness.slowAnswer()));
+        }
         witness.winner()
                 .filter(it -> isReached(it) && status.reachedVoters() >= status.quorum())
                 .ifPresent(it -> problems.add(Problem.of(ProblemCode.WITNESS_DECIDED, it + " decides alone")
                         .with("server", it)));
         return problems;
+    }
+
+    private Problem slow(Duration took) {
+        return Problem.of(
+                        ProblemCode.WITNESS_SLOW,
+                        "the witness needs %d ms to answer %s, which would lose its lease if the other server failed"
+                                .formatted(took.toMillis(), status.self()))
+                .withRemedy("Use a nearer store, or raise ping_timeout to %d."
+                        .formatted(WitnessRequest.Claim.pingTimeoutFor(took).toMillis()))
+                .with("server", status.self());
     }
 
     /** Says why the witness does not make up for the missing voter, if a win or a yield is the reason. */
@@ -115,14 +129,17 @@ final class WitnessReporter {
     }
 
     /** A server that answers, and still does not count, has another identity than the one that votes. */
-    private static Problem lostDisk(ServerId server) {
+    private Problem lostDisk(ServerId server) {
         return noQuorum(server + " has the casting vote, but runs with another data_dir", server)
                 .withRemedy("Give it its former data_dir. If that is lost, run `flip recover --lost %s` here."
                         .formatted(ShellQuoting.line(server.value())));
     }
 
-    private static Problem noQuorum(String why, ServerId missing) {
-        return Problem.of(ProblemCode.NO_QUORUM, "no quorum: " + why)
+    private Problem noQuorum(String why, ServerId missing) {
+        String record = witness.rejectedRecord().isEmpty()
+                ? ""
+                : "; its handoff record is ignored, because " + witness.rejectedRecord();
+        return Problem.of(ProblemCode.NO_QUORUM, "no quorum: " + why + record)
                 .withRemedy("Start %s, or repair the network. If it is lost for good, see `flip recover --help`."
                         .formatted(missing))
                 .with("server", missing)

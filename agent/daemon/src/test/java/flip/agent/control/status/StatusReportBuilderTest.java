@@ -68,6 +68,8 @@ class StatusReportBuilderTest {
 
     private List<Problem> ownProblems = List.of();
     private List<StaleState> staleStates = List.of();
+    private Duration slowAnswer = Duration.ZERO;
+    private String rejectedRecord = "";
     private List<AddressPings.Silence> silences = List.of();
     private ImmutableSetMultimap<ServerId, ServerId> brokenPaths = ImmutableSetMultimap.of();
     private Map<ServerId, String> versions = Map.of();
@@ -690,7 +692,20 @@ class StatusReportBuilderTest {
                 ImmutableSortedSet.copyOf(notReadyOn),
                 winner.stream().findFirst(),
                 ImmutableSortedSet.copyOf(yielded),
-                isAddressInUse));
+                isAddressInUse,
+                slowAnswer,
+                rejectedRecord));
+    }
+
+    @Test
+    void aSlowWitnessIsAWarningThatNamesTheTimeoutThatWouldDo() {
+        slowAnswer = Duration.ofMillis(2010);
+        witnessIs(WitnessStatus.State.READY, List.of(), List.of());
+
+        assertThat(report().warnings()).singleElement().satisfies(it -> {
+            assertThat(it.message()).contains("needs 2010 ms");
+            assertThat(it.remedy()).contains("ping_timeout to 6100");
+        });
     }
 
     private String witnessState() {

@@ -1,0 +1,207 @@
+package flip.membership;
+
+import flip.membership.protocol.ClusterConfig;
+import flip.membership.protocol.Handoff;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.View;
+import flip.membership.protocol.WitnessState;
+import java.util.Optional;
+
+/**
+ * Carries the end of a generation through the store, from a winner to a peer that it does not reach (W9).
+ *
+ * <p>A winner that stops alone tests the store, and ends its generation. Then it stores the new view and its document
+ * under a name of the old generation. The peer reads that name, and takes the view like any other chosen one. So the
+ * record needs no safety rule of its own but one: it has only a view that is known to be chosen.
+ *
+ * <p>The disk keeps only the generation from which records are missing. Each is made from the newest view when it is
+ * stored. So a record that has failed needs no room, however often the winner stops meanwhile.
+ */
+final class HandoffProtocol {
+    private static final String RECORD = "-handoff";
+    private static final String TEST = "-test-handoff";
+
+    /** Progress of the stop of this process. */
+    private enum Stage {
+        UNTESTED,
+        TESTING,
+        PASSED,
+        /** A request has failed. The stop waits for no other one. */
+        FAILED
+    }
+
+    /** A record that was read, with its document. */
+    record Received(View view, ClusterConfig configuration) {}
+
+    private final LocalServer self;
+    private final LocalIncarnation local;
+    private final WitnessClient client;
+    private final WitnessTester tester;
+    private final StoreBackoff backoff;
+    private Stage stage = Stage.UNTESTED;
+    private boolean isReading;
+    private Moment answeredAt = Moment.NEVER;
+    private Moment readAt = Moment.NEVER;
+    private String rejection = "";
+
+    /** Generation whose record is being stored. */
+    private long storing;
+
+    HandoffProtocol(LocalServer self, LocalIncarnation local, WitnessTester tester, StoreBackoff backoff) {
+        this.self = self;
+        this.local = local;
+        this.tester = tester;
+        this.backoff = backoff;
+        client = new WitnessClient(self, WitnessClient.Purpose.HANDOFF);
+    }
+
+    /** Forgets all of the generation that has ended. */
+    void generationEntered() {
+        client.forget();
+        stage = Stage.UNTESTED;
+        readAt = Moment.NEVER;
+        rejection = "";
+    }
+
+    /** Notes that the peer knows the present generation, and so needs no record. */
+    void peerCaughtUp() {
+        self.stateTracker().witness(state().withUnstoredFrom(0));
+    }
+
+    /**
+     * Tests the store, once in a stop. The test stores a record of the present view under a name that nobody reads. So
+     * it also shows that the real one will fit.
+     */
+    void test(Moment now, Effects effects) {
+        if (stage == Stage.UNTESTED && !client.isWaiting()) {
+            stage = Stage.TESTING;
+            put(now, self.knownView().generation(), TEST, effects);
+        }
+    }
+
+    /** Returns whether the store has passed the test of this stop. */
+    boolean hasPassed() {
+        return stage == Stage.PASSED;
+    }
+
+    /** Returns whether a request of this stop has failed. */
+    boolean hasFailed() {
+        return stage == Stage.FAILED;
+    }
+
+    /** Returns whether the peer may look for a record that the store lacks. */
+    boolean isRecordMissing() {
+        return state().unstoredFrom() != 0;
+    }
+
+    /** Stores the next record that is missing. A stop does not wait for the pause, and tries only once. */
+    void store(Moment now, Effects effects) {
+        boolean isDue = local.isStopping() ? !hasFailed() : !now.isBefore(backoff.notBefore());
+        if (isDue && isRecordMissing() && !client.isWaiting()) {
+            storing = state().unstoredFrom();
+            put(now, storing, RECORD, effects);
+        }
+    }
+
+    private void put(Moment now, long generation, String suffix, Effects effects) {
+        View view = self.knownView();
+        String text = self.knownConfigs().inForce(view).orElseThrow().text();
+        isReading = false;
+        client.put(now, generation, suffix, new Handoff(view, text), effects);
+    }
+
+    /** Looks for the record of the present generation, now and then. */
+    void read(Moment now, Effects effects) {
+        if (!client.isWaiting() && !now.isBefore(Moment.later(readAt, backoff.notBefore()))) {
+            isReading = true;
+            client.get(now, RECORD, effects);
+        }
+    }
+
+    /** Gives up a request whose answer is overdue. */
+    void expire(Moment now, Effects effects) {
+        client.expired(now).ifPresent(answer -> answered(now, answer, effects));
+    }
+
+    /** Takes an answer, if it is for this class. Returns the record that it brings, if that is valid. */
+    Optional<Received> answered(Moment now, WitnessAnswer answer, Effects effects) {
+        if (!client.takes(answer)) {
+            return Optional.empty();
+        }
+        answeredAt = now;
+        if (answer instanceof WitnessAnswer.Unknown unknown) {
+            stage = local.isStopping() && !isReading ? Stage.FAILED : stage;
+            tester.requestFailed(now, unknown.reason(), effects);
+            return Optional.empty();
+        }
+        tester.requestSucceeded(effects);
+        if (isReading) {
+            readAt = now.plus(StoreBackoff.MAX_DELAY);
+            return check(answer, effects);
+        }
+        if (stage == Stage.TESTING) {
+            stage = Stage.PASSED;
+        } else if (state().unstoredFrom() == storing) {
+            boolean isLast = storing + 1 >= self.knownView().generation();
+            self.stateTracker().witness(state().withUnstoredFrom(isLast ? 0 : storing + 1));
+            effects.note(new Notice.Told(
+                    Notice.Code.WITNESS_DECIDED,
+                    "the store has the handoff record, so %s can go on without this server"
+                            .formatted(self.peer().orElseThrow())));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Received> check(WitnessAnswer answer, Effects effects) {
+        if (answer instanceof WitnessAnswer.Absent) {
+            rejection = "";
+            return Optional.empty();
+        }
+        if (!(answer instanceof WitnessAnswer.Found found)) {
+            return reject(answer instanceof WitnessAnswer.Invalid it ? it.reason() : "it is no record", effects);
+        }
+        View view = found.handoff().view();
+        View known = self.knownView();
+        if (view.clusterId() != known.clusterId()) {
+            return reject("it is of another cluster", effects);
+        }
+        if (view.generation() <= known.generation() || view.epoch() <= known.epoch()) {
+            return reject("it does not follow the view of this server", effects);
+        }
+        try {
+            ClusterConfig read = self.knownConfigs().read(found.handoff().configurationText());
+            return read.configVersion().equals(view.configVersion())
+                    ? Optional.of(new Received(view, read))
+                    : reject("this version of flip does not know all of its configuration", effects);
+        } catch (IllegalArgumentException unreadable) {
+            return reject("its configuration cannot be used here: " + unreadable.getMessage(), effects);
+        }
+    }
+
+    private Optional<Received> reject(String why, Effects effects) {
+        if (!why.equals(rejection)) {
+            effects.note(new Notice.Told(Notice.Code.WITNESS_FAILED, "the handoff record is ignored: " + why));
+        }
+        rejection = why;
+        return Optional.empty();
+    }
+
+    /** Reason why the record of this generation is ignored; empty if none was found. */
+    String rejection() {
+        return rejection;
+    }
+
+    /** Returns whether a record is on its way to the store. */
+    boolean isStoring() {
+        return client.isWaiting() && !isReading;
+    }
+
+    /** End of the last request. */
+    Moment answeredAt() {
+        return answeredAt;
+    }
+
+    private WitnessState state() {
+        return self.stateTracker().current().witness();
+    }
+}
