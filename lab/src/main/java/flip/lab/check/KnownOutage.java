@@ -19,18 +19,10 @@ public enum KnownOutage {
             "The missing one may belong to a cluster that runs, and the others may have lost their disks"),
     WINNER_LOST(
             Kind.PRICE,
-            "One server of a pair goes on alone with the store's vote, and fails before the two meet again",
+            "One server of a pair goes on alone with the store's vote, and crashes before the two meet again",
             "The other one cannot tell that from a cut, behind which the first one still serves"),
     RELEASE_FAILS(
             Kind.PRICE, "A server that may have the address fails to release it", "The address may still be there"),
-    FIRST_TO_STOP_RETURNS(
-            Kind.FAULT,
-            "A pair is shut down, and the server that stopped last stays off",
-            "That server keeps the casting vote, although it holds nothing"),
-    FAILING_SERVER_WINS(
-            Kind.FAULT,
-            "A server of a pair asks the store first, although it has no carrier or has just paused",
-            "It takes the casting vote from its healthy peer, and then fails"),
     SECOND_WINNER_LEFT_ALONE(
             Kind.FAULT,
             "Both servers have won by the gateway. One starts anew, and the other fails just then",
@@ -46,7 +38,7 @@ public enum KnownOutage {
     DISK_HANGS(
             Kind.FAULT,
             "The disk of a server hangs, and its agent still answers",
-            "What must move to or from it waits for 10 s. In a pair, nothing moves at all"),
+            "What must move to or from it waits for 10 s. Beside the gateway, nothing moves at all"),
     RELEASE_FAILS_AT_START(
             Kind.FAULT,
             "An agent starts, and one release fails or hangs, while the quorum needs its vote",

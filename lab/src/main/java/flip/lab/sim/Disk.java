@@ -55,6 +55,10 @@ final class Disk {
         return simulation.nowNanos() < stalledUntilNanos;
     }
 
+    boolean hasStalledSince(long nanos) {
+        return stalledUntilNanos > nanos;
+    }
+
     /** Longest time of a write, without a stall. */
     long maxWriteNanos() {
         return latencyNanos * 3 / 2;

@@ -114,7 +114,7 @@ final class QuorumObserver {
         }
         if (view.hasWitness() && voters.size() == 1) {
             SimHost alone = voters.get(0);
-            return knowsVoters(voters)
+            return (knowsVoters(voters) || canCatchUp(alone))
                     && (cluster.witness().isReachedBy(alone.id())
                             || (!hasGateway() && hasOutcome(alone, WitnessState.Outcome.WON)));
         }
@@ -203,17 +203,36 @@ final class QuorumObserver {
             Optional<SimWitness.Win> win = cluster.witness()
                     .win(view)
                     .filter(it -> it.server().equals(missing.id()) && it.askedAtNanos() >= renewedAtNanos);
-            if (hasYielded || win.isPresent()) {
-                if (missing.isShutDown()) {
-                    return Optional.of(KnownOutage.FIRST_TO_STOP_RETURNS);
-                }
-                return Optional.of(
-                        win.filter(SimWitness.Win::wasFailing).isPresent()
-                                ? KnownOutage.FAILING_SERVER_WINS
-                                : KnownOutage.WINNER_LOST);
+            // An unanswered claim, or a yield that was not heard, leaves nothing to give back.
+            boolean hadToGiveBack = hasStoppedBesideStore(missing) && hasOutcome(missing, WitnessState.Outcome.WON);
+            if ((hasYielded || win.isPresent())
+                    && !hadToGiveBack
+                    && win.filter(SimWitness.Win::wasUnfair).isEmpty()) {
+                return Optional.of(KnownOutage.WINNER_LOST);
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether a server has stopped on request, while its store answered and nothing else hit it. */
+    private boolean hasStoppedBesideStore(SimHost host) {
+        return !hasGateway()
+                && host.isShutDown()
+                && !host.isRunning()
+                && host.disturbedAtNanos() <= host.shutDownAtNanos()
+                && !host.disk().hasStalledSince(host.shutDownAtNanos())
+                && !cluster.witness().hasFailedSince(host.id(), host.shutDownAtNanos());
+    }
+
+    /** Returns whether the peer of a voter has had to leave a handoff record for each generation that it has missed. */
+    private boolean canCatchUp(SimHost host) {
+        View known = newestView(List.of(host));
+        return known.clusterId() == view.clusterId()
+                && known.witness() == view.witness()
+                && known.isVoter(host.id(), host.identity())
+                && view.voters().stream()
+                        .map(cluster::host)
+                        .anyMatch(it -> !it.equals(host) && hasStoppedBesideStore(it));
     }
 
     /** Returns an excuse if each of these servers has one. A fault outweighs a price. */

@@ -74,6 +74,8 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     private long shutDownAtNanos = Disturbances.NEVER;
     private long disturbedAtNanos;
     private long resumedAtNanos = Disturbances.NEVER;
+    private long pausedAtNanos;
+    private long lastPauseNanos;
 
     /** Whether the present process, or else the last one, was told to stop and was not cut short. */
     private boolean isShutDown;
@@ -205,6 +207,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** The process pauses. Its clock goes on. */
     void pause(boolean counts) {
         paused = true;
+        pausedAtNanos = simulation.nowNanos();
         disturb();
         if (counts) {
             exemptions.beginsOfScripts(ReleaseBlocker.AGENT);
@@ -236,6 +239,7 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         drivers.agentResumes(); // What they say waits behind what they said before.
         paused = false;
         resumedAtNanos = simulation.nowNanos();
+        lastPauseNanos = resumedAtNanos - pausedAtNanos;
         disturb();
         List<Event> waited = inbox.taken();
         log("goes on, " + waited.size() + " events queued");
@@ -419,6 +423,11 @@ final class SimHost implements Disk.Owner, Driver.Agent {
     /** End of the last pause or sleep. */
     long resumedAtNanos() {
         return resumedAtNanos;
+    }
+
+    /** Length of the last pause or sleep that has ended. */
+    long lastPauseNanos() {
+        return lastPauseNanos;
     }
 
     /** Whether the agent is stopping on request, or has done so. */

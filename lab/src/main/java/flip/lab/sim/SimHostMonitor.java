@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.event.Event;
 import flip.systems.health.HostFacts;
 import flip.systems.health.HostFacts.Defect;
 import flip.systems.health.HostFacts.Kind;
@@ -40,6 +41,11 @@ final class SimHostMonitor {
     /** Plan of the process; empty while none runs. */
     private Optional<Plan> plan = Optional.empty();
 
+    private boolean isCutOff;
+
+    /** What the process was told last. */
+    private boolean isCarrierMissing;
+
     private long nextScanNanos = Long.MAX_VALUE;
 
     SimHostMonitor(SimHost host, Simulation simulation, BiConsumer<String, HealthCondition> verdicts) {
@@ -54,6 +60,7 @@ final class SimHostMonitor {
         plan = Optional.of(next);
         if (isStarting) {
             fitness = new HostFitness();
+            isCarrierMissing = false;
             scan();
         } else {
             scanWithin(NOTICE_NANOS);
@@ -71,6 +78,12 @@ final class SimHostMonitor {
         }
     }
 
+    /** Takes the carrier of an interface that is also the way to the other servers. */
+    void pullCable(String system) {
+        isCutOff = true;
+        setCarrier(system, false);
+    }
+
     /** Takes the interface's own address away, with its route, or gives it back. Only a regular scan sees that. */
     void setRoute(String system, boolean present) {
         if (present ? withoutRoute.remove(system) : withoutRoute.add(system)) {
@@ -83,11 +96,17 @@ final class SimHostMonitor {
         return !withoutCarrier.contains(system);
     }
 
+    /** Returns whether the last scan has missed the carrier of a system of this host. */
+    boolean isCarrierMissing() {
+        return isCarrierMissing;
+    }
+
     boolean hasRoute(String system) {
         return !withoutRoute.contains(system);
     }
 
     void recoverAll() {
+        isCutOff = false;
         List.copyOf(withoutCarrier).forEach(system -> setCarrier(system, true));
         List.copyOf(withoutRoute).forEach(system -> setRoute(system, true));
     }
@@ -113,7 +132,12 @@ final class SimHostMonitor {
             scanWithin(PERIOD.toNanos() / 50);
             return;
         }
-        fitness.scanned(host.now(), facts(plan.get())).forEach(verdicts);
+        HostFacts facts = facts(plan.get());
+        fitness.scanned(host.now(), facts).forEach(verdicts);
+        if (facts.isCarrierMissing() != isCarrierMissing) {
+            isCarrierMissing = facts.isCarrierMissing();
+            host.deliver(new Event.CarrierChanged(isCarrierMissing));
+        }
         if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
             scanWithin(
                     Math.max(NOTICE_NANOS, fitness.rescanAt().since(host.now()).toNanos()));
@@ -136,6 +160,6 @@ final class SimHostMonitor {
                 defects.add(new Defect(spec.name(), Kind.NO_ROUTE, "no route"));
             }
         }
-        return new HostFacts(inForce.view().configVersion().version(), false, defects.build());
+        return new HostFacts(inForce.view().configVersion().version(), isCutOff, defects.build());
     }
 }

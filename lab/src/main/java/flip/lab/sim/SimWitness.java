@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
+import flip.membership.protocol.Handoff;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
@@ -14,9 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The witness of a pair. As a store it delays and loses claims and answers, and applies claims late. */
+/** The witness of a pair. As a store it delays and loses requests and answers, and applies writes late. */
 final class SimWitness {
     static final Witness STORE = new Witness.Store(ImmutableList.of("store"));
     static final Witness GATEWAY = new Witness.Gateway("10.0.0.254");
@@ -29,8 +31,11 @@ final class SimWitness {
     /** Time after a pause for which a host counts as failing. */
     private static final long AFTER_PAUSE_NANOS = 10_000_000_000L;
 
-    /** The first claim of a name, and whether its server was failing while another one was healthy. */
-    record Win(ServerId server, long askedAtNanos, boolean wasFailing) {}
+    /** Longest pause between two requests to a store that docs/guides/witness.md names. */
+    static final Duration MAX_PAUSE = Duration.ofSeconds(8);
+
+    /** The first claim of a name, and whether its server was failing while a healthy one could have asked. */
+    record Win(ServerId server, long askedAtNanos, boolean wasUnfair) {}
 
     private final Cluster cluster;
     private final Simulation simulation;
@@ -41,6 +46,8 @@ final class SimWitness {
     private final Map<String, Win> wins = new TreeMap<>();
 
     private final Map<ServerId, Long> delayedUntil = new TreeMap<>();
+    private final Map<ServerId, Long> failedUntil = new TreeMap<>();
+    private final Map<String, Handoff> records = new TreeMap<>();
     private double faultRate;
     private boolean overwrites;
     private boolean losesAnswers;
@@ -97,10 +104,34 @@ final class SimWitness {
         return Optional.ofNullable(wins.get(nameOf(view)));
     }
 
-    private boolean isFailing(SimHost host) {
-        return simulation.nowNanos() - host.resumedAtNanos() < AFTER_PAUSE_NANOS
-                || cluster.simConfig().systems().stream()
-                        .anyMatch(it -> !host.health().monitor().hasCarrier(it.name()));
+    private boolean isUnfair(SimHost claimant) {
+        // Loss and jitter let two servers notice a silence at different times.
+        boolean isRaceFair =
+                faultRate == 0 && cluster.network().networkConditions().equals(NetworkConditions.HEALTHY);
+        long lease = cluster.simConfig().timing().pingTimeout().toNanos();
+        boolean hasStalled = simulation.nowNanos() - claimant.resumedAtNanos() < AFTER_PAUSE_NANOS - 2 * lease
+                && claimant.resumedAtNanos() > claimant.startedAtNanos()
+                && claimant.lastPauseNanos() > lease * 0.51;
+        return isRaceFair
+                && (hasStalled || lacksCarrier(claimant))
+                && cluster.hosts().stream().anyMatch(it -> !it.equals(claimant) && isHealthyVoter(it));
+    }
+
+    private boolean isHealthyVoter(SimHost host) {
+        long calmSince = simulation.nowNanos() - AFTER_PAUSE_NANOS;
+        return host.works()
+                && host.disk()
+                        .persistentState()
+                        .filter(it -> it.knownView().isVoter(host.id(), it.identity()))
+                        .isPresent()
+                && host.disturbedAtNanos() < calmSince
+                && isReachedBy(host.id())
+                && !hasFailedSince(host.id(), calmSince)
+                && !lacksCarrier(host);
+    }
+
+    private boolean lacksCarrier(SimHost host) {
+        return host.health().monitor().isCarrierMissing();
     }
 
     private static String nameOf(View view) {
@@ -113,13 +144,28 @@ final class SimWitness {
                 .reduce(0L, Math::max);
     }
 
+    /** Returns whether the store may have failed that server since that moment. */
+    boolean hasFailedSince(ServerId server, long nanos) {
+        return failedUntil.getOrDefault(server, Disturbances.NEVER) >= nanos;
+    }
+
     private void noteDelay(ServerId server, Duration timeout) {
-        delayedUntil.put(server, simulation.nowNanos() + timeout.toNanos());
+        long end = simulation.nowNanos() + timeout.toNanos();
+        failedUntil.put(server, end);
+        delayUntil(server, cluster.simConfig().witness().equals(GATEWAY) ? end : end + MAX_PAUSE.toNanos());
+    }
+
+    private void delayUntil(ServerId server, long nanos) {
+        delayedUntil.merge(server, nanos, Math::max);
     }
 
     void ask(ServerId server, WitnessRequest request, Consumer<WitnessAnswer> answers) {
         if (request instanceof WitnessRequest.Claim claim) {
             claim(server, claim, answers);
+        } else if (request instanceof WitnessRequest.Get get) {
+            transmit(server, get, answers, () -> read(get));
+        } else if (request instanceof WitnessRequest.Put put) {
+            transmit(server, put, answers, () -> write(server, put));
         } else if (request instanceof WitnessRequest.Probe probe) {
             probe(server, probe, answers);
         }
@@ -127,34 +173,54 @@ final class SimWitness {
 
     private void claim(ServerId server, WitnessRequest.Claim claim, Consumer<WitnessAnswer> answers) {
         claimed.add(claim.name());
-        if (!isReachedBy(server)) {
-            noteDelay(server, claim.timeout());
+        Win win = new Win(server, simulation.nowNanos(), isUnfair(cluster.host(server)));
+        transmit(server, claim, answers, () -> {
+            wins.putIfAbsent(claim.name(), win);
+            String value = stored.merge(claim.name(), claim.value(), (first, next) -> overwrites ? next : first);
+            simulation.trace().log(simulation.nowNanos(), server, () -> "claims " + claim.name() + ": " + value);
+            return new WitnessAnswer.Stored(claim.id(), isFault(server, claim.timeout()) ? "<html>" : value);
+        });
+    }
+
+    private WitnessAnswer read(WitnessRequest.Get get) {
+        Handoff record = records.get(get.name());
+        if (record != null) {
+            return new WitnessAnswer.Found(get.id(), record);
         }
-        WitnessAnswer failure = new WitnessAnswer.Unknown(claim.id(), "no route");
-        if (!isReachedBy(server) || isFault(server, claim.timeout())) {
-            simulation.after(
-                    random.nextBoolean() ? USUAL_NANOS : claim.timeout().toNanos(), () -> answers.accept(failure));
+        String value = stored.get(get.name());
+        return value == null ? new WitnessAnswer.Absent(get.id()) : new WitnessAnswer.Stored(get.id(), value);
+    }
+
+    private WitnessAnswer write(ServerId server, WitnessRequest.Put put) {
+        if (records.putIfAbsent(put.name(), put.handoff()) == null) {
+            simulation.trace().log(simulation.nowNanos(), server, () -> "stores " + put.name());
+            // The peer may just have found the name empty.
+            cluster.servers().forEach(it -> delayUntil(it, simulation.nowNanos() + MAX_PAUSE.toNanos()));
+        }
+        return new WitnessAnswer.Written(put.id());
+    }
+
+    /** Carries a request to the store, where the action runs, and carries its answer back. */
+    private void transmit(
+            ServerId server, WitnessRequest request, Consumer<WitnessAnswer> answers, Supplier<WitnessAnswer> action) {
+        Duration timeout = request.timeout();
+        if (!isReachedBy(server)) {
+            noteDelay(server, timeout);
+        }
+        WitnessAnswer failure = new WitnessAnswer.Unknown(request.id(), "no route");
+        if (!isReachedBy(server) || isFault(server, timeout)) {
+            simulation.after(random.nextBoolean() ? USUAL_NANOS : timeout.toNanos(), () -> answers.accept(failure));
             return;
         }
-        Win win = new Win(
-                server,
-                simulation.nowNanos(),
-                isFailing(cluster.host(server))
-                        && cluster.hosts().stream().anyMatch(it -> it.works() && !isFailing(it)));
-        long delay = delay(server, claim.timeout());
-        boolean failsEarly = isFault(server, claim.timeout());
+        long delay = delay(server, timeout);
+        boolean failsEarly = isFault(server, timeout);
         if (failsEarly) {
             simulation.after(random.nextLong(delay), () -> answers.accept(failure));
         }
         simulation.after(delay, () -> {
-            wins.putIfAbsent(claim.name(), win);
-            String value = stored.merge(claim.name(), claim.value(), (first, next) -> overwrites ? next : first);
-            simulation.trace().log(simulation.nowNanos(), server, () -> "claims " + claim.name() + ": " + value);
-            if (!failsEarly && !isFault(server, claim.timeout()) && !losesAnswers) {
-                String printed = isFault(server, claim.timeout()) ? "<html>" : value;
-                simulation.after(
-                        delay(server, claim.timeout()),
-                        () -> answers.accept(new WitnessAnswer.Stored(claim.id(), printed)));
+            WitnessAnswer answer = action.get();
+            if (!failsEarly && !isFault(server, timeout) && !losesAnswers) {
+                simulation.after(delay(server, timeout), () -> answers.accept(answer));
             }
         });
     }

@@ -25,7 +25,7 @@ final class Trial {
     private static final Duration ELECTION_TIME = Duration.ofSeconds(123 + 60 + 20);
 
     /** Time in which a request to the witness is given up, and a failed test is repeated. */
-    private static final Duration WITNESS_TIME = Duration.ofSeconds(12);
+    private static final Duration WITNESS_TIME = Duration.ofSeconds(7).plus(SimWitness.MAX_PAUSE);
 
     private final Simulation simulation;
     private final Cluster cluster;

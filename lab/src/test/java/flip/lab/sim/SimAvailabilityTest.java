@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** I21 in scenarios made by hand, with the default timings. The servers a and b carry one address, and a holds it. */
 public class SimAvailabilityTest {
@@ -70,6 +71,11 @@ public class SimAvailabilityTest {
             action.accept(this);
             sim.run(seconds * 1000L);
             return this;
+        }
+
+        /** Servers that hold something. */
+        List<String> servers() {
+            return cluster.holds().all().stream().map(it -> it.server().value()).toList();
         }
 
         void stop(SimHost host) {
@@ -184,6 +190,75 @@ public class SimAvailabilityTest {
         assertMovedWithoutExcuse(pausingAgainAndAgain().then(1, it -> it.setCheck(it.b, false)), "a");
     }
 
+    @Test
+    void theFirstOfAPairToStopServesAlone() {
+        assertThat(firstToStopReturns().servers()).containsExactly("a");
+    }
+
+    private static Stage firstToStopReturns() {
+        return new Stage(WITH_STORE)
+                .then(10, it -> it.stop(it.a))
+                .then(10, it -> it.stop(it.b))
+                .then(30, it -> it.a.start());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void eitherServesAloneAfterBothHaveStoppedAtAboutTheSameTime(boolean isFirst) {
+        for (int skewMillis : new int[] {0, 1, 2, 3, 4, 6, 8, 12, 20, 50}) {
+            Stage stage = new Stage(WITH_STORE);
+            stage.stop(stage.a);
+            stage.sim.run(skewMillis);
+            stage.then(5, it -> it.stop(it.b)).then(10, it -> (isFirst ? it.a : it.b).start());
+
+            assertThat(stage.servers()).as("%d ms apart", skewMillis).containsExactly(isFirst ? "a" : "b");
+        }
+    }
+
+    @Test
+    void anOwnerThatStallsAndDiesLeavesTheWinToItsPeer() {
+        for (int phaseMillis = 0; phaseMillis < 250; phaseMillis += 50) {
+            assertMovedWithoutExcuse(ownerStallsAndDies(phaseMillis), "b");
+        }
+    }
+
+    /** Each stall is longer than half a lease. After the last, the owner has just the time to ask the store. */
+    private static Stage ownerStallsAndDies(int phaseMillis) {
+        Stage stage = new Stage(WITH_STORE);
+        stage.a.disk().latency(1000);
+        stage.sim.run(5000 + phaseMillis);
+        for (int left = 3; left > 0; left--) {
+            stage.sim.run(100);
+            stage.a.pause(true);
+            stage.sim.run(TIMING.pingTimeout().toMillis() * 55 / 100);
+            stage.a.resume();
+        }
+        stage.cluster.run(Duration.ofNanos(50_000));
+        return stage.then(30, it -> it.a.crash());
+    }
+
+    @Test
+    void anOwnerWithoutItsCableLeavesTheWinToItsPeer() {
+        assertMovedWithoutExcuse(ownerLosesItsCable(), "b");
+    }
+
+    /** The store is on another network. */
+    private static Stage ownerLosesItsCable() {
+        return new Stage(WITH_STORE).then(5, it -> {}).then(30, it -> {
+            it.a.health().monitor().pullCable(SYSTEM);
+            it.sim.part("a", "b", true);
+        });
+    }
+
+    @Test
+    void aServerGoesOnAloneBesideAPeerThatCannotWrite() {
+        Stage stage = new Stage(PAIR.with(withCheck(Fitness.UNFIT).systems()).witnessedBy(SimWitness.STORE))
+                .then(25, it -> it.a.disk().stall(Duration.ofHours(1).toNanos()))
+                .then(20, it -> it.setCheck(it.a, false));
+
+        assertThat(stage.cluster.holds().byServer(stage.b.id())).hasSize(1);
+    }
+
     private static Stage pausingAgainAndAgain() {
         Stage stage = new Stage(withCheck(Fitness.UNFIT));
         for (int left = 3; left > 0; left--) {
@@ -232,17 +307,6 @@ public class SimAvailabilityTest {
                                 .then(0, it -> it.breakScripts(it.a))
                                 .then(20, it -> it.drain(it.a))),
                 new StoredCase(
-                        KnownOutage.FIRST_TO_STOP_RETURNS,
-                        25,
-                        () -> new Stage(WITH_STORE)
-                                .then(10, it -> it.stop(it.a))
-                                .then(10, it -> it.stop(it.b))
-                                .then(30, it -> it.a.start())),
-                new StoredCase(
-                        KnownOutage.FAILING_SERVER_WINS,
-                        25,
-                        () -> new Stage(WITH_STORE).then(30, SimAvailabilityTest::ownerStallsAndDies)),
-                new StoredCase(
                         KnownOutage.ALL_AGENTS_RESTART,
                         120,
                         () -> new Stage(WITH_ARBITER)
@@ -260,7 +324,7 @@ public class SimAvailabilityTest {
                                 .then(30, it -> it.setCheck(it.a, false))),
                 new StoredCase(
                         KnownOutage.DISK_HANGS,
-                        55,
+                        8,
                         () -> new Stage(PAIR.with(withCheck(Fitness.UNFIT).systems())
                                         .witnessedBy(SimWitness.STORE))
                                 .then(
@@ -308,13 +372,6 @@ public class SimAvailabilityTest {
                 .then(5, it -> it.b.start())
                 .then(5, it -> it.a.start());
         return stage.then(0, it -> it.b.crash()).then(30, it -> it.a.start());
-    }
-
-    private static void ownerStallsAndDies(Stage stage) {
-        stage.a.pause(true);
-        stage.sim.run(700);
-        stage.a.resume();
-        stage.a.crash();
     }
 
     private static void addFailingAddress(Stage stage) {
@@ -388,6 +445,22 @@ public class SimAvailabilityTest {
                                 .then(10, it -> it.b.crash())
                                 .then(20, it -> it.b.start())
                                 .then(10, it -> it.a.pause(true)))),
+                new Control(
+                        "a winner that stops alone keeps the casting vote",
+                        Mutant.of("flip.membership.CastingVote", "handoff.test(now, effects);", ""),
+                        () -> brokenBy(SimAvailabilityTest::firstToStopReturns)),
+                new Control(
+                        "a server does not look for the handoff record",
+                        Mutant.of("flip.membership.CastingVote", "handoff.read(now, effects);", ""),
+                        () -> brokenBy(SimAvailabilityTest::firstToStopReturns)),
+                new Control(
+                        "a server takes its own pause for the silence of its peer",
+                        Mutant.of("flip.membership.Membership", "castingVote.resumed(now, lastEventAt, due);", ""),
+                        () -> brokenBy(() -> ownerStallsAndDies(0))),
+                new Control(
+                        "a server without a carrier claims before its peer",
+                        Mutant.of("flip.membership.CastingVote", "isCarrierMissing = missing;", ""),
+                        () -> brokenBy(SimAvailabilityTest::ownerLosesItsCable)),
                 new Control(
                         "the lock of a lost leader stays reserved for twice its ttl",
                         Mutant.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Violation;
 import flip.membership.Rules;
+import flip.membership.protocol.PersistentState;
 import flip.systems.event.Event;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +32,7 @@ class WitnessControlsTest {
                         "W3: a win outlasts its generation",
                         Mutant.of(
                                 "flip.membership.StateTracker",
-                                "witness(WitnessState.INITIAL.withSplit(isSplit));",
+                                "witness(view.witness() == knownView().witness() ? next : WitnessState.INITIAL);",
                                 ""),
                         () -> scenario(pair -> {
                             pair.part("a", "b", true);
@@ -44,16 +45,22 @@ class WitnessControlsTest {
                         }),
                         List.of("I19")),
                 new Control(
-                        "W4: a server that has yielded takes the vote",
-                        Mutant.of(
-                                CASTING_VOTE,
-                                "outcome() == Outcome.OPEN && self.peerSays(Header.Problem.YIELDED)",
-                                "!outcome().hasWon() && self.peerSays(Header.Problem.YIELDED)"),
+                        "W4: a winner yields",
+                        Mutant.of(CASTING_VOTE, "outcome() == Outcome.OPEN && mayYield(now)", "mayYield(now)"),
                         () -> scenario(pair -> {
-                            pair.cluster().hosts().forEach(it -> it.deliver(new Event.Leave()));
+                            pair.cluster().witness().cut(pair.host("b").id(), true);
+                            pair.part("a", "b", true);
+                            pair.run(700);
+                            pair.part("a", "b", false);
+                            pair.host("a").deliver(new Event.Leave());
                             pair.run(5000);
                         }),
                         List.of("I19")),
+                new Control(
+                        "W4: a win by yield is not written to the store",
+                        Mutant.of(CASTING_VOTE, "&& !isClaimStored", "&& false"),
+                        () -> scenario(WitnessControlsTest::yieldIsForgotten),
+                        List.of("I3")),
                 new Control(
                         "W6: a claim without an answer is forgotten",
                         Mutant.of(
@@ -77,7 +84,67 @@ class WitnessControlsTest {
                         "W8: two winners do not notice each other",
                         Mutant.of("flip.membership.LocalServer", "|| !isFromPeer(header)", "|| true"),
                         () -> scenario(WitnessControlsTest::twoWinnersMeet),
-                        List.of("I20")));
+                        List.of("I20")),
+                new Control(
+                        "W9: a winner stores the record, and keeps its win",
+                        Mutant.of("flip.membership.HandoffProtocol", "stage = Stage.TESTING;", """
+                                stage = Stage.FAILED;
+                                long ending = self.knownView().generation();
+                                ViewBuilder next = new ViewBuilder(self.knownView(), self.rules());
+                                next.make(new flip.membership.protocol.Change.Renew(ending), self.knownConfigs());
+                                String text = self.knownConfigs().latest().text();
+                                client.put(now, ending, RECORD, new Handoff(next.view(), text), effects);
+                                """),
+                        () -> scenario(pair -> {
+                            pair.part("a", "b", true);
+                            pair.run(3000);
+                            pair.host("a").deliver(new Event.Leave());
+                            pair.run(15_000);
+                        }),
+                        List.of("I1")),
+                new Control(
+                        "W10: a server that is refused keeps its vote",
+                        Mutant.of(CASTING_VOTE, "isRefused = true;", "if (!isRefused) { return; }"),
+                        () -> scenario(WitnessControlsTest::oldDiskReturns),
+                        List.of("I3")));
+    }
+
+    /** A disk goes back to the time before its yield, and the two do not hear each other. */
+    private static void yieldIsForgotten(SimFixture pair) {
+        SimHost a = pair.host("a");
+        PersistentState old = a.disk().persistentState().orElseThrow();
+        pair.cluster().servesLeavers(false);
+        a.deliver(new Event.Leave());
+        pair.run(3000);
+        pair.part("a", "b", true);
+
+        restore(pair, a, old);
+    }
+
+    /** A disk goes back to a generation in which nobody has claimed. The network is good. */
+    private static void oldDiskReturns(SimFixture pair) {
+        SimHost b = pair.host("b");
+        PersistentState old = b.disk().persistentState().orElseThrow();
+        for (int restarts = 0; restarts < 8; restarts++) {
+            b.crash();
+            b.start();
+            pair.run(1000);
+        }
+        b.crash();
+        pair.run(3000);
+
+        restore(pair, b, old);
+    }
+
+    /** The checkers know no disk that goes back, so only the owners are counted. */
+    private static void restore(SimFixture pair, SimHost host, PersistentState old) {
+        pair.cluster().checks().disable();
+        host.disk().put(old);
+        host.start();
+        pair.run(10_000);
+        if (pair.cluster().holds().all().size() > 1) {
+            throw new Violation("I3", "two owners: " + pair.cluster().holds().all());
+        }
     }
 
     /** One winner reaches a later generation, and the other one a higher epoch. */
@@ -95,7 +162,8 @@ class WitnessControlsTest {
                         SimFixture.withOnlooker(cluster.simConfig()).servers(),
                         cluster.simConfig().systems()));
         for (int restarts = 0; restarts < 3; restarts++) {
-            pair.host("b").deliver(new Event.Leave());
+            pair.host("b").crash();
+            pair.host("b").start();
             pair.run(3000);
         }
 

@@ -56,7 +56,7 @@ final class Bucket implements AutoCloseable {
                 byte[] value = exchange.getRequestBody().readAllBytes();
                 Times.pass(delay);
                 boolean isFirst = objects.putIfAbsent(name, value) == null;
-                if (isFirst && !name.endsWith("-test")) {
+                if (isFirst && !name.endsWith("-test") && !name.endsWith("-handoff")) {
                     winner.set(Layout.SERVERS.stream()
                             .filter(new String(value, StandardCharsets.UTF_8)::startsWith)
                             .findFirst());

@@ -60,8 +60,6 @@ final class Situations {
         return ImmutableMap.of(
                 KnownOutage.NO_QUORUM,
                 noQuorum(),
-                KnownOutage.FIRST_TO_STOP_RETURNS,
-                during(step.faults(FIRST_RETURNS).filter(it -> step.thirdVote() == STORE)),
                 KnownOutage.WINNER_LOST,
                 winnerLost(),
                 KnownOutage.ARBITER_STALLS,

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExcuseTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            STORE   | FIRST_RETURNS lb1 0 0                            | none=1-35             | FIRST_TO_STOP_RETURNS
             ARBITER | CRASH lb1 0 0 + ABSENT_THIRD_VOTE lb1 5 0        | none=6-32             | NO_QUORUM
             STORE   | ABSENT_THIRD_VOTE lb1 0 0 + CRASH lb1 5 0        | none=6-32             | NO_QUORUM
             GATEWAY | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-32             | NO_QUORUM
@@ -31,7 +30,7 @@ class ExcuseTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            STORE   | FIRST_RETURNS lb1 0 0                            | none=1-40
+            STORE   | FIRST_RETURNS lb1 0 0                            | none=1-30
             STORE   | FIRST_RETURNS lb1 0 0                            | two=1-2
             ARBITER | FIRST_RETURNS lb1 0 0                            | none=1-30
             STORE   | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-30

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TwinStepsTest {
     private static final ImmutableMap<KnownOutage, Step> STORED_CASES = ImmutableMap.of(
             KnownOutage.WINNER_LOST, Steps.step(WEIGHTED, STORE, "BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 4 0"),
-            KnownOutage.FIRST_TO_STOP_RETURNS, Steps.step(NOPREEMPT, STORE, "FIRST_RETURNS lb1 0 0"),
             KnownOutage.OWNER_PAUSES, Steps.step(WEIGHTED, ARBITER, "PAUSE lb1 0 2"),
             KnownOutage.NETWORK_PAUSES, Steps.step(NOPREEMPT, ARBITER, "SILENT_SWITCH lb1 0 1.8"),
             KnownOutage.CLOCK_STEPS_FORWARD, Steps.step(WEIGHTED, STORE, "CLOCK_STEP lb1 0 2"),
@@ -62,11 +61,11 @@ class TwinStepsTest {
 
     @Test
     @RunsAlone("has the imported timings")
-    void onlyKeepalivedServesWhenTheFirstToStopReturnsAlone() throws IOException {
+    void bothProgramsServeWhenTheFirstToStopReturnsAlone() throws IOException {
         Outcome outcome = run(Steps.step(NOPREEMPT, STORE, "FIRST_RETURNS lb1 0 0"));
 
         assertThat(outcome.keepalived().ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB1);
-        assertThat(outcome.flip().ownersBeforeRepair()).isEmpty();
+        assertThat(outcome.flip().ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB1);
     }
 
     static Set<KnownOutage> coveredOutages() {
