@@ -78,6 +78,9 @@ final class CastingVote {
     private Moment stopBeganAt = Moment.FOREVER;
     private long epochAtStop;
 
+    /** Moment of the last answer to a claim, with any result. */
+    private Moment answeredAt = Moment.NEVER;
+
     CastingVote(LocalServer self, LocalIncarnation local, LocalProblems problems, Moment now) {
         this.self = self;
         this.problems = problems;
@@ -405,6 +408,7 @@ final class CastingVote {
         if (!client.takes(answer)) {
             return;
         }
+        answeredAt = now;
         retryAt = now.plus(self.timing().gossipInterval());
         if (answer instanceof WitnessAnswer.Probed probed) {
             probed(now, probed, effects);
@@ -450,6 +454,16 @@ final class CastingVote {
                             "another host answers for an address of the cluster, so this server does not take over")
                     .with("server", peer()));
         }
+    }
+
+    /** Returns whether the peer is silent, and the first claim at the gateway may still give this server a lease. */
+    boolean awaitsGateway(Moment now) {
+        if (self.peer().isEmpty() || !(self.witness() instanceof Witness.Gateway) || isInContact(now)) {
+            return false;
+        }
+        return outcome() == Outcome.WON
+                ? !self.hasCastingVote(self.knownView(), self.id())
+                : !answeredAt.isAfter(silentSince()) && (client.isWaiting() || !askAt().equals(Moment.FOREVER));
     }
 
     /** W3: the win counts when it is durable. */

@@ -364,6 +364,11 @@ public final class Membership {
         return step(now, effects -> castingVote.setCarrierMissing(isMissing));
     }
 
+    /** Returns whether the peer is silent, and the first claim at the gateway may still give this server a lease. */
+    public boolean awaitsGateway(Moment now) {
+        return castingVote.awaitsGateway(now);
+    }
+
     /** Notes what the plan gives to this server. */
     public void planned(Ownership ownership) {
         castingVote.setOwnership(ownership);

@@ -350,6 +350,7 @@ public final class Node {
     private void reconcile(Moment now, World world) {
         plan(now);
         MembershipSnapshot snapshot = snapshot(now);
+        reconciler.setAwaitsGateway(!snapshot.isLeased(now) && membership.awaitsGateway(now));
         for (Action action : reconciler.reconcile(now, snapshot)) {
             if (action instanceof Action.Start start) {
                 start(now, start.run(), snapshot, world);

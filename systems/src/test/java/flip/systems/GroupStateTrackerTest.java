@@ -3,8 +3,13 @@ package flip.systems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Rules;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fitness;
+import flip.membership.protocol.Roster;
+import flip.membership.protocol.Timing;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.HealthCheck;
@@ -79,6 +84,28 @@ class GroupStateTrackerTest {
         all.passes(A_WHILE.multipliedBy(3));
         assertThat(told("a")).containsExactly("standby");
         assertThat(told("b")).containsExactly("owner");
+    }
+
+    @Test
+    void anOwnerThatTheGatewayLetsGoOnIsNeverUnfit() {
+        formedBesideGateway();
+
+        all.testNode("a").dies();
+        all.until(() -> all.testNode("b").held.isEmpty());
+        all.passes(A_WHILE.multipliedBy(3));
+
+        assertThat(all.testNode("b").held).containsExactly("x", "y");
+        assertThat(all.testNode("b").states).containsExactly("ip/x owner");
+    }
+
+    @Test
+    void anOwnerThatTheGatewayDoesNotAnswerIsUnfitBeforeItsPeerTakesOver() {
+        formedBesideGateway();
+
+        all.cut("b");
+        all.until(() -> all.testNode("a").held.size() == 2);
+
+        assertThat(all.testNode("b").states).containsExactly("ip/y unfit");
     }
 
     @Test
@@ -210,6 +237,26 @@ class GroupStateTrackerTest {
     private void formed(DataGroup... groups) {
         start(groups);
         all.testNode("a").states.clear();
+        all.testNode("b").states.clear();
+    }
+
+    /** Forms a pair in which each server has a group. */
+    private void formedBesideGateway() {
+        SystemSpec system = configure(Given.preferring("x", "a"), Given.preferring("y", "b"))
+                .systems()
+                .values()
+                .asList()
+                .get(0);
+        Timing timing = new Timing(Duration.ofMillis(250), SECOND, Given.TIMING.guard(), Duration.ZERO, 3);
+        Roster roster = Roster.of(List.of(Given.server("a"), Given.server("b")));
+        ClusterSpec pair = new ClusterSpec(
+                new ClusterConfig(0, 7, 2, roster, timing, "configuration 0").with(new Witness.Gateway("192.0.2.254")),
+                ImmutableSortedMap.of(system.name(), system));
+        versions.set(0, pair);
+        all = new NodeCluster(pair, this::read);
+        all.allStart();
+        all.passes(A_WHILE.multipliedBy(2));
+        assertThat(all.table()).containsExactly("x a", "y b");
         all.testNode("b").states.clear();
     }
 

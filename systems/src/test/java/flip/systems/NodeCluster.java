@@ -4,6 +4,7 @@ import static flip.systems.Given.at;
 
 import flip.membership.Notice;
 import flip.membership.Rules;
+import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
@@ -210,7 +211,14 @@ final class NodeCluster {
         }
 
         @Override
-        public void askWitness(WitnessRequest request) {}
+        public void askWitness(WitnessRequest request) {
+            if (request instanceof WitnessRequest.Probe probe) {
+                WitnessAnswer answer = new WitnessAnswer.Probed(probe.id(), !cut.contains(name), false);
+                mine(
+                        probe.checksAddresses() ? probe.timeout() : NETWORK,
+                        () -> step(new Event.WitnessAnswered(answer)));
+            }
+        }
 
         @Override
         public void takeBack(String driver) {

@@ -25,7 +25,8 @@ import java.util.TreeMap;
 public final class GroupStateTracker {
     /**
      * Time without a lease after which a standby is unfit. A successor may lack its lease while it asks a witness, and
-     * must not be halted for that. An owner that loses its data with its lease is unfit at once.
+     * must not be halted for that. An owner that loses its data with its lease is unfit at once, unless it has yet to
+     * ask the gateway.
      */
     public static final Duration CUT_OFF_DELAY = Duration.ofSeconds(10);
 
@@ -43,6 +44,7 @@ public final class GroupStateTracker {
     private Moment cutOffAt = Moment.FOREVER;
 
     private boolean wasMember;
+    private boolean awaitsGateway;
 
     private static final class Tracked {
         private PlacedGroup placed;
@@ -103,6 +105,13 @@ public final class GroupStateTracker {
                 placed.configuredData().stream().map(ConfiguredDatum::name).toList();
     }
 
+    /** Notes whether the gateway may still bring the lease back. Returns whether that is news. */
+    boolean setAwaitsGateway(boolean awaits) {
+        boolean isNews = awaits != awaitsGateway;
+        awaitsGateway = awaits;
+        return isNews;
+    }
+
     /**
      * Reports each state that has changed. Returns when that is due again.
      *
@@ -144,7 +153,9 @@ public final class GroupStateTracker {
         if (isOwner(tracked)) {
             // New settings, or a failed check of a datum, release it and acquire it again.
             boolean returns = isMember && !isExcluded && tracked.placed.owners().contains(desiredState.self());
-            if (returns || isHeld(tracked)) {
+            // The junior of a pair asks the gateway only after its lease has ended.
+            boolean mayReturn = awaitsGateway && cutOffAt.isAfter(now);
+            if (returns || mayReturn || isHeld(tracked)) {
                 return Optional.empty();
             }
             boolean isFit = isMember && !isExcluded && fitness != Fitness.UNFIT && fitness != Fitness.RISING;

@@ -179,6 +179,13 @@ public final class Reconciler {
         trigger.change();
     }
 
+    /** Notes whether this server lacks its lease only until the gateway has been asked. */
+    public void setAwaitsGateway(boolean awaits) {
+        if (states.setAwaitsGateway(awaits)) {
+            trigger.change();
+        }
+    }
+
     /** Releases everything, and ends this incarnation (R7). */
     public void releaseAll(long incarnation) {
         releasingAll = true;
