@@ -46,6 +46,9 @@ final class CastingVote {
     /** W6: whether a claim of this server may be in the store. An earlier process may have made one. */
     private boolean mayHaveClaimed = true;
 
+    /** Whether an earlier process may have yielded in this generation. With the gateway, a start forgets that. */
+    private boolean mayHaveYielded = true;
+
     /** Whether the store has named the other voter. */
     private boolean hasLost;
 
@@ -158,6 +161,7 @@ final class CastingVote {
     /** Forgets all of the generation that has ended. */
     void generationEntered() {
         mayHaveClaimed = false;
+        mayHaveYielded = false;
         hasLost = false;
         hasSeenOwner = false;
         retryAt = Moment.NEVER;
@@ -328,7 +332,7 @@ final class CastingVote {
         if (!isStore()) {
             // Before the peer is down, its addresses show no second winner.
             boolean isWatching = outcome() == Outcome.WON
-                    && isOutranked()
+                    && looksForSecondWinner()
                     && !self.knownView().isUp(peer());
             return mayClaim() || isWatching ? claimAt(true) : Moment.FOREVER;
         }
@@ -345,6 +349,14 @@ final class CastingVote {
 
     private Moment claimAt(boolean isGateway) {
         return isPeerLost() ? retryAt : Moment.later(retryAt, silentSince().plus(claimDelay(isGateway)));
+    }
+
+    /**
+     * I20: of two winners, one must keep asking for the addresses. A stray device would suspend that win, so a win by
+     * yield is spared. The server that has yielded asks in its place, if it starts again and wins.
+     */
+    private boolean looksForSecondWinner() {
+        return !self.peerSays(Header.Problem.YIELDED) && (isOutranked() || mayHaveYielded);
     }
 
     /** W2: the server that can serve best asks first. */
@@ -440,6 +452,8 @@ final class CastingVote {
         if (outcome() == Outcome.WON) {
             if (probed.isAddressInUse()) {
                 setOutcome(Outcome.SUSPENDED);
+                // Both winners may have asked. They must not claim again in step.
+                retryAt = isOutranked() ? now.plus(self.pingTimeout()) : retryAt;
                 effects.note(new Notice.Told(
                         Notice.Code.WITNESS_FAILED,
                         "another host answers for an address of the cluster, so this server stops deciding alone"));

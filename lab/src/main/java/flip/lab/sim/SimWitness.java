@@ -52,6 +52,7 @@ final class SimWitness {
     private boolean overwrites;
     private boolean losesAnswers;
     private boolean arpPasses = true;
+    private boolean hasStrayDevice;
 
     SimWitness(Cluster cluster, Simulation simulation) {
         this.cluster = cluster;
@@ -92,6 +93,11 @@ final class SimWitness {
     /** Sets whether the servers hear each other's ARP answers. */
     void arpPasses(boolean it) {
         arpPasses = it;
+    }
+
+    /** Connects a third host that answers for one of the addresses. */
+    void addStrayDevice() {
+        hasStrayDevice = true;
     }
 
     /** Returns whether any server has begun a claim in the generation of that view. */
@@ -227,9 +233,9 @@ final class SimWitness {
 
     private void probe(ServerId server, WitnessRequest.Probe probe, Consumer<WitnessAnswer> answers) {
         boolean gatewayAnswers = isReachedBy(server) && !isFault(server, probe.timeout());
-        boolean isAddressInUse = probe.checksAddresses()
-                && arpPasses
+        boolean peerAnswers = arpPasses
                 && cluster.holds().all().stream().anyMatch(it -> !it.server().equals(server));
+        boolean isAddressInUse = probe.checksAddresses() && (peerAnswers || hasStrayDevice);
         boolean isQuick = gatewayAnswers && (isAddressInUse || !probe.checksAddresses());
         simulation.after(
                 isQuick ? 1 + random.nextLong(USUAL_NANOS) : probe.timeout().toNanos(),

@@ -194,6 +194,28 @@ class PairWithGatewayTest {
         fixture.assertNothingMoves();
     }
 
+    @Test
+    @Tag("long")
+    void aStrayDeviceIsNamedAndSpoilsNoPlannedStop() {
+        String contested = Hosts.NET + 60;
+        JsonObject system = pair(GATEWAY).system(ClusterFile.SYSTEM);
+        system.getAsJsonArray("data").add(contested);
+        system.addProperty("type", "singleton");
+        Host stray = fixture.lab().hosts().visitor("stray", 201);
+        String mac = "02:00:00:00:00:60";
+        stray.namespace().ip("link", "set", Host.INTERFACE, "address", mac);
+        startBoth();
+        fixture.awaitTimeline(it -> it.holders(contested).contains("web1"));
+        stray.namespace().ip("address", "add", contested + "/32", "dev", Host.INTERFACE);
+        fixture.awaitProblem("web1", "is also claimed by " + mac);
+
+        fixture.agents().agent("web1").signal(Daemon.TERM);
+
+        fixture.awaitProblem("web2", "is also claimed by " + mac);
+        fixture.assertNothingMoves();
+        fixture.awaitAnswer(address, "web2");
+    }
+
     /** A second card answers for the addresses of its own host. */
     @Test
     @Tag("long")

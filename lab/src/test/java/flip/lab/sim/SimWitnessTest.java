@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
 import flip.membership.WitnessStatus;
+import flip.systems.event.Event;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +19,26 @@ class SimWitnessTest {
     private static SimFixture pair(String... data) {
         SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), data);
         return SimFixture.with(config.witnessedBy(SimWitness.STORE), Rules.ALL);
+    }
+
+    private static SimFixture pairWithGateway() {
+        SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
+        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.GATEWAY), Rules.ALL);
+        pair.cluster().checks().disable();
+        return pair;
+    }
+
+    private static void stop(SimFixture pair, String server) {
+        pair.host(server).deliver(new Event.Leave());
+        pair.until(() -> !pair.host(server).isRunning());
+        pair.cluster().turnOff(pair.host(server).id());
+        pair.run(5000);
+    }
+
+    private static List<String> owners(SimFixture pair) {
+        return pair.cluster().holds().all().stream()
+                .map(it -> it.server().value())
+                .toList();
     }
 
     @ParameterizedTest
@@ -59,9 +81,7 @@ class SimWitnessTest {
     @ParameterizedTest
     @CsvSource({"a, b", "b, a"})
     void aFormerWinnerThatReturnsGivesWayToTheOneThatServes(String former, String serving) {
-        SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
-        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.GATEWAY), Rules.ALL);
-        pair.cluster().checks().disable();
+        SimFixture pair = pairWithGateway();
         pair.host(serving).crash();
         pair.run(5000);
         pair.host(former).crash();
@@ -76,6 +96,53 @@ class SimWitnessTest {
                 .singleElement()
                 .asString()
                 .contains("both " + serving + " and this server");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void aStrayDeviceDoesNotSuspendAWinByYield(String stopped, String other) {
+        SimFixture pair = pairWithGateway();
+        pair.cluster().witness().addStrayDevice();
+
+        stop(pair, stopped);
+
+        assertThat(owners(pair)).containsExactly(other);
+    }
+
+    /** I20. The heartbeats stay blocked. */
+    @ParameterizedTest
+    @CsvSource({"a, b", "b, a"})
+    void aServerThatHasYieldedAndWinsLaterReleasesWhenItHearsTheOwner(String stopped, String other) {
+        SimFixture pair = pairWithGateway();
+        stop(pair, stopped);
+        pair.part("a", "b", true);
+        pair.cluster().witness().arpPasses(false);
+        pair.cluster().turnOn(pair.host(stopped).id());
+        pair.until(() -> owners(pair).size() == 2);
+
+        pair.cluster().witness().arpPasses(true);
+        pair.run(1000);
+
+        assertThat(owners(pair)).containsExactly(other);
+    }
+
+    @Test
+    void ofTwoWinnersThatSuspendEachOtherOneGoesOn() {
+        SimFixture pair = pairWithGateway();
+        pair.part("a", "b", true);
+        pair.cluster().witness().arpPasses(false);
+        List.of("a", "b").forEach(it -> pair.host(it).crash());
+        List.of("a", "b").forEach(it -> pair.host(it).start());
+        pair.until(() -> owners(pair).size() == 2);
+        pair.run(2000);
+
+        pair.cluster().witness().arpPasses(true);
+        pair.run(2000);
+
+        assertThat(pair.lines())
+                .filteredOn(it -> it.contains("stops deciding alone"))
+                .hasSize(2);
+        assertThat(owners(pair)).containsExactly("a");
     }
 
     @Test
