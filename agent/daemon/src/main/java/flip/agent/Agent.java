@@ -44,6 +44,7 @@ import flip.agent.telemetry.InternalErrors;
 import flip.agent.telemetry.Logging;
 import flip.membership.protocol.PersistentState;
 import flip.membership.wire.Wire;
+import flip.systems.Node;
 import flip.systems.NodeExit;
 import flip.systems.catalog.ClusterSpecCache;
 import io.netty.channel.EventLoopGroup;
@@ -298,6 +299,7 @@ final class Agent {
                 }
                 if (nodeExit.get() instanceof NodeExit.StartAnew anew) {
                     begun = Optional.of(anew.with());
+                    noteSecondWinner(running.node().node(), anew.with());
                 }
                 if (!running.stopAndFinishDisk()) {
                     // A write that ends late would overwrite the state of the next node.
@@ -308,6 +310,14 @@ final class Agent {
             }
             // The node has left its cluster, so its state is of no use in the next one.
             file.setAside(ANOTHER_CLUSTER, begun.map(Wire::encodeState));
+        }
+    }
+
+    /** Only a second winner starts anew in its own cluster (W8). The node has ended, so this thread may read it. */
+    private void noteSecondWinner(Node ended, PersistentState next) {
+        if (ended.view().isFormed()
+                && ended.view().clusterId() == next.knownView().clusterId()) {
+            commandExecutor.configReconciler().gaveWay(ended.latestConfiguration(), next.identity());
         }
     }
 

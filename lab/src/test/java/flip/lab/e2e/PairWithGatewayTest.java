@@ -255,6 +255,29 @@ class PairWithGatewayTest {
 
     @Test
     @Tag("long")
+    void bothServersWarnOfALostChangeUntilTheNextApply() {
+        pair(GATEWAY);
+        startBoth();
+        fixture.crash("web1");
+        awaitOwner("web2");
+        fixture.ask("web2", "data", "add", Hosts.NET + 60);
+        fixture.crash("web2");
+        fixture.bootAndStart("web1");
+        awaitOwner("web1");
+
+        fixture.bootAndStart("web2");
+
+        String warning = "a change is lost: " + Hosts.NET + "60 is added";
+        PAIR.forEach(server ->
+                fixture.awaitStatus(server, it -> it.warnings().toString().contains(warning)));
+        awaitReady();
+        fixture.ask("web1", "apply", "--yes");
+        PAIR.forEach(server ->
+                fixture.awaitStatus(server, it -> !it.warnings().toString().contains(warning)));
+    }
+
+    @Test
+    @Tag("long")
     void theDoctorFindsWhatWouldBreakThePromise() {
         ClusterFile file = pair(GATEWAY);
         Host gateway = startBoth();

@@ -23,6 +23,7 @@ import java.util.function.BiFunction;
  *
  * <pre>
  * revision  NUMBER  AUTHOR  SUMMARY
+ * lost      CHANGE
  * key       ID
  * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [INITIATOR  INCARNATION]
  * homes     SYSTEM  SERVERS  SERVERS ...
@@ -100,6 +101,9 @@ public final class Document {
     private static String lines(long number, Revision revision, Map<String, SystemSpec> systems) {
         StringBuilder text = new StringBuilder();
         line(text, "revision", number, revision.author(), revision.summary());
+        if (!revision.lostChange().isEmpty()) {
+            line(text, "lost", revision.lostChange());
+        }
         revision.keyIds().forEach(id -> line(text, "key", id));
         for (Constraint it : revision.constraints()) {
             Constraint.Metadata note = it.note();
@@ -153,8 +157,10 @@ public final class Document {
         ImmutableList.Builder<Constraint> constraints = ImmutableList.builder();
         ImmutableList.Builder<String> keyIds = ImmutableList.builder();
         Map<String, List<String>> homes = new TreeMap<>();
+        String lostChange = "";
         for (List<String> line : lines) {
             switch (line.get(0)) {
+                case "lost" -> lostChange = field(line, 1);
                 case "key" -> keyIds.add(field(line, 1));
                 case "order" -> constraints.add(constraint(line));
                 case "homes" -> homes.put(field(line, 1), line);
@@ -165,7 +171,7 @@ public final class Document {
         return of(
                 file,
                 number(field(first, 1), 10),
-                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build()),
+                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build(), lostChange),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
                     return servers(spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));

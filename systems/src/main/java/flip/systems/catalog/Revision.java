@@ -10,15 +10,22 @@ import com.google.common.collect.ImmutableSet;
  * @param summary that change, as one line
  * @param constraints oldest first
  * @param keyIds ids of the cluster's keys, the sealing one first; empty while the files decide
+ * @param lostChange last change of a server that has given way to a second winner (W8), as one line. It is empty if
+ *     none was lost since the last change of the configuration
  */
 public record Revision(
-        String author, String summary, ImmutableList<Constraint> constraints, ImmutableList<String> keyIds) {
+        String author,
+        String summary,
+        ImmutableList<Constraint> constraints,
+        ImmutableList<String> keyIds,
+        String lostChange) {
     /** Revision of a file that nobody has changed. */
-    public static final Revision FIRST = new Revision("", "", ImmutableList.of(), ImmutableList.of());
+    public static final Revision FIRST = new Revision("", "", ImmutableList.of(), ImmutableList.of(), "");
 
     public Revision {
         if (!Constraint.isLine(author)
                 || !Constraint.isLine(summary)
+                || !Constraint.isLine(lostChange)
                 || !keyIds.stream().allMatch(Constraint::isLine)) {
             throw new RefusedChangeException("an author or a summary is one line");
         }

@@ -35,6 +35,7 @@ public final class DocumentDraft {
     private final List<Constraint> given = new ArrayList<>();
     private ClusterSpec file;
     private ImmutableList<String> keyIds;
+    private String lostChange;
     private Predicate<String> failbacks = system -> false;
 
     /** Begins with the document that the view puts in force. */
@@ -44,6 +45,7 @@ public final class DocumentDraft {
         file = inForce;
         constraints = new ArrayList<>(inForce.revision().constraints());
         keyIds = inForce.revision().keyIds();
+        lostChange = inForce.revision().lostChange();
     }
 
     /** The document with which a cluster of this file begins. */
@@ -55,6 +57,7 @@ public final class DocumentDraft {
     public DocumentDraft configure(ClusterSpec next) {
         constraints.replaceAll(constraint -> following(constraint, next));
         file = next;
+        lostChange = "";
         return this;
     }
 
@@ -162,7 +165,7 @@ public final class DocumentDraft {
     /** Deals the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
         removeIf(constraint -> whyVoid(constraint).isPresent());
-        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds);
+        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, lostChange);
         long number = Math.max(
                 inForce.configuration().version() + 1,
                 file.configuration().file().version());
@@ -187,11 +190,16 @@ public final class DocumentDraft {
 
     /** Returns a document under the next number, with the same settings, orders and preference lists. */
     public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary) {
+        return unchanged(inForce, author, summary, inForce.revision().lostChange());
+    }
+
+    /** The same, with another {@link Revision#lostChange}. */
+    public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary, String lostChange) {
         Revision former = inForce.revision();
         return Document.of(
                 inForce,
                 inForce.configuration().version() + 1,
-                new Revision(author, summary, former.constraints(), former.keyIds()),
+                new Revision(author, summary, former.constraints(), former.keyIds(), lostChange),
                 (spec, group) -> group.preferenceList());
     }
 

@@ -114,6 +114,9 @@ public enum ProblemCode {
     CONFIG_REFUSED(Severity.ERROR, "Correct the file. `flip validate` shows the line."),
     CONFIG_UNSAFE(Severity.ERROR, "Correct the setting, and restart the agent."),
     CONFIG_WARNING(Severity.WARNING, "Correct the file. `flip validate` shows the line."),
+    CHANGE_LOST(
+            Severity.WARNING,
+            "Make it again if you need it, and any change before it. The next `flip apply` ends this warning."),
     RESTART_NEEDED(Severity.ERROR, "Restart this agent."),
     KEY_MISSING(Severity.ERROR, "Compare the servers with `flip key list`, and check that data_dir can be written."),
     KEY_WEAK(Severity.ERROR, "Change to a key from `flip key generate`, and remove this one with `flip key remove`."),

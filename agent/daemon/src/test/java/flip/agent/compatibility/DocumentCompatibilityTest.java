@@ -70,6 +70,7 @@ class DocumentCompatibilityTest {
                             document.configuration().version(),
                             document.revision().author(),
                             document.revision().summary()));
+            facts.add("lost " + document.revision().lostChange());
             facts.add("keys " + document.revision().keyIds());
             for (Constraint it : document.revision().constraints()) {
                 Constraint.Metadata note = it.note();

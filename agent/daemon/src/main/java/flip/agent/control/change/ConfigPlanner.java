@@ -68,7 +68,10 @@ public final class ConfigPlanner {
         List<String> differences =
                 ConfigDifferences.lines(agreed.text(), wanted.configuration().text());
         // A higher version alone is a change. Otherwise that file would undo the next one at a restart.
-        if (differences.isEmpty() && !ConfigPolicy.isNewer(wanted, inForce)) {
+        // Any apply ends the warning of a lost change, because the operator may not want that change back.
+        if (differences.isEmpty()
+                && !ConfigPolicy.isNewer(wanted, inForce)
+                && inForce.revision().lostChange().isEmpty()) {
             return new PlannedChange(draft, "", "");
         }
         ClusterSpec next = withVersion(wanted, ConfigPolicy.nextVersion(inForce, wanted));

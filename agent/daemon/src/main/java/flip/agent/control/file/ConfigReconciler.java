@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.CommandException;
 import flip.agent.api.EventCode;
+import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.control.change.ConfigPlanner;
 import flip.agent.control.change.HostValidator;
@@ -16,6 +17,7 @@ import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.agent.telemetry.Events;
+import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.RefusedChangeException;
@@ -71,6 +73,13 @@ public final class ConfigReconciler implements AutoCloseable {
      */
     public record FileChange(Agreed before, PlannedChange change, Handover handover, Optional<String> whyIgnored) {}
 
+    /**
+     * This server before it gave way to a second winner.
+     *
+     * @param nextIdentity with which it joins again
+     */
+    private record FormerWinner(ClusterConfig document, long nextIdentity) {}
+
     private final Path path;
     private final HostValidator host;
     private final ConfigPlanner planner;
@@ -83,6 +92,7 @@ public final class ConfigReconciler implements AutoCloseable {
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final AtomicBoolean isViewRequested = new AtomicBoolean();
     private final AtomicReference<PendingFile> waiting = new AtomicReference<>();
+    private final AtomicReference<FormerWinner> formerWinner = new AtomicReference<>();
     private volatile ClusterSpec latest;
     private Future<?> next = CompletableFuture.completedFuture(null);
 
@@ -147,6 +157,16 @@ public final class ConfigReconciler implements AutoCloseable {
         Future<?> unused = enqueue(latest, Trigger.START);
     }
 
+    /**
+     * Notes that this server has given way to a second winner (W8). Once it has joined again, it writes a change that
+     * was lost into the document. So each server warns of it, also after a restart.
+     *
+     * @param document the last one in force here
+     */
+    public void gaveWay(ClusterConfig document, long nextIdentity) {
+        formerWinner.set(new FormerWinner(document, nextIdentity));
+    }
+
     /** Tries once to begin a new epoch, by proposing an unchanged document. This never waits. */
     public void requestView() {
         isViewRequested.set(true);
@@ -204,12 +224,41 @@ public final class ConfigReconciler implements AutoCloseable {
         if (pending != null && take(pending, agreed)) {
             waiting.compareAndSet(pending, null);
         }
+        // The own file comes first, because it may bring the change back.
+        FormerWinner former = formerWinner.get();
+        if (former != null && pending == null && recordLostChange(former, agreed)) {
+            formerWinner.compareAndSet(former, null);
+        }
         boolean hasKeys = keys.follow(agreed);
         Optional<Duration> untilOrdersEnd = orderExpiry.endOrders(agreed);
         if (isViewRequested.getAndSet(false)) {
             proposeUnchanged(agreed);
         }
-        return !hasKeys || waiting.get() != null ? Optional.of(RETRY_DELAY) : untilOrdersEnd;
+        boolean isDone = hasKeys && waiting.get() == null && formerWinner.get() == null;
+        return isDone ? untilOrdersEnd : Optional.of(RETRY_DELAY);
+    }
+
+    /** Returns false if that has to be tried again. */
+    private boolean recordLostChange(FormerWinner former, Agreed agreed) {
+        if (!agreed.isLeased() || !agreed.view().isVoter(host.self(), former.nextIdentity())) {
+            return false;
+        }
+        ClusterSpec inForce = agreed.clusterSpec();
+        Optional<String> lost = LostChange.find(
+                new AgreedSpecReader(host.self()).read(former.document().text()), inForce);
+        if (lost.isEmpty()) {
+            return true;
+        }
+        try {
+            proposals.propose(
+                    agreed,
+                    DocumentDraft.unchanged(
+                            inForce, "the agent of " + host.self(), "a lost change is recorded", lost.get()));
+            return true;
+        } catch (CommandException e) {
+            log.debug("the lost change is recorded later: {}", e.getMessage());
+            return false;
+        }
     }
 
     /** Proposes a file, or refuses it. Returns false if that has to be tried again. */

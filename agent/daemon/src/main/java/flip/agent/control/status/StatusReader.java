@@ -5,10 +5,12 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.driver.DriverStatus;
 import flip.agent.os.FlipVersion;
+import flip.agent.os.TextSanitizer;
 import flip.agent.runtime.NodeSnapshot;
 import flip.agent.runtime.RunningNode;
 import flip.systems.catalog.ClusterSpec;
@@ -69,6 +71,12 @@ public final class StatusReader {
         List<Problem> problems = new ArrayList<>(node.hostProblems());
         problems.addAll(agentProblems);
         problems.addAll(ElectionStalls.find(elections, spec.configuration().timing()));
+        String lostChange = spec.revision().lostChange();
+        if (!lostChange.isEmpty()) {
+            problems.add(Problem.of(
+                    ProblemCode.CHANGE_LOST,
+                    "both servers went on alone, and a change is lost: " + TextSanitizer.printable(lostChange)));
+        }
         return StatusReportBuilder.report(
                 status,
                 new StatusReportBuilder.AgentPart(

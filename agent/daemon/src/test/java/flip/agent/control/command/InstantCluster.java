@@ -170,6 +170,10 @@ final class InstantCluster implements ClusterAccess {
 
     @Override
     public CompletableFuture<ProposalEnded> propose(long base, ClusterSpec next) {
+        if (base != document.configuration().version()) {
+            return CompletableFuture.completedFuture(
+                    new ProposalEnded(next.configuration().configVersion(), ProposalEnded.Outcome.OVERTAKEN, ""));
+        }
         document = next;
         keys.follow(now());
         return CompletableFuture.completedFuture(
