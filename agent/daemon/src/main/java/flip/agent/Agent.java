@@ -36,6 +36,7 @@ import flip.agent.runtime.NodeServices;
 import flip.agent.runtime.RunningNode;
 import flip.agent.runtime.ScriptAdapter;
 import flip.agent.runtime.WarmUpCluster;
+import flip.agent.runtime.WitnessTrial;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptRunner;
 import flip.agent.telemetry.EventJournal;
@@ -115,8 +116,9 @@ final class Agent {
         this.notifyHooks = new NotifyHooks(settings.self(), hooks);
         NodeGateway link = new NodeGateway();
         this.keys = new ClusterKeys(settings, link);
-        this.commandExecutor =
-                new CommandExecutor(config, new HostValidator(settings, programs, hooks::find), link, keys);
+        HostValidator host =
+                new HostValidator(settings, programs, hooks::find, new WitnessTrial(hooks, settings.self())::failure);
+        this.commandExecutor = new CommandExecutor(config, host, link, keys);
         this.configReloader = commandExecutor.configReloader();
         this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder);
         adminService.addProblemSource(this::localProblems);

@@ -278,6 +278,22 @@ class PairWithGatewayTest {
 
     @Test
     @Tag("long")
+    void anotherGatewayComesIntoForceOnlyIfItAnswers() {
+        ClusterFile next = pair(GATEWAY).copy();
+        Host gateway = startBoth();
+        String other = Hosts.NET + 199;
+        next.json().getAsJsonObject("witness").addProperty("gateway", other);
+        String file = fixture.script("next.json", next.json().toString(), "rw-------");
+
+        assertThat(fixture.refused("web1", "apply", file, "--yes")).contains(other + " does not answer");
+
+        gateway.namespace().ip("address", "add", other + "/24", "dev", Host.INTERFACE);
+        fixture.ask("web1", "apply", file, "--yes");
+        awaitReady();
+    }
+
+    @Test
+    @Tag("long")
     void theDoctorFindsWhatWouldBreakThePromise() {
         ClusterFile file = pair(GATEWAY);
         Host gateway = startBoth();

@@ -116,12 +116,17 @@ class StoreWitnessTest {
             file.server(hosts.server("c"), false);
             return file;
         });
-        share();
+        Path claims = share();
         List.of("a", "b", "c").forEach(this::start);
         awaitReady();
         awaitOwner("a");
         long settled = System.nanoTime();
 
+        Files.delete(claims);
+        String next = fixture.script(
+                "next.json", withWitness(pair(fixture.lab().hosts())).json().toString(), "rw-------");
+        assertThat(fixture.refused("c", "apply", next, "--force")).contains("cannot use", "is it mounted?");
+        Files.createDirectory(claims);
         apply(withWitness(pair(fixture.lab().hosts())));
         fixture.awaitStatus("a", status -> !status.json().get("witness").isJsonNull());
         awaitReady();

@@ -3,6 +3,7 @@ package flip.systems.command;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Step;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
  * An effect of a new configuration that an operator must accept: it removes something, or weakens the protection from
  * two owners.
  *
- * @param subject id of the datum or server that is removed, or else the name of the system
+ * @param subject id of the datum or server that is removed, address of a gateway, or else the name of the system
  */
 public record Risk(Kind kind, String subject) {
     /** Kind of a risk. */
@@ -36,7 +37,9 @@ public record Risk(Kind kind, String subject) {
         /** The system no longer yields to another host that has an address. */
         NOT_YIELDING,
         /** A server that is cut off has less time to release what no kernel lease stops. */
-        GUARD_SHORTENED
+        GUARD_SHORTENED,
+        /** The gateway becomes the witness, so both servers can win. */
+        GATEWAY_WITNESS
     }
 
     /** Finds the risks of a change. Both configurations must be as the same server reads them. */
@@ -46,6 +49,10 @@ public record Risk(Kind kind, String subject) {
                 before.configuration().roster().ids(),
                 next.configuration().roster().ids())) {
             risks.add(new Risk(Kind.SERVER_REMOVED, server.value()));
+        }
+        if (next.configuration().witness() instanceof Witness.Gateway gateway
+                && !(before.configuration().witness() instanceof Witness.Gateway)) {
+            risks.add(new Risk(Kind.GATEWAY_WITNESS, gateway.address()));
         }
         boolean isGuardShorter = next.configuration()
                         .timing()

@@ -96,7 +96,8 @@ public final class SingleNodeFixture {
                                 settings.specOfFile(),
                                 settings.dataDir(),
                                 new AgreedSpecReader(settings.self())),
-                        programs::find),
+                        programs::find,
+                        new WitnessTrial(programs, settings.self())::failure),
                 link,
                 new ClusterKeys(settings, link));
         agreedToo = commandExecutor.configReconciler()::scheduleReconcile;

@@ -12,6 +12,7 @@ import flip.agent.os.TextSanitizer;
 import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.agent.runtime.WitnessTrial;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Roster;
@@ -43,8 +44,8 @@ public final class ClusterValidator {
     /** Longest wait for the answers. A silent server must not block the change that would remove it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** The same if the servers try new health checks, which they do for up to 10 s. */
-    private static final Duration TIMEOUT_WITH_CHECKS = TIMEOUT.plusSeconds(10);
+    /** Time that comes on top if the servers try new health checks. */
+    private static final Duration CHECKS_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
@@ -103,9 +104,7 @@ public final class ClusterValidator {
                 .filter(it -> !before.servers().contains(it))
                 .map(Server::id)
                 .forEach(asked::add);
-        if (!next.configuration()
-                .witness()
-                .equals(agreed.clusterSpec().configuration().witness())) {
+        if (HostValidator.hasNewWitness(agreed.clusterSpec(), next)) {
             asked.addAll(next.configuration().roster().voters()); // Each runs the witness, also one without a system.
         }
         asked.removeIf(it -> it.equals(host.self())
@@ -167,9 +166,15 @@ public final class ClusterValidator {
         Set<ServerId> silent = new TreeSet<>(servers);
         Map<ServerId, List<Message.FailedCheck>> tried = new TreeMap<>();
         BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
-        long deadline = System.nanoTime() + (checks.isEmpty() ? TIMEOUT : TIMEOUT_WITH_CHECKS).toNanos();
+        Duration timeout = TIMEOUT.plus(checks.isEmpty() ? Duration.ZERO : CHECKS_TIMEOUT)
+                .plus(HostValidator.hasNewWitness(before, next) ? WitnessTrial.TIMEOUT : Duration.ZERO);
+        long deadline = System.nanoTime() + timeout.toNanos();
         try {
             send(silent, next, answers);
+            Optional<String> refusal = host.whyWitnessFails(before, next);
+            if (refusal.isPresent()) {
+                return Result.refused(TextSanitizer.printable(refusal.get()));
+            }
             tried.put(host.self(), tryHere(checks, next));
             while (!silent.isEmpty() && System.nanoTime() - deadline < 0) {
                 Answer answer = answers.poll(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
@@ -261,7 +266,7 @@ public final class ClusterValidator {
         return cluster.agreed().map(Agreed::clusterSpec).orElse(host.settings().clusterSpec());
     }
 
-    /** Returns why a text cannot work on this server; empty if it can. */
+    /** Returns why a text cannot work on this server; empty if it can. Blocks while a new witness is tried. */
     public String check(String text) {
         ClusterSpec before = inForce();
         String refusal;
@@ -270,7 +275,9 @@ public final class ClusterValidator {
             // The reader leaves out what it does not know. Under such a configuration, this server
             // could hold nothing.
             refusal = next.configuration().text().equals(text)
-                    ? host.whyNotOffered(before, next).orElse("")
+                    ? host.whyNotOffered(before, next)
+                            .or(() -> host.whyWitnessFails(before, next))
+                            .orElse("")
                     : "is refused by "
                             + host.self()
                             + ", whose version of flip does not know all that is in it: upgrade that server first";

@@ -7,6 +7,7 @@ import com.google.common.collect.Streams;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigEdit;
+import flip.agent.config.Guarantees;
 import flip.agent.control.change.ClusterValidator.FailedCheck;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
@@ -180,6 +181,7 @@ public final class ConfigPlanner {
             case FENCE_WEAKENED -> weakens + "the `fence` is gone, or has less time";
             case NOT_YIELDING -> weakens + "`conflict` is no longer `yield`";
             case GUARD_SHORTENED -> weakens + "a shorter `guard` leaves less time to release";
+            case GATEWAY_WITNESS -> "makes " + subjects + " the witness: " + Guarantees.GATEWAY_RISK;
         };
     }
 }

@@ -38,8 +38,13 @@ import java.util.stream.Stream;
  * @param settings as at the start of the agent
  * @param allowlist programs that this host offers now
  * @param programs looks for the program of a check, job or hook
+ * @param witnessTrial tries the witness of a configuration, and returns why it fails. It may block
  */
-public record HostValidator(Settings settings, ProgramAllowlist allowlist, Function<Program, Found> programs) {
+public record HostValidator(
+        Settings settings,
+        ProgramAllowlist allowlist,
+        Function<Program, Found> programs,
+        Function<ClusterSpec, Optional<String>> witnessTrial) {
 
     public ServerId self() {
         return settings.self();
@@ -82,6 +87,24 @@ public record HostValidator(Settings settings, ProgramAllowlist allowlist, Funct
                 .forEach(user -> Account.launchError(user.toString()).ifPresent(missing::add));
         return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", missing))
                 .filter(it -> !missing.isEmpty());
+    }
+
+    /** Tries a new witness, if this server will use it. Returns a refusal as {@link #whyNotOffered} does. */
+    Optional<String> whyWitnessFails(ClusterSpec before, ClusterSpec next) {
+        if (!hasNewWitness(before, next)
+                || !next.configuration().roster().voters().contains(self())) {
+            return Optional.empty();
+        }
+        return witnessTrial
+                .apply(next)
+                .map(why -> "names a witness that %s cannot use, and is refused: %s. See docs/guides/witness.md"
+                        .formatted(self(), why));
+    }
+
+    static boolean hasNewWitness(ClusterSpec before, ClusterSpec next) {
+        Witness witness = next.configuration().witness();
+        return !witness.equals(Witness.NONE)
+                && !witness.equals(before.configuration().witness());
     }
 
     private Optional<String> whyPortIsTaken(ClusterSpec before, ClusterSpec next) {

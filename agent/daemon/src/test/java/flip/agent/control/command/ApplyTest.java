@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,9 @@ class ApplyTest {
                'job': {'alive': 'up', 'down': 'down', 'no_quorum_policy': 'stop', 'data': ['mail'],
                        'fence': 'off', 'fence_timeout': 5000}}}}
             """;
+
+    private static final String STORE = "{'program': 'witness_s3'}";
+    private static final String GATEWAY = "{'gateway': '10.0.0.254', 'accept_two_owners': true}";
 
     private final InstantCluster cluster;
 
@@ -69,6 +73,50 @@ class ApplyTest {
 
         assertThat(apply(text, true).warnings()).anyMatch(it -> it.contains(risk));
         assertThat(cluster.now().fileVersion()).isEqualTo(1);
+    }
+
+    private static String pair(String witness) {
+        return """
+                {'witness': %s,
+                 'servers': {'a': {'ip': '127.0.0.1', 'port': 1}, 'b': {'ip': '127.0.0.1', 'port': 2, 'systems': ['ip']}},
+                 'cluster': {'system': {
+                   'ip': {'driver': 'ip_driver', 'data': ['10.0.0.50'], 'config': {'interface': 'eth0'}}}}}
+                """.formatted(witness).replace('\'', '"');
+    }
+
+    @Test
+    void aChangeToTheGatewayNeedsForceAndNoOtherChangeOfTheWitness() {
+        apply(pair(STORE), true);
+
+        assertThatThrownBy(() -> apply(pair(GATEWAY), false))
+                .hasMessageContainingAll("makes 10.0.0.254 the witness", "two owners", "--force");
+
+        assertThat(apply(pair(GATEWAY), true).outcome()).isEqualTo(CommandResponse.DONE);
+        assertThat(apply(pair(GATEWAY.replace("254", "253")), false).outcome()).isEqualTo(CommandResponse.DONE);
+        assertThat(apply(pair(STORE), false).outcome()).isEqualTo(CommandResponse.DONE);
+    }
+
+    @Test
+    void aNewWitnessThatFailsItsTrialIsRefusedEvenWithForce() {
+        cluster.witnessFailure = Optional.of("HTTP 403");
+        String refusal = "names a witness that a cannot use, and is refused: HTTP 403";
+        String ofAnotherServer = new AgreedSpecReader(new ServerId("b"))
+                .read(pair(STORE))
+                .configuration()
+                .text();
+
+        assertThatThrownBy(() -> apply(pair(STORE), true)).hasMessageContaining(refusal);
+        assertThat(cluster.commandExecutor.validator().check(ofAnotherServer)).contains(refusal);
+        assertThat(cluster.now().revision()).isZero();
+    }
+
+    @Test
+    void aWitnessInForceThatFailsBlocksNoChange() {
+        apply(pair(STORE), true);
+        cluster.witnessFailure = Optional.of("HTTP 403");
+
+        assertThat(cluster.order("'command': 'data add', 'data': ['10.0.0.52']").outcome())
+                .isEqualTo(CommandResponse.DONE);
     }
 
     @Test

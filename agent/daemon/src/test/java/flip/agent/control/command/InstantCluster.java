@@ -71,6 +71,7 @@ final class InstantCluster implements ClusterAccess {
     volatile List<NetworkPaths.LostPath> lostPaths = List.of();
 
     volatile boolean hasPrograms;
+    volatile Optional<String> witnessFailure = Optional.empty();
     volatile ElectionReport elections = ApiJson.read("{coordinator: a, wait_reason: ''}", ElectionReport.class);
 
     /** Servers that do not answer the check of a configuration. */
@@ -110,7 +111,8 @@ final class InstantCluster implements ClusterAccess {
                         new AgreedSpecReader(settings.self())),
                 it -> hasPrograms
                         ? new ScriptResolver.Found.Script(folder)
-                        : new ScriptResolver.Found.Missing("none here"));
+                        : new ScriptResolver.Found.Missing("none here"),
+                it -> witnessFailure);
         commandExecutor = new CommandExecutor(file, host, this, keys, TIMEOUT);
         commandExecutor.setElectionSource(() -> elections);
     }
