@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -96,6 +98,28 @@ class PairWithGatewayTest {
         fixture.awaitLogLine(Pattern.compile("the gateway does not answer"), "web1");
         fixture.segment().heal();
         awaitReady();
+        fixture.assertNeverOnTwoSince(0);
+    }
+
+    @Test
+    @Tag("long")
+    void withHeartbeatsOnTwoNetworksAPingCheckMovesTheAddressOffADeadPort() {
+        ClusterFile file = pair(GATEWAY);
+        Hosts hosts = fixture.lab().hosts();
+        Iterator<String> second =
+                fixture.segment().secondNetwork(hosts.servers()).iterator();
+        for (Host host : hosts.servers()) {
+            file.server(host.name())
+                    .add("ip", JsonParser.parseString("['%s', '%s']".formatted(host.ip(), second.next())));
+        }
+        file.system(ClusterFile.SYSTEM)
+                .add("health", JsonParser.parseString("[{ping: '%s', penalty: 100}]".formatted(GATEWAY)));
+        Host gateway = startBoth();
+
+        fixture.segment().cut(List.of(fixture.host("web1")), List.of(fixture.host("web2"), gateway, hosts.client()));
+
+        awaitOwner("web2");
+        fixture.assertNothingMoves();
         fixture.assertNeverOnTwoSince(0);
     }
 

@@ -94,6 +94,17 @@ class WitnessReaderTest {
     }
 
     @Test
+    void aGatewayBesideHeartbeatsOnTwoNetworksAsksForAPingCheck() {
+        String twoNetworks = GATEWAY.replaceAll("\"10.0.0.(1[12])\"", "[$0, \"10.1.0.$1\"]");
+        String check = "{\"ping\": \"10.0.0.1\", \"penalty\": 100}";
+
+        assertThat(Fixtures.problems(twoNetworks)).contains("warning", "behind a dead switch port", check);
+        assertThat(Fixtures.problems(twoNetworks.replace("\"driver\"", "\"health\": [" + check + "], \"driver\"")))
+                .isEmpty();
+        assertThat(Fixtures.problems(GATEWAY)).isEmpty();
+    }
+
+    @Test
     void validateSaysWhatEachWitnessPromises() {
         assertThat(guarantees(STORE))
                 .contains("Failover, when a server is lost: at most 1.375 s", "A claim may take 500 ms")

@@ -7,11 +7,13 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.gson.JsonPrimitive;
 import flip.agent.cli.common.WitnessOption;
+import flip.agent.config.GatewayPing;
 import flip.agent.config.HttpSettings;
 import flip.agent.config.json.ProblemText;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.Roster;
 import flip.membership.protocol.Witness;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -147,9 +149,19 @@ public record NewCluster(
                    }
                  }\
                """.formatted(
-                        addresses.stream().map(NewCluster::quoted).collect(joining(", ")),
-                        quoted(networkInterface),
-                        checkUrl.isEmpty() ? "" : "\n        \"health\": [{\"http\": " + quoted(checkUrl) + "}],");
+                addresses.stream().map(NewCluster::quoted).collect(joining(", ")), quoted(networkInterface), health());
+    }
+
+    private String health() {
+        List<String> checks = new ArrayList<>();
+        if (!checkUrl.isEmpty()) {
+            checks.add("{\"http\": " + quoted(checkUrl) + "}");
+        }
+        if (witness instanceof Witness.Gateway gateway
+                && servers.keySet().stream().anyMatch(it -> hosts(it).size() > 1)) {
+            checks.add(GatewayPing.check(gateway, networkInterface));
+        }
+        return checks.isEmpty() ? "" : "\n        \"health\": [" + String.join(", ", checks) + "],";
     }
 
     /** Addresses or host name of a server. */

@@ -109,6 +109,8 @@ class InitCommandTest {
                 PAIR + " --witness ssh" + REST,
                 PAIR + " --witness dir --elections-only",
                 PAIR + " --witness gateway=10.0.0.254" + REST,
+                "a=10.0.0.1,10.1.0.1 b=10.0.0.2,10.1.0.2 --witness gateway=10.0.0.254 --check http://localhost/" + REST,
+                "a=10.0.0.1,10.1.0.1 b=10.0.0.2,10.1.0.2 --witness gateway=fe80::1" + REST,
                 "a=a.example b=b.example c=c.example --no-arbiter --port 1" + REST,
                 "a=fd00::1 b=fd00::2 c=fd00::3 d=fd00::4 --address fd00::50/64,10.0.0.9/24" + " --interface bond0.7",
                 "\"=10.0.0.1 \\=10.0.0.2 \u00e9=10.0.0.3" + REST
