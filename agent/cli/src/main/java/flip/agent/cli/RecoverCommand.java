@@ -6,6 +6,7 @@ import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
+import flip.agent.config.json.ProblemText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Forms a new cluster when too many voters are lost for good.",
             "Run it on one of the voters that are left. All of them have to run, and agree. It"
-                    + " explains the risk, and asks before it does anything. It can also form a"
+                    + " first asks whether the lost ones are switched off. It can also form a"
                     + " cluster before all its voters exist."
         },
         exitCodeList = {
@@ -63,7 +64,7 @@ final class RecoverCommand implements Callable<Integer> {
                     + " For elections: the highest token, divided by a million, and rounded up.")
     private long above;
 
-    @Option(names = "--yes", description = "Do not ask. Only after all that the question demands has been done.")
+    @Option(names = "--yes", description = "Do not ask. The lost voters are switched off, and stay off.")
     private boolean yes;
 
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for the new cluster (60).")
@@ -82,11 +83,10 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CliException, IOException, InterruptedException {
         RecoveryReport before = client.get(PATH).as(RecoveryReport::fromJson);
-        words().forEach(messages()::println);
-        epochWarning(before).forEach(messages()::println);
+        warnings(before).forEach(messages()::println);
         messages().flush();
-        if (!yes && !isAnswered()) {
-            throw new CliException(ExitCode.FAILED, "these are not the names of the lost voters: nothing was done");
+        if (!yes && !isConfirmed()) {
+            throw new CliException(ExitCode.FAILED, "nothing has changed");
         }
         AdminClient.Response said = client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
         if (!said.isTaken()) {
@@ -100,52 +100,43 @@ final class RecoverCommand implements Callable<Integer> {
         return json ? spec.commandLine().getErr() : spec.commandLine().getOut();
     }
 
-    private List<String> words() {
-        String all = String.join(", ", lost);
-        return List.of(
-                "You say that these voters are lost for good: " + all + ".",
-                "The remaining voters will form a new cluster. flip cannot check that the lost ones are gone.",
-                "If one of them still runs, or starts again, one address can be on two servers.",
-                "If it reaches the new cluster, it joins that, and takes its configuration. Never let a drill meet production.",
-                "Before you go on:",
-                "  - Switch the lost servers off, or cut them off for good. They must not start by themselves.",
-                "  - Empty their data_dir before an agent runs there again. They then join as new servers.",
-                "  - Check that the agents of all other voters run, with the same configuration file.",
-                "  - Wait for ping_timeout + guard after the lost servers went off. If a newer configuration may",
-                "    have had longer ones while the others were cut off, wait for those.",
-                "The other servers release everything. They take it again after the longest ping_timeout + guard",
-                "that they know of.");
-    }
-
-    private List<String> epochWarning(RecoveryReport before) {
+    private List<String> warnings(RecoveryReport before) {
+        String risk = "flip cannot check that %s %s off. If %s, an address or job can have two owners."
+                .formatted(ProblemText.list(lost), isOne() ? "is" : "are", isOne() ? "it runs" : "one of them runs");
         if (above > 0) {
-            return List.of("FLIP_EPOCH will go on above " + above + ".");
+            return List.of(risk, "FLIP_EPOCH will go on above " + above + ".");
         }
-        return List.of(
-                "flip cannot know the last FLIP_EPOCH"
-                        + (before.clusterId().matches("0+")
-                                ? ", because this data_dir is in no cluster."
-                                : " if there was another recovery without this server."),
-                "It goes on above this host's time in milliseconds. That is too low after a wrong clock or an earlier --above.",
-                "If you use it as a fencing token, name the highest one that was seen: --above EPOCH.",
-                "For elections, that is the highest token, divided by a million, and rounded up.");
+        return before.usesTokens()
+                ? List.of(
+                        risk,
+                        "Fencing tokens go on above this host's clock. If that is wrong, or after an earlier --above, add --above EPOCH.")
+                : List.of(risk);
     }
 
-    /** Asks for the names of the lost voters, which nobody types by mistake. */
-    private boolean isAnswered() throws CliException, IOException {
+    private boolean isOne() {
+        return lost.size() == 1;
+    }
+
+    private boolean isConfirmed() throws CliException, IOException {
+        String question = question();
         if (!TextColors.isTerminal(0)) {
-            throw new CliException(
-                    ExitCode.USAGE, "there is no terminal to ask on: once all of this is done, add --yes");
+            throw new CliException(ExitCode.USAGE, "there is no terminal to ask on. " + question + " If so, add --yes");
         }
         PrintWriter out = messages();
-        out.print("To go on, type the names of the lost voters again: ");
+        out.print(question + " [yes/no] ");
         out.flush();
         String line = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
-        return line != null && isAnswer(line, lost);
+        return line != null && isYes(line);
     }
 
-    static boolean isAnswer(String line, List<String> lost) {
-        return List.of(line.strip().split("[ ,]+", -1)).equals(lost);
+    private String question() {
+        return (isOne() ? "Is %s switched off, and will it stay off?" : "Are %s switched off, and will they stay off?")
+                .formatted(ProblemText.list(lost));
+    }
+
+    /** Takes only the whole word, which nobody types by mistake. */
+    static boolean isYes(String line) {
+        return line.strip().matches("(?i)yes");
     }
 
     private void await(RecoveryReport before) throws CliException, InterruptedException {
@@ -157,6 +148,7 @@ final class RecoverCommand implements Callable<Integer> {
             boolean another = !now.clusterId().equals(before.clusterId());
             if (now.state().equals(RecoveryReport.FORMED) && another) {
                 out.println("a new cluster is formed without " + String.join(", ", lost));
+                out.println("Empty the data_dir of a lost server before its agent runs again.");
                 if (json) {
                     spec.commandLine().getOut().println(now.toJson());
                 }

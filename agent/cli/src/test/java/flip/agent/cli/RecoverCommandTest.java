@@ -19,10 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The talk between operator, command and agent when voters are lost. */
 class RecoverCommandTest {
-    private static final RecoveryReport BEFORE = new RecoveryReport(RecoveryReport.NONE, "", "00000000000000aa");
+    private static final RecoveryReport BEFORE = new RecoveryReport(RecoveryReport.NONE, "", "00000000000000aa", false);
     private static final RecoveryReport ASKING =
-            new RecoveryReport(RecoveryReport.ASKING, "the others are asked", "00000000000000aa");
-    private static final RecoveryReport AFTER = new RecoveryReport(RecoveryReport.FORMED, "", "00000000000000bb");
+            new RecoveryReport(RecoveryReport.ASKING, "the others are asked", "00000000000000aa", false);
+    private static final RecoveryReport AFTER =
+            new RecoveryReport(RecoveryReport.FORMED, "", "00000000000000bb", false);
 
     @TempDir
     private Path folder;
@@ -33,7 +34,7 @@ class RecoverCommandTest {
     private record Ended(int code, String out, String err) {}
 
     private static RecoveryReport forming(String detail) {
-        return new RecoveryReport(RecoveryReport.FORMING, detail, "0000000000000000");
+        return new RecoveryReport(RecoveryReport.FORMING, detail, "0000000000000000", false);
     }
 
     /** An agent that answers with these reports in turn, and then with the last one again and again. */
@@ -82,15 +83,13 @@ class RecoverCommandTest {
         assertThat(ended.err()).isEmpty();
         assertThat(ended.code()).isZero();
         assertThat(said).containsExactly(List.of("b", "c"));
-        assertThat(ended.out())
-                .contains("these voters are lost for good: b, c.")
-                .contains("can be on two servers")
-                .contains("Switch the lost servers off")
-                .contains("Empty their data_dir")
-                .contains("If a newer configuration may\n    have had longer ones")
-                .contains("They take it again after the longest ping_timeout + guard")
-                .containsOnlyOnce("the cluster is formed soon")
-                .contains("a new cluster is formed without b, c");
+        assertThat(ended.out().lines())
+                .containsExactly(
+                        "flip cannot check that b and c are off. If one of them runs, an address or job can have two owners.",
+                        "the others are asked",
+                        "every voter is there; the cluster is formed soon",
+                        "a new cluster is formed without b, c",
+                        "Empty the data_dir of a lost server before its agent runs again.");
     }
 
     @Test
@@ -126,27 +125,25 @@ class RecoverCommandTest {
         Ended ended = flip(agent(BEFORE), "--lost", "b");
 
         assertThat(ended.code()).isEqualTo(ExitCode.USAGE);
-        assertThat(ended.err()).contains("--yes");
+        assertThat(ended.err()).contains("Is b switched off, and will it stay off?", "--yes");
         assertThat(said).isEmpty();
     }
 
     @Test
-    void onlyTheNamesOfTheLostVotersConfirm() {
-        assertThat(RecoverCommand.isAnswer(" b, c ", List.of("b", "c"))).isTrue();
-        assertThat(RecoverCommand.isAnswer("b c", List.of("b", "c"))).isTrue();
-        assertThat(RecoverCommand.isAnswer("b", List.of("b", "c"))).isFalse();
-        assertThat(RecoverCommand.isAnswer("yes", List.of("b"))).isFalse();
-        assertThat(RecoverCommand.isAnswer("", List.of("b"))).isFalse();
+    void onlyTheWholeWordConfirms() {
+        assertThat(List.of("yes", " Yes ")).allMatch(RecoverCommand::isYes);
+        assertThat(List.of("", "y", "no", "b")).noneMatch(RecoverCommand::isYes);
     }
 
     @Test
-    void anUnknownEpochIsMentionedAndCanBeNamed() throws Exception {
-        Ended silent = flip(agent(forming(""), AFTER), "--lost", "b", "--yes");
+    void tokensAreMentionedWhereTheyAreUsedAndCanBeNamed() throws Exception {
+        RecoveryReport withTokens = new RecoveryReport(RecoveryReport.NONE, "", BEFORE.clusterId(), true);
+
+        Ended silent = flip(agent(withTokens, AFTER), "--lost", "b", "--yes");
         Ended named = flip(agent(BEFORE, AFTER), "--lost", "b", "--yes", "--above", "1000036");
         Ended wrong = flip(agent(BEFORE), "--lost", "b", "--yes", "--above", "" + Long.MAX_VALUE);
 
-        assertThat(silent.out())
-                .contains("cannot know the last FLIP_EPOCH, because", "--above", "token, divided by a million");
+        assertThat(silent.out()).contains("Fencing tokens", "--above EPOCH");
         assertThat(named.out()).contains("above 1000036");
         assertThat(wrong.err()).contains("above must be an epoch from 0 to");
         assertThat(floors).containsExactly(0L, 1_000_036L);

@@ -9,8 +9,9 @@ import flip.systems.status.NodeStatus;
  * @param state none, asking, refused, forming or formed
  * @param detail a sentence for people
  * @param clusterId id of the cluster; zeros before the cluster is formed
+ * @param usesTokens whether this server knows of jobs, scripts or elections, which may use fencing tokens
  */
-public record RecoveryReport(String state, String detail, String clusterId) {
+public record RecoveryReport(String state, String detail, String clusterId, boolean usesTokens) {
     public static final String NONE = "none";
     public static final String ASKING = "asking";
     public static final String REFUSED = "refused";
@@ -22,22 +23,22 @@ public record RecoveryReport(String state, String detail, String clusterId) {
 
     /** Reports an order that this server refused before it asked the others. */
     public static RecoveryReport refused(String reason) {
-        return new RecoveryReport(REFUSED, reason, "");
+        return new RecoveryReport(REFUSED, reason, "", false);
     }
 
     /** Reports the outcome of an order. The node may have started anew since. */
-    public static RecoveryReport of(String outcome, NodeStatus status) {
+    public static RecoveryReport of(String outcome, NodeStatus status, boolean usesTokens) {
         String clusterId = String.format("%016x", status.view().clusterId());
         if (outcome.startsWith(REFUSAL)) {
-            return new RecoveryReport(REFUSED, outcome.substring(REFUSAL.length()), clusterId);
+            return new RecoveryReport(REFUSED, outcome.substring(REFUSAL.length()), clusterId, usesTokens);
         }
         if (!status.view().isFormed() || outcome.startsWith(AGREED)) {
             String waiting = status.waitingFor().orElse("everything is released first");
-            return new RecoveryReport(FORMING, waiting, clusterId);
+            return new RecoveryReport(FORMING, waiting, clusterId, usesTokens);
         }
         return outcome.isEmpty()
-                ? new RecoveryReport(status.view().isRecovered() ? FORMED : NONE, "", clusterId)
-                : new RecoveryReport(ASKING, outcome, clusterId);
+                ? new RecoveryReport(status.view().isRecovered() ? FORMED : NONE, "", clusterId, usesTokens)
+                : new RecoveryReport(ASKING, outcome, clusterId, usesTokens);
     }
 
     public String toJson() {

@@ -20,6 +20,7 @@ import flip.agent.api.RecoveryReport;
 import flip.agent.api.StatusReport;
 import flip.agent.api.Subscription;
 import flip.agent.control.command.CommandExecutor;
+import flip.agent.control.status.FencingTokens;
 import flip.agent.control.status.StatusReader;
 import flip.agent.driver.DriverStatus;
 import flip.agent.dump.StepRecorder;
@@ -181,6 +182,7 @@ public final class DefaultAdminService implements AdminService {
         ImmutableSortedSet<ServerId> ids = lost.stream()
                 .map(DefaultAdminService::lostServer)
                 .collect(ImmutableSortedSet.toImmutableSortedSet(ServerId::compareTo));
+        boolean usesTokens = usesTokens();
         return link.query(present -> {
             Optional<String> refusal = present.node().node().whyNotRecover(ids);
             if (refusal.isPresent()) {
@@ -188,14 +190,19 @@ public final class DefaultAdminService implements AdminService {
             }
             // In a task of its own: an error in a step must stop the agent.
             present.node().execute(() -> present.node().dispatch(new Event.Recover(ids, floor)));
-            return RecoveryReport.of("the order was taken", present.node().status());
+            return RecoveryReport.of("the order was taken", present.node().status(), usesTokens);
         });
     }
 
     @Override
     public RecoveryReport recovery() {
+        boolean usesTokens = usesTokens();
         return link.query(present -> RecoveryReport.of(
-                present.node().node().recovery(), present.node().status()));
+                present.node().node().recovery(), present.node().status(), usesTokens));
+    }
+
+    private boolean usesTokens() {
+        return FencingTokens.mayBeUsed(link.running().snapshot().clusterSpec(), elections.get());
     }
 
     private static ServerId lostServer(String id) {

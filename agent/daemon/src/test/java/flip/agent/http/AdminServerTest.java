@@ -74,12 +74,12 @@ class AdminServerTest {
         public RecoveryReport recover(List<String> lost, long above) {
             return lost.contains("here")
                     ? RecoveryReport.refused("here was heard 5 ms ago")
-                    : new RecoveryReport(RecoveryReport.ASKING, "asks " + lost, "");
+                    : new RecoveryReport(RecoveryReport.ASKING, "asks " + lost, "", false);
         }
 
         @Override
         public RecoveryReport recovery() {
-            return new RecoveryReport(RecoveryReport.NONE, "", "");
+            return new RecoveryReport(RecoveryReport.NONE, "", "", false);
         }
     }
 
