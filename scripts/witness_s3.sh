@@ -19,9 +19,10 @@ url='' region=us-east-1 access_key='' secret_key=''
 request() {
 	digest=$(printf %s "$1" | sha256sum)
 	shift
+	# The time limit includes the look-up of the name, which takes 5 s for each name server that is dead.
 	# Any user can read a command line, so the place and the credentials go through a pipe.
 	answer=$(printf 'url = "%s"\nuser = "%s"\naws-sigv4 = "%s"\n' "${url%/}/$name" "$access_key:$secret_key" "aws:amz:$region:s3" |
-		curl --disable --config - --silent --max-time 4 --max-filesize 65536 --write-out '%{http_code}' \
+		curl --disable --config - --silent --max-time 14 --max-filesize 65536 --write-out '%{http_code}' \
 			--header "x-amz-content-sha256: ${digest%% *}" "$@") || curl_failed $?
 	body=${answer%???}
 	status=${answer#"$body"}

@@ -23,8 +23,11 @@ public sealed interface WitnessRequest {
      */
     record Claim(long id, Duration timeout, ImmutableList<String> program, String name, String value)
             implements WitnessRequest {
-        /** Longest time for a claim. A fresh TLS connection to another continent takes about a second. */
-        public static final Duration TIMEOUT = Duration.ofSeconds(5);
+        /**
+         * Longest time for a claim. The first name server may fail with the peer. That costs 5 s for each look-up, and
+         * a claim at a bucket may need two.
+         */
+        public static final Duration TIMEOUT = Duration.ofSeconds(15);
 
         /** The {@code ping_timeout} for claims that take so long. They then need a third of it, and may take half. */
         public static Duration pingTimeoutFor(Duration took) {

@@ -178,6 +178,16 @@ final class WitnessTest {
         assertHeals();
     }
 
+    /** A claim at a bucket may look its name up twice, and a dead name server costs 5 s each time. */
+    @Test
+    void aClaimOutlastsADeadNameServer() {
+        store.delay(Duration.ofSeconds(11));
+
+        cluster.crash("a").runFor(Duration.ofSeconds(13));
+
+        assertThat(cluster.view("b")).isEqualTo("a down, b up");
+    }
+
     @Test
     void aClaimThatLandsLateBlocksNoFailover() {
         store.delay(CALM);

@@ -26,7 +26,8 @@ final class SimWitness {
     private static final long USUAL_NANOS = 20_000_000;
 
     /** Most time by which a claim lands late. That is longer than a server waits for the answer. */
-    private static final long LATEST_NANOS = 8_000_000_000L;
+    private static final long LATEST_NANOS =
+            WitnessRequest.Claim.TIMEOUT.plusSeconds(3).toNanos();
 
     /** Time after a pause for which a host counts as failing. */
     private static final long AFTER_PAUSE_NANOS = 10_000_000_000L;

@@ -29,9 +29,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -223,6 +225,26 @@ class WitnessStoreTest {
             shipped("witness_s3", conf + "expired");
             assertThat(failure()).contains("HTTP 403 InvalidAccessKeyId").doesNotContain("expired", "pail");
             assertThat(get("flip-3")).isInstanceOf(WitnessAnswer.Unknown.class);
+        } finally {
+            bucket.stop(0);
+        }
+    }
+
+    /** The delay stands for the look-up of the name: curl has one time limit for both. */
+    @Test
+    @Tag("slow")
+    void aClaimAtABucketOutlastsADeadNameServer() throws IOException {
+        HttpServer bucket = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        bucket.setExecutor(CompletableFuture.delayedExecutor(6, TimeUnit.SECONDS));
+        bucket.createContext("/", exchange -> serve(exchange, new ConcurrentHashMap<>()));
+        bucket.start();
+        try {
+            shipped(
+                    "witness_s3",
+                    "url=http://localhost:%d/pail/\nsecret_key=s\naccess_key=good"
+                            .formatted(bucket.getAddress().getPort()));
+
+            assertThat(start("a.1", WitnessRequest.Claim.TIMEOUT).join()).isEqualTo(new WitnessAnswer.Stored(7, "a.1"));
         } finally {
             bucket.stop(0);
         }

@@ -137,6 +137,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
         findings.addAll(new MembersCheck(settings, StartSettings.inForce(settings), agent).findings());
         findings.addAll(StoreCheck.ofFile(server.config(), settings));
+        findings.addAll(StoreNameCheck.OF_THIS_HOST.findings(settings));
         agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
         findings.addAll(GatewayCheck.findings(settings, agent));
         if (!settings.isTrial()) {

@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /** Turns what a node knows of its witness into a report and problems. */
 final class WitnessReporter {
-    /** Time in which both servers end the first test of a generation. One claim may take 5 s. */
-    private static final Duration TEST_TIMEOUT = Duration.ofSeconds(7);
+    /** Time in which both servers end the first test of a generation. */
+    private static final Duration TEST_TIMEOUT = WitnessRequest.Claim.TIMEOUT.plusSeconds(2);
 
     private final NodeStatus status;
     private final WitnessStatus witness;

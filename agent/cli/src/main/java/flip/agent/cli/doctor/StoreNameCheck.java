@@ -1,0 +1,154 @@
+package flip.agent.cli.doctor;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.net.InetAddresses;
+import flip.agent.config.Settings;
+import flip.agent.os.IpAddress;
+import flip.membership.protocol.Witness;
+import flip.systems.catalog.ClusterSpec;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks that the name of the store is still resolved when the other server fails, because a claim comes just then.
+ * Only the shipped programs tell where that name is written.
+ *
+ * @param root of the file system
+ * @param dnsPort of each name server
+ */
+record StoreNameCheck(Path root, int dnsPort) {
+    static final StoreNameCheck OF_THIS_HOST = new StoreNameCheck(Path.of("/"), 53);
+
+    private static final String CHECK = "witness name";
+
+    /** The host in the file of each program. */
+    private static final ImmutableMap<String, Pattern> HOST = ImmutableMap.of(
+            "witness_s3", Pattern.compile("(?m)^\\s*url=['\"]?\\w+://([\\w.-]+)"),
+            "witness_ssh", Pattern.compile("(?mi)^\\s*HostName[\\s=]+\"?([\\w.-]+)\"?\\s*$"));
+
+    /** The C library ignores any further ones. */
+    private static final int MAX_NAME_SERVERS = 3;
+
+    private static final String SYSTEMD_RESOLVED = "127.0.0.53";
+
+    /** There is no finding unless the store has a name, and a name server fails with the other server. */
+    List<Finding> findings(Settings settings) {
+        Optional<String> name = storeName(settings).filter(it -> !isInHostsFile(it));
+        if (name.isEmpty()) {
+            return List.of();
+        }
+        List<List<String>> resolvConf = lines("etc/resolv.conf");
+        Set<InetAddress> shared = failingWithPeer(settings);
+        List<InetAddress> servers = nameServers(resolvConf);
+        List<String> dependent = servers.stream()
+                .filter(shared::contains)
+                .map(InetAddresses::toAddrString)
+                .toList();
+        if (dependent.isEmpty()) {
+            return List.of();
+        }
+        List<String> fullNames = Stream.concat(
+                        name.stream(),
+                        Stream.concat(values(resolvConf, "search"), values(resolvConf, "domain"))
+                                .map(domain -> name.get() + "." + domain))
+                .toList();
+        boolean isResolved = servers.stream()
+                .filter(it -> !shared.contains(it))
+                .map(it -> new InetSocketAddress(it, dnsPort))
+                .anyMatch(server -> fullNames.stream().anyMatch(it -> NameServers.resolves(server, it)));
+        String others = String.join(" and ", dependent);
+        return List.of(
+                isResolved
+                        ? Finding.ok(CHECK, name.get() + " is also resolved without " + others)
+                        : Finding.fail(
+                                CHECK,
+                                "%s is not resolved without %s, which can fail with the other server. There is no failover then"
+                                        .formatted(name.get(), others),
+                                "add a name server outside the pair, or write the name into /etc/hosts"));
+    }
+
+    private Optional<String> storeName(Settings settings) {
+        if (!(settings.clusterSpec().configuration().witness() instanceof Witness.Store store)
+                || !settings.server().voter()) {
+            return Optional.empty();
+        }
+        String program = store.program().get(0);
+        String conf = Optional.ofNullable(System.getenv("WITNESS_CONF")).orElse("etc/flip/" + program + ".conf");
+        return Optional.ofNullable(HOST.get(program))
+                .flatMap(pattern -> pattern.matcher(text(conf)).results().findFirst())
+                .map(it -> it.group(1))
+                .filter(it -> !IpAddress.isLiteral(it));
+    }
+
+    private boolean isInHostsFile(String name) {
+        return lines("etc/hosts").stream().flatMap(List::stream).anyMatch(name::equalsIgnoreCase);
+    }
+
+    /** A name server on this host outlives the other one, unless it is asked at an address that moves. */
+    private static Set<InetAddress> failingWithPeer(Settings settings) {
+        ClusterSpec spec = settings.clusterSpec();
+        Stream<InetAddress> moving = spec.data().keySet().stream()
+                .flatMap(it -> IpAddress.ofDatum(it.datum()).stream())
+                .map(IpAddress::inetAddress);
+        Stream<InetAddress> ofPeer = spec.configuration().roster().servers().stream()
+                .filter(it -> it.voter() && !it.id().equals(settings.self()))
+                .flatMap(it -> it.hosts().stream())
+                .flatMap(StoreNameCheck::addresses);
+        return Stream.concat(moving, ofPeer).collect(Collectors.toSet());
+    }
+
+    private static Stream<InetAddress> addresses(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException reportedByMembersCheck) {
+            return Stream.empty();
+        }
+    }
+
+    private List<InetAddress> nameServers(List<List<String>> resolvConf) {
+        List<String> listed =
+                values(resolvConf, "nameserver").limit(MAX_NAME_SERVERS).toList();
+        Stream<String> asked = listed.contains(SYSTEMD_RESOLVED)
+                ? values(lines("run/systemd/resolve/resolv.conf"), "nameserver")
+                : listed.stream();
+        return asked.flatMap(it -> IpAddress.isLiteral(it) ? addresses(it) : Stream.empty())
+                .toList();
+    }
+
+    private static Stream<String> values(List<List<String>> lines, String key) {
+        return lines.stream()
+                .filter(it -> it.indexOf(key) == 0)
+                .flatMap(it -> it.stream().skip(1));
+    }
+
+    /** The words of each line, without comments. */
+    private List<List<String>> lines(String file) {
+        Splitter words = Splitter.on(CharMatcher.whitespace()).omitEmptyStrings();
+        return text(file)
+                .lines()
+                .map(line -> words.splitToList(line.replaceFirst("[#;].*", "")))
+                .toList();
+    }
+
+    /** Empty if the file cannot be read. The trial of a claim reports a missing file of the store. */
+    private String text(String file) {
+        try {
+            return Files.readString(root.resolve(file), StandardCharsets.ISO_8859_1);
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+}
