@@ -3,6 +3,7 @@ package flip.agent.runtime;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.WitnessStore;
 import flip.agent.host.GatewayWitness;
+import flip.agent.net.KeyRing;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.ServerId;
@@ -26,7 +27,8 @@ public final class WitnessTrial {
     private final ServerId self;
 
     public WitnessTrial(ProgramRunner programs, ServerId self) {
-        store = new WitnessStore(programs);
+        // The trial stores no record, so any key will do.
+        store = new WitnessStore(programs, () -> KeyRing.of(FIRST_VALUE));
         this.self = self;
     }
 
@@ -39,10 +41,10 @@ public final class WitnessTrial {
         return witness instanceof Witness.Store it ? claimTwice(it) : Optional.empty();
     }
 
-    /** Claims a name of its own, so that the trial decides nothing. */
+    /** Claims and reads a name of its own, so that the trial decides nothing. */
     private Optional<String> claimTwice(Witness.Store witness) {
         String name = "flip-trial-%016x".formatted(new SecureRandom().nextLong());
-        Duration timeout = TIMEOUT.dividedBy(VALUES.size());
+        Duration timeout = TIMEOUT.dividedBy(VALUES.size() + 1L);
         for (String value : VALUES) {
             WitnessAnswer answer = store.claim(new WitnessRequest.Claim(0, timeout, witness.program(), name, value))
                     .join();
@@ -53,7 +55,14 @@ public final class WitnessTrial {
                 return Optional.of("the store does not keep the first claim, so both servers could win");
             }
         }
-        return Optional.empty();
+        WitnessAnswer read = store.get(new WitnessRequest.Get(0, timeout, witness.program(), name))
+                .join();
+        if (read instanceof WitnessAnswer.Unknown unknown) {
+            return Optional.of("the form `get NAME` fails: " + unknown.reason());
+        }
+        return read.equals(new WitnessAnswer.Stored(0, FIRST_VALUE))
+                ? Optional.empty()
+                : Optional.of("the form `get NAME` does not print what is stored");
     }
 
     private Optional<String> probe(Witness.Gateway gateway, ClusterSpec next) {

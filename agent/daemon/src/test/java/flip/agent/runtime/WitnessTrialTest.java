@@ -23,13 +23,20 @@ class WitnessTrialTest {
          "servers": {"a": {"ip": "127.0.0.1", "port": 1}, "b": {"ip": "127.0.0.1", "port": 2}}}
         """;
 
+    private static final String CLAIM = "cd \"${0%/*}\"; [ -e \"$1\" ] || echo \"$2\" >\"$1\"; cat \"$1\"";
+
     @TempDir
     private Path folder;
 
     @Test
     void aStoreThatKeepsTheFirstClaimPasses() throws IOException {
-        assertThat(failure("cd \"${0%/*}\"; [ -e \"$1\" ] || echo \"$2\" >\"$1\"; cat \"$1\""))
+        assertThat(failure("[ $1 != get ] || exec cat \"${0%/*}/$2\"; " + CLAIM))
                 .isEmpty();
+    }
+
+    @Test
+    void aProgramThatCannotReadDoesNot() throws IOException {
+        assertThat(failure(CLAIM).orElseThrow()).contains("`get NAME`");
     }
 
     @Test
