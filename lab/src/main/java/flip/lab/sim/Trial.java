@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import flip.lab.check.Violation;
 import flip.membership.Rules;
+import flip.membership.WitnessRequest;
 import flip.membership.WitnessStatus;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
@@ -25,7 +26,8 @@ final class Trial {
     private static final Duration ELECTION_TIME = Duration.ofSeconds(123 + 60 + 20);
 
     /** Time in which a request to the witness is given up, and a failed test is repeated. */
-    private static final Duration WITNESS_TIME = Duration.ofSeconds(7).plus(SimWitness.MAX_PAUSE);
+    private static final Duration WITNESS_TIME =
+            WitnessRequest.Claim.TIMEOUT.plusSeconds(2).plus(SimWitness.MAX_PAUSE);
 
     private final Simulation simulation;
     private final Cluster cluster;
