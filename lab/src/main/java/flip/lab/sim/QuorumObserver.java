@@ -224,15 +224,16 @@ final class QuorumObserver {
                 && !cluster.witness().hasFailedSince(host.id(), host.shutDownAtNanos());
     }
 
-    /** Returns whether the peer of a voter has had to leave a handoff record for each generation that it has missed. */
+    /** Returns whether the store has, or should have, a handoff record for each generation that a voter has missed. */
     private boolean canCatchUp(SimHost host) {
         View known = newestView(List.of(host));
         return known.clusterId() == view.clusterId()
                 && known.witness() == view.witness()
                 && known.isVoter(host.id(), host.identity())
-                && view.voters().stream()
-                        .map(cluster::host)
-                        .anyMatch(it -> !it.equals(host) && hasStoppedBesideStore(it));
+                && (cluster.witness().leadsTo(known, view)
+                        || view.voters().stream()
+                                .map(cluster::host)
+                                .anyMatch(it -> !it.equals(host) && hasStoppedBesideStore(it)));
     }
 
     /** Returns an excuse if each of these servers has one. A fault outweighs a price. */

@@ -111,6 +111,12 @@ final class SimWitness {
         return Optional.ofNullable(wins.get(nameOf(view)));
     }
 
+    /** Returns whether the stored records lead from one view into the generation of another. */
+    boolean leadsTo(View from, View to) {
+        Handoff record = records.get(nameOf(from) + "-handoff");
+        return from.generation() == to.generation() || (record != null && leadsTo(record.view(), to));
+    }
+
     private boolean isUnfair(SimHost claimant) {
         // Loss and jitter let two servers notice a silence at different times.
         boolean isRaceFair =
