@@ -22,7 +22,9 @@ import flip.systems.catalog.ClusterSpecCache;
 import flip.systems.catalog.ClusterSpecReader;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
+import flip.systems.election.ElectionLimits;
 import flip.systems.election.NodeState;
+import flip.systems.election.TtlBounds;
 import flip.systems.event.Event;
 import flip.systems.event.Run;
 import flip.systems.health.LinkProbe;
@@ -448,7 +450,21 @@ public final class Node {
                 leaving,
                 plan().servers(),
                 plan().followedPaths(),
-                plan().unservedPaths());
+                plan().unservedPaths(),
+                ttlBounds(membership.knownView()));
+    }
+
+    /** The document of that view need not be on the disk yet. */
+    private Optional<TtlBounds> ttlBounds(View view) {
+        return Optional.of(plan().clusterSpec())
+                .filter(it -> ClusterSpecCache.isOf(view, it))
+                .or(() -> catalogCache.peek(view))
+                .map(it -> {
+                    // E1: the lost servers may have agreed to a higher max_ttl, which no survivor knows.
+                    boolean isUnknown =
+                            view.isRecovered() && it.revision().formerPermits().clusterId() != view.clusterId();
+                    return new TtlBounds(it.maxTtl(), isUnknown ? ElectionLimits.MAX_TTL : it.longestPermit());
+                });
     }
 
     /** Moment at which {@link Event.Ticked} is due. */

@@ -5,6 +5,7 @@ import flip.agent.api.Problem;
 import flip.agent.api.Tokens;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
+import flip.agent.config.ElectionSettings;
 import flip.agent.config.Settings;
 import flip.agent.control.DefaultAdminService;
 import flip.agent.control.change.HostValidator;
@@ -129,7 +130,11 @@ final class Agent {
         adminService.addProblemSource(internalErrors::problems);
         this.broken = new FatalErrorHandler(
                 settings.dataDir(), this::dump, () -> admin.map(AdminServer::socket), () -> halt(BROKEN));
-        this.elections = new ElectionService(settings.self(), commandExecutor.configReconciler()::requestView, broken);
+        this.elections = new ElectionService(
+                settings.self(),
+                commandExecutor.configReconciler()::requestView,
+                commandExecutor.configReconciler()::forgetFormerPermits,
+                broken);
         adminService.setWrongTokenSource(
                 () -> http.map(HttpListener::wrongTokens).orElse(0L));
         adminService.setElectionSource(elections::report);
@@ -176,7 +181,9 @@ final class Agent {
             adminService.attach(events);
 
             keys.load();
-            elections.restore(settings.dataDir());
+            if (Boolean.getBoolean(ElectionSettings.NEW_DEV_CLUSTER)) {
+                elections.assumeNoEarlierPermits();
+            }
             Plugins plugins = Plugins.load(settings.pluginsDir());
             programs.storeIn(file);
             notePaths();

@@ -27,10 +27,6 @@ public enum KnownOutage {
             Kind.FAULT,
             "Both servers have won by the gateway. One starts anew, and the other fails just then",
             "It has no vote until the other one lets it in, although it reaches the gateway"),
-    ALL_AGENTS_RESTART(
-            Kind.FAULT,
-            "All voters restart or are voted down, while a server or a disk is missing",
-            "Nobody knows the longest ttl, so no leader is elected for two minutes"),
     HOLD_DOWN(
             Kind.FAULT,
             "An address has moved four times in five minutes for a failed check, and the check fails again",

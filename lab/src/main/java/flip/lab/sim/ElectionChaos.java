@@ -1,6 +1,5 @@
 package flip.lab.sim;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import flip.systems.election.ElectionLimits;
@@ -63,6 +62,8 @@ final class ElectionChaos {
         random = simulation.random("programs");
         overflows = random.nextInt(OVERFLOW_SHARE) == 0;
         elections = new SimElections(cluster, overflows ? random.nextInt(2, 12) : SimElections.MAX_GRANTS);
+        // That view comes two minutes after a recovery. In a calm phase, it would count as unrest.
+        elections.forgetPermitsOnlyIf(() -> isFaulty && !standsStill);
         paths = PATHS.subList(0, 1 + random.nextInt(PATHS.size()));
         for (int left = random.nextInt(2, MAX_PROGRAMS + 1); left > 0; left--) {
             simulation.after(0, this::startProgram);
@@ -80,7 +81,7 @@ final class ElectionChaos {
 
     /** Whether these elections may cause views. Otherwise the nodes run as they would without them. */
     boolean causesViews() {
-        return leadersCauseViews() || elections.hasEarlyStart();
+        return leadersCauseViews() || elections.hasEarlyStart() || elections.hasForgottenPermits();
     }
 
     /** Whether each new leader may cause a view. Then the cluster has converged only when the elections have. */
@@ -223,21 +224,20 @@ final class ElectionChaos {
      * would change the run of the nodes. So this leaves out the paths whose leader is just changing, or missing: I21
      * judges those.
      *
-     * @param sinceRestart see {@link PathObserver#sinceRestart}. Until then, nobody knows that a path is vacant
+     * @param longestPermit see {@link PathObserver#longestPermit}. For so long, nobody may know that a path is vacant
      */
-    void requireLeaders(List<ServerId> connected, Duration converged, Duration sinceRestart) {
+    void requireLeaders(List<ServerId> connected, Duration converged, Duration longestPermit) {
         if (leadersCauseViews()) {
             elections.requireLeaders(connected);
         } else if (converged.compareTo(SETTLE_TIME) >= 0) {
-            elections.requireLeaders(
-                    connected, entries -> isSettled(entries, Comparators.min(converged, sinceRestart)));
+            elections.requireLeaders(connected, entries -> isSettled(entries, converged, longestPermit));
         }
     }
 
-    private boolean isSettled(List<SimProgram.Entry> entries, Duration converged) {
+    private static boolean isSettled(List<SimProgram.Entry> entries, Duration converged, Duration longestPermit) {
         if (entries.stream().noneMatch(SimProgram.Entry::isCandidate)) {
             return converged.compareTo(
-                            PathObserver.successorDelay(elections.longestTtl()).plus(SETTLE_TIME))
+                            PathObserver.successorDelay(longestPermit).plus(SETTLE_TIME))
                     >= 0;
         }
         return entries.stream().anyMatch(it -> it.hasLedFor(SETTLE_TIME) && !it.isAskedToResign());

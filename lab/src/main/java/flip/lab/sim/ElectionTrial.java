@@ -70,11 +70,12 @@ final class ElectionTrial {
                 TIMING,
                 servers,
                 random.nextBoolean() ? ImmutableList.of() : ImmutableList.of(SimConfigs.addresses(2, ids)));
+        ttl = random.nextInt(4) == 0 ? Duration.ofSeconds(random.nextInt(10, 40)) : ElectionLimits.DEFAULT_TTL;
+        config = config.withMaxTtl(ttl);
         cluster = new Cluster(simulation, RealCore::new, rules, config);
         cluster.servesLeavers(false);
         elections = new SimElections(cluster, SimElections.MAX_GRANTS);
         availability = new AvailabilityMonitor(cluster, Optional.of(elections));
-        ttl = random.nextInt(4) == 0 ? Duration.ofSeconds(random.nextInt(10, 40)) : ElectionLimits.DEFAULT_TTL;
     }
 
     Report run() {
@@ -82,7 +83,10 @@ final class ElectionTrial {
         try {
             cluster.hosts().forEach(SimHost::start);
             cluster.hosts().forEach(host -> candidates.add(join(host, PATH)));
-            await("a new cluster has no leader", TIMING.mature().plusSeconds(2), () -> leader().isPresent());
+            await(
+                    "a new cluster has no leader",
+                    TIMING.mature().plusSeconds(2).plus(ElectionLimits.lockDelay(ttl)),
+                    () -> leader().isPresent());
             for (int round = 0; round < ROUNDS; round++) {
                 heal();
                 Row row = Row.values()[random.nextInt(Row.values().length)];
@@ -215,7 +219,8 @@ final class ElectionTrial {
         Server former = servers.get(at);
         if (!former.voter() || config.voters().size() > 3) {
             servers.set(at, new Server(former.id(), former.hosts(), former.port(), former.priority(), !former.voter()));
-            config = SimConfig.of(config.version() + 1, TIMING, ImmutableList.copyOf(servers), config.systems());
+            config = SimConfig.of(config.version(), TIMING, ImmutableList.copyOf(servers), config.systems())
+                    .withMaxTtl(ttl);
             cluster.offer(cluster.hosts().get(0), config);
         }
     }

@@ -4,8 +4,8 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Multimaps;
 import com.google.common.primitives.Longs;
 import flip.lab.check.Availability;
-import flip.lab.check.KnownOutage;
-import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import java.util.TreeMap;
 
 /** Finds out for each path of the elections whether it has a leader, and whether it could have one (I21). */
 final class PathObserver {
-
+    /** The wait after a recovery, as docs/guides/elections.md promises it. */
     private static final Duration MAX_TTL = Duration.ofMinutes(2);
 
     private final Cluster cluster;
@@ -26,20 +26,11 @@ final class PathObserver {
     private final Optional<SimElections> elections;
     private final Map<String, SimProgram.Entry> leaders = new TreeMap<>();
 
-    /** Moment at which each server last lacked a quorum, or had a fault. */
-    private final Map<ServerId, Long> troubledAt = new TreeMap<>();
-
-    /** Moment at which the situation of {@link KnownOutage#ALL_AGENTS_RESTART} ends. */
-    private long restartEndsAt = Disturbances.NEVER;
-
     private long electorPausedAt = Disturbances.NEVER;
-    private long excusedAt;
-    private long electedAt = Disturbances.NEVER;
-    private long ttlUnknownAt = Disturbances.NEVER;
-    private long leaderCount;
+    private Duration longestPermit = Duration.ZERO;
 
-    /** Whether a server was removed, or went missing before its elector had written a file. */
-    private boolean hasUnknownPast;
+    /** Moment at which the longest permit last got shorter. An outage from before is not held to the new bound. */
+    private long shortenedAt = Disturbances.NEVER;
 
     PathObserver(Cluster cluster, QuorumObserver quorum, Optional<SimElections> elections) {
         this.cluster = cluster;
@@ -58,9 +49,9 @@ final class PathObserver {
         if (cluster.hosts().stream().flatMap(it -> all.elector(it).stream()).anyMatch(SimElector::isPausedAlone)) {
             electorPausedAt = now;
         }
-        Optional<KnownOutage> restart =
-                Optional.of(KnownOutage.ALL_AGENTS_RESTART).filter(it -> hasRestarted(all, bound));
-        excusedAt = restart.isPresent() ? now : excusedAt;
+        Duration agreed = agreedLongestPermit();
+        shortenedAt = agreed.compareTo(longestPermit) < 0 ? now : shortenedAt;
+        longestPermit = agreed;
         Map<String, Collection<SimProgram.Entry>> byPath =
                 Multimaps.index(all.candidates(), SimProgram.Entry::path).asMap();
         leaders.clear();
@@ -87,12 +78,14 @@ final class PathObserver {
                     new Availability.Observation(
                             leader.isPresent(),
                             !able.isEmpty(),
-                            Duration.ofNanos(
-                                    Longs.max(disturbedUntil, all.disturbedAtNanos(path), electorPausedAt, matureAt)),
-                            bound.plus(successorDelay(all.longestTtl())),
-                            quorum.excuse(able)
-                                    .or(() -> quorum.blockage(cluster.servers()))
-                                    .or(() -> restart)));
+                            Duration.ofNanos(Longs.max(
+                                    disturbedUntil,
+                                    all.disturbedAtNanos(path),
+                                    electorPausedAt,
+                                    matureAt,
+                                    shortenedAt)),
+                            bound.plus(successorDelay(longestPermit)),
+                            quorum.excuse(able).or(() -> quorum.blockage(cluster.servers()))));
         });
         return observations;
     }
@@ -110,36 +103,12 @@ final class PathObserver {
                                 && it.server().equals(host.id().value()));
     }
 
-    /** Returns whether all voters have lately been in trouble together, while a server or its disk was missing. */
-    private boolean hasRestarted(SimElections all, Duration bound) {
-        long now = simulation.nowNanos();
-        boolean isAnyMissing = false;
-        for (SimHost host : cluster.hosts()) {
-            boolean isMissing = quorum.excuse(host).isPresent();
-            troubledAt.merge(host.id(), isMissing ? now : host.disturbedAtNanos(), Math::max);
-            isAnyMissing |= isMissing;
-            hasUnknownPast |= !quorum.isListed(host)
-                    || (quorum.isFormed() && all.savedTtl(host).isEmpty() && isMissing);
-        }
-        long steadySince = quorum.document().configuration().roster().voters().stream()
-                .mapToLong(it -> troubledAt.getOrDefault(it, now))
-                .min()
-                .orElseThrow();
-        if (cluster.checks().oneLeader().count() > leaderCount) {
-            leaderCount = cluster.checks().oneLeader().count();
-            electedAt = now;
-        }
-        long recovery =
-                bound.plus(quorum.document().configuration().timing().mature()).toNanos();
-        boolean isTtlUnknown = quorum.isFormed() && (isAnyMissing || hasUnknownPast || all.hasLostFile());
-        ttlUnknownAt = isTtlUnknown ? now : ttlUnknownAt;
-        // The wait is over when somebody has been elected after the trouble, or when all servers are back.
-        if (electedAt > steadySince + cluster.longestBinding().toNanos() || now - ttlUnknownAt > recovery) {
-            restartEndsAt = Disturbances.NEVER;
-        } else if (isTtlUnknown && now - steadySince < recovery) {
-            restartEndsAt = now + successorDelay(MAX_TTL).toNanos();
-        }
-        return now < restartEndsAt;
+    private Duration agreedLongestPermit() {
+        View view = cluster.checks().chosenViews().highest().orElse(View.NONE);
+        ClusterSpec document = quorum.document();
+        return view.isRecovered() && document.revision().formerPermits().clusterId() != view.clusterId()
+                ? MAX_TTL
+                : document.longestPermit();
     }
 
     /** Leader that a system follows, at the last observation. */
@@ -147,8 +116,8 @@ final class PathObserver {
         return spec.supervision().follow().map(leaders::get);
     }
 
-    /** Time since the last moment of {@link KnownOutage#ALL_AGENTS_RESTART}. */
-    Duration sinceRestart() {
-        return Duration.ofNanos(simulation.nowNanos() - excusedAt);
+    /** Longest permit that the cluster had to reckon with, at the last observation. */
+    Duration longestPermit() {
+        return longestPermit;
     }
 }

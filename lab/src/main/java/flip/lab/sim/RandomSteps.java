@@ -30,7 +30,8 @@ final class RandomSteps {
             }
             systems.add(SimConfigs.withSteps(spec.with(groups.build()), steps(random)));
         }
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness());
+        return new SimConfig(
+                it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
     }
 
     /** Next version of the configuration, with other steps of a system, or other data of a group. */

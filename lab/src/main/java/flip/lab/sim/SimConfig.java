@@ -8,6 +8,8 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.Witness;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.election.ElectionLimits;
+import java.time.Duration;
 
 /**
  * Configuration of a simulated cluster, as values.
@@ -18,6 +20,7 @@ import flip.systems.catalog.SystemSpec;
  * @param servers all servers
  * @param systems all systems
  * @param witness counts while there are two voters
+ * @param maxTtl longest ttl of a candidate
  */
 record SimConfig(
         long version,
@@ -25,16 +28,23 @@ record SimConfig(
         Timing timing,
         ImmutableList<Server> servers,
         ImmutableList<SystemSpec> systems,
-        Witness witness) {
+        Witness witness,
+        Duration maxTtl) {
+    /** The longest ttl of the random programs. So a wait for max_ttl has the same bound as one for a lost leader. */
+    static final Duration USUAL_MAX_TTL = ElectionLimits.DEFAULT_TTL;
 
     /** Creates a layout whose quorum is a majority of the voters. */
     static SimConfig of(long version, Timing timing, ImmutableList<Server> servers, ImmutableList<SystemSpec> systems) {
         int voters = (int) servers.stream().filter(Server::voter).count();
-        return new SimConfig(version, voters / 2 + 1, timing, servers, systems, Witness.NONE);
+        return new SimConfig(version, voters / 2 + 1, timing, servers, systems, Witness.NONE, USUAL_MAX_TTL);
     }
 
     SimConfig witnessedBy(Witness other) {
-        return new SimConfig(version, quorum, timing, servers, systems, other);
+        return new SimConfig(version, quorum, timing, servers, systems, other, maxTtl);
+    }
+
+    SimConfig withMaxTtl(Duration changed) {
+        return new SimConfig(version + 1, quorum, timing, servers, systems, witness, changed);
     }
 
     ImmutableSortedSet<ServerId> voters() {
@@ -51,14 +61,14 @@ record SimConfig(
     }
 
     SimConfig with(ImmutableList<SystemSpec> changed) {
-        return new SimConfig(version + 1, quorum, timing, servers, changed, witness);
+        return new SimConfig(version + 1, quorum, timing, servers, changed, witness, maxTtl);
     }
 
     SimConfig with(ImmutableList<Server> someServers, ImmutableList<SystemSpec> someSystems) {
-        return new SimConfig(version + 1, quorum, timing, someServers, someSystems, witness);
+        return new SimConfig(version + 1, quorum, timing, someServers, someSystems, witness, maxTtl);
     }
 
     SimConfig with(Timing changed) {
-        return new SimConfig(version + 1, quorum, changed, servers, systems, witness);
+        return new SimConfig(version + 1, quorum, changed, servers, systems, witness, maxTtl);
     }
 }

@@ -18,6 +18,7 @@ import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.ResourceAgent;
+import flip.systems.catalog.Revision;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
@@ -61,6 +62,9 @@ final class SimConfigCodec implements ClusterSpecReader {
                 timing.pingPerInterval());
         if (!simConfig.witness().equals(Witness.NONE) && simConfig.voters().size() == 2) {
             line(text, "witness", simConfig.witness().equals(SimWitness.STORE) ? "store" : "gateway");
+        }
+        if (!simConfig.maxTtl().equals(SimConfig.USUAL_MAX_TTL)) {
+            line(text, "max_ttl", simConfig.maxTtl().toMillis());
         }
         for (Server it : simConfig.servers()) {
             line(text, "server", it.id(), it.port(), it.priority(), it.voter());
@@ -137,6 +141,7 @@ final class SimConfigCodec implements ClusterSpecReader {
         TreeMap<String, SystemSpec> systems = new TreeMap<>();
         String system = "";
         Witness witness = Witness.NONE;
+        Duration maxTtl = SimConfig.USUAL_MAX_TTL;
         for (String line : text.lines().toList()) {
             List<String> words = WORDS.splitToList(line);
             switch (words.get(0)) {
@@ -144,6 +149,7 @@ final class SimConfigCodec implements ClusterSpecReader {
                 case "quorum" -> quorum = (int) number(words, 1);
                 case "timing" -> timing = Optional.of(timing(words));
                 case "witness" -> witness = words.get(1).equals("store") ? SimWitness.STORE : SimWitness.GATEWAY;
+                case "max_ttl" -> maxTtl = millis(words, 1);
                 case "server" -> servers.add(server(words));
                 case "system" -> {
                     system = words.get(1);
@@ -175,7 +181,12 @@ final class SimConfigCodec implements ClusterSpecReader {
                 Roster.of(servers),
                 timing.orElseThrow(() -> new IllegalArgumentException("no timing")),
                 text);
-        return new ClusterSpec(configuration.with(witness), ImmutableSortedMap.copyOfSorted(systems));
+        return new ClusterSpec(
+                configuration.with(witness),
+                ImmutableSortedMap.copyOfSorted(systems),
+                ImmutableSortedMap.of(),
+                maxTtl,
+                Revision.FIRST);
     }
 
     private static long digest(String text) {

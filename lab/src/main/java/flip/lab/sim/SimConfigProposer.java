@@ -3,6 +3,7 @@ package flip.lab.sim;
 import flip.lab.check.Checks;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.ConfigPolicy;
@@ -89,6 +90,14 @@ final class SimConfigProposer {
                         host,
                         from,
                         DocumentDraft.unchanged(from, host.id().value(), "new tokens at " + simulation.nowNanos())));
+    }
+
+    /** Proposes to forget the permits beyond max_ttl, which the coordinator has seen end in that view. */
+    void forgetFormerPermits(SimHost host, View checked) {
+        inForce(host)
+                .ifPresent(from -> DocumentDraft.withoutFormerPermits(
+                                from, checked, host.id().value())
+                        .ifPresent(next -> submit(host, from, next)));
     }
 
     private void submit(SimHost host, ClusterSpec from, ClusterSpec next) {

@@ -73,7 +73,8 @@ final class SimConfigs {
             int failback = spec.kind() == SystemSpec.Kind.REPLICATE ? 0 : random.nextInt(3);
             systems.add(spec.with(health(random.nextInt(4) == 0, failbacks.get(failback))));
         }
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness());
+        return new SimConfig(
+                it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
     }
 
     static Supervision health(boolean releases, Duration failback) {
@@ -106,7 +107,8 @@ final class SimConfigs {
             }
             systems.add(next);
         }
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness());
+        return new SimConfig(
+                it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
     }
 
     /** Adds a role check, or a check with a penalty. */
@@ -138,7 +140,8 @@ final class SimConfigs {
             systems.add(withFence(
                     spec, random.nextBoolean() ? it.timing().longestBinding().multipliedBy(2) : Duration.ofDays(1)));
         }
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness());
+        return new SimConfig(
+                it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
     }
 
     /** Lets the systems under {@code stop} follow the leader of a path. */
@@ -148,7 +151,8 @@ final class SimConfigs {
             boolean stops = spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
             systems.add(stops ? spec.with(spec.supervision().following(path)) : spec);
         }
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness());
+        return new SimConfig(
+                it.version(), it.quorum(), it.timing(), it.servers(), systems.build(), it.witness(), it.maxTtl());
     }
 
     static SystemSpec withFence(SystemSpec spec, Duration timeout) {

@@ -1,6 +1,5 @@
 package flip.lab.sim;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
@@ -13,7 +12,6 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.election.ElectionLimits;
 import flip.systems.election.Packet;
 import flip.systems.election.PacketCodec;
-import flip.systems.election.SavedTtl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,9 +39,6 @@ final class SimElections implements SimHost.Listener {
     /** A ping and its permit pass four pipes, and must not take as long as a permit lasts. */
     private static final long MAX_SLOW_DELAY_NANOS = 80_000_000;
 
-    private static final long MAX_USUAL_SAVE_NANOS = 10_000_000;
-    private static final long MAX_SLOW_SAVE_NANOS = 2_000_000_000L;
-
     /** A coordinator that still needs a view asks again within this time. */
     private static final Duration VIEW_REQUEST_INTERVAL = Duration.ofSeconds(6);
 
@@ -58,7 +53,6 @@ final class SimElections implements SimHost.Listener {
     private final List<SimProgram> programs = new ArrayList<>();
     private final List<Datagram> sent = new ArrayList<>();
     private final Map<ServerId, Duration> requestsViewsUntil = new TreeMap<>();
-    private final Map<ServerId, SavedTtl> savedTtls = new TreeMap<>();
 
     /** The newest token of each path beside which an older one was resumed. */
     private final Map<String, Long> staleResumes = new TreeMap<>();
@@ -66,10 +60,9 @@ final class SimElections implements SimHost.Listener {
     /** Moment of the last fault of a candidate of each path. */
     private final Map<String, Long> disturbedAt = new TreeMap<>();
 
-    private Duration longestTtl = Duration.ZERO;
-    private boolean hasLostFile;
     private boolean hasEarlyStart;
-    private boolean stallsSaves;
+    private boolean hasForgottenPermits;
+    private BooleanSupplier mayForgetPermits = () -> true;
     private Predicate<Packet> dropped = packet -> false;
     private double slowShare;
 
@@ -97,26 +90,12 @@ final class SimElections implements SimHost.Listener {
                 .toList();
     }
 
-    void joined(Duration ttl) {
-        longestTtl = Comparators.max(longestTtl, ttl);
-    }
-
-    /** Longest ttl that a program has asked for. */
-    Duration longestTtl() {
-        return longestTtl;
-    }
-
     void disturb(String path) {
         disturbedAt.put(path, simulation.nowNanos());
     }
 
     long disturbedAtNanos(String path) {
         return disturbedAt.getOrDefault(path, Disturbances.NEVER);
-    }
-
-    /** Whether a disk was emptied, or the file of an elector was damaged. */
-    boolean hasLostFile() {
-        return hasLostFile;
     }
 
     /** Elector of that host; empty while no agent runs. */
@@ -141,45 +120,21 @@ final class SimElections implements SimHost.Listener {
         programs.stream().filter(it -> it.host().equals(host)).forEach(SimProgram::restart);
     }
 
-    @Override
-    public void lostDisk(SimHost host) {
-        savedTtls.remove(host.id());
-        hasLostFile = true;
-    }
-
-    Optional<SavedTtl> savedTtl(SimHost host) {
-        return Optional.ofNullable(savedTtls.get(host.id()));
-    }
-
-    /** Lets writes that begin from now on take an hour, in a scenario made by hand. */
-    void stallSaves(boolean now) {
-        stallsSaves = now;
-    }
-
-    long drawSaveNanos() {
-        if (stallsSaves) {
-            return Duration.ofHours(1).toNanos();
+    /** Proposes a document without the former bound, as the agent does. */
+    void forgetFormerPermits(SimHost host, View checked) {
+        if (mayForgetPermits.getAsBoolean()) {
+            hasForgottenPermits = true;
+            cluster.proposer().forgetFormerPermits(host, checked);
         }
-        return random.nextLong(random.nextDouble() < slowShare ? MAX_SLOW_SAVE_NANOS : MAX_USUAL_SAVE_NANOS);
     }
 
-    /** Ends a write, and returns whether it has succeeded. Writes fail only while pipes are slow. */
-    boolean save(SimHost host, SavedTtl ttl) {
-        if (random.nextDouble() < slowShare) {
-            interruptSave(host, ttl);
-            return false;
-        }
-        savedTtls.put(host.id(), ttl);
-        return true;
+    /** Puts that proposal off while the condition is false. The coordinator asks again. */
+    void forgetPermitsOnlyIf(BooleanSupplier condition) {
+        mayForgetPermits = condition;
     }
 
-    /** Leaves the former content, the new one, or a damaged file. A sector is torn only by faults. */
-    void interruptSave(SimHost host, SavedTtl ttl) {
-        if (random.nextBoolean() && !stallsSaves) {
-            boolean isTorn = random.nextDouble() < slowShare;
-            hasLostFile |= isTorn;
-            savedTtls.put(host.id(), isTorn ? SavedTtl.UNKNOWN : ttl);
-        }
+    boolean hasForgottenPermits() {
+        return hasForgottenPermits;
     }
 
     /** Notes that a leader has brought its server up before that was mature. */

@@ -3,6 +3,7 @@ package flip.lab.sim;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Violation;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;
@@ -14,12 +15,10 @@ import flip.systems.election.Leader;
 import flip.systems.election.NodeState;
 import flip.systems.election.Packet;
 import flip.systems.election.Peer;
-import flip.systems.election.SavedTtl;
 import flip.systems.event.Event;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -71,7 +70,6 @@ final class SimElector implements ElectionWorld {
     private final Pipe fromNode;
     private final Pipe packets;
     private final Tick tick;
-    private Optional<SavedTtl> saving = Optional.empty();
     private NodeState lastRead = NodeState.NONE;
 
     /** Virtual time at which the node was last seen down, drained or without a lease. */
@@ -87,7 +85,7 @@ final class SimElector implements ElectionWorld {
         this.elections = elections;
         this.host = host;
         this.simulation = simulation;
-        elector = new Elector(host.now(), host.id(), elections.savedTtl(host), this, maxGrantsPerEpoch);
+        elector = new Elector(host.id(), this, maxGrantsPerEpoch);
         toNode = elections.pipe(this::isNodePaused);
         fromNode = elections.pipe(() -> isPaused() || answersHeld);
         packets = elections.pipe(this::isPaused);
@@ -127,7 +125,6 @@ final class SimElector implements ElectionWorld {
     /** The process has ended, and the kernel closes its connections. */
     void end() {
         ended = true;
-        saving.ifPresent(it -> elections.interruptSave(host, it));
         connections.values().forEach(it -> it.closeByAgent("the agent has ended"));
     }
 
@@ -246,17 +243,8 @@ final class SimElector implements ElectionWorld {
     }
 
     @Override
-    public void saveTtl(SavedTtl ttl) {
-        saving = Optional.of(ttl);
-        simulation.after(elections.drawSaveNanos(), () -> {
-            if (!ended) {
-                saving = Optional.empty();
-                boolean succeeded = elections.save(host, ttl);
-                log(() -> (succeeded ? "saves" : "fails to save") + " a ttl of "
-                        + ttl.ttl().toMillis() + " ms");
-                packets.send(() -> step(new ElectionEvent.TtlSaved(succeeded)));
-            }
-        });
+    public void longerPermitsEnded(View view) {
+        onNode(() -> elections.forgetFormerPermits(host, view));
     }
 
     @Override

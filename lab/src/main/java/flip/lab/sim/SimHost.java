@@ -33,9 +33,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
 
         /** All other processes are gone too. */
         void crashed(SimHost host);
-
-        /** The disk is empty. */
-        default void lostDisk(SimHost host) {}
     }
 
     private static final long VALIDATION_NANOS = 2_000_000;
@@ -201,7 +198,6 @@ final class SimHost implements Disk.Owner, Driver.Agent {
         log("loses its disk");
         disk.wipe();
         simWorld.forgetDisk();
-        listeners.forEach(it -> it.lostDisk(this));
     }
 
     /** The process pauses. Its clock goes on. */

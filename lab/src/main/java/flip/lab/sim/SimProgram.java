@@ -199,7 +199,6 @@ final class SimProgram {
     Entry join(String path, Duration ttl, Duration grace) {
         Entry entry = new Entry(path, ttl, grace);
         log(() -> entry + " joins");
-        elections.joined(ttl);
         entries.add(entry);
         entry.enter();
         return entry;
@@ -320,6 +319,11 @@ final class SimProgram {
         Optional<Entry> entry = find(refused.ref());
         if (entry.isEmpty()) {
             return; // Its leave has crossed the denial.
+        }
+        if (refused.refusal() == ClientEvent.Refusal.BAD_TTL && entry.get().ttl.toMillis() > refused.bound()) {
+            log(() -> entry.get() + " gives up, because its ttl is above max_ttl");
+            entries.remove(entry.get());
+            return;
         }
         if (refused.refusal() != ClientEvent.Refusal.LOST || !entry.get().resumes) {
             throw new Violation("core", name + " keeps all bounds, and gets " + refused);

@@ -299,7 +299,7 @@ final class Trial {
 
     private void requireLeaders(UnreachableServers left, Duration converged) {
         elections.ifPresent(it -> it.requireLeaders(
-                left.connected(), converged, availability.paths().sinceRestart()));
+                left.connected(), converged, availability.paths().longestPermit()));
     }
 
     private void partAll() {

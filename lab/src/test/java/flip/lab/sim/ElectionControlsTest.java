@@ -44,7 +44,7 @@ class ElectionControlsTest {
                         "E1"),
                 new Control(
                         "rule 3: a grant before all reports",
-                        core("Coordinator", "if (unreported.isEmpty())", "if (true)"),
+                        core("Coordinator", "return unreported.isEmpty() &&", "return"),
                         it -> it.aReplayedReportDoesNotStandInForAMissingOne(),
                         "E1"),
                 new Control(
@@ -145,29 +145,42 @@ class ElectionControlsTest {
                         it -> it.aPausedLeaderOutlastsARestartOfAllAgents(),
                         "E1"),
                 new Control(
-                        "rule 11: a saved ttl that is not read",
-                        core("TtlTracker", "assumePermits(startedAt, saved.get().ttl());", ""),
-                        it -> it.aPausedLeaderOutlastsARestartOfAllAgents(),
-                        "E1"),
-                new Control(
-                        "rule 11: a permit before its ttl is saved",
-                        core("LocalLocks", "it.candidacy().ttl().compareTo(durableTtl) <= 0", "true"),
-                        it -> it.noPermitIsLongerThanTheDiskSays(),
-                        "E1"),
-                new Control(
-                        "rule 11: a missing server that is not waited for",
-                        core("Elector", "node.lacksServer()", "false"),
+                        "rule 11: a wait that is shorter than max_ttl",
+                        core("Coordinator", "lockDelay(it.longestPermit())", "lockDelay(ElectionLimits.MIN_TTL)"),
                         it -> it.aLeaderThatNobodyKnowsOfIsOutwaited(Loss.MISSING),
                         "E1"),
                 new Control(
-                        "rule 11: a lost disk that is taken for a new cluster",
-                        core("Coordinator", "isNewCluster ? Moment.NEVER", "true ? Moment.NEVER"),
-                        it -> it.aLeaderThatNobodyKnowsOfIsOutwaited(Loss.DISK),
+                        "rule 11: a recovery that trusts the survivor's max_ttl",
+                        Mutant.of(
+                                "flip.systems.Node",
+                                "isUnknown ? ElectionLimits.MAX_TTL",
+                                "false ? ElectionLimits.MAX_TTL"),
+                        it -> it.aRecoveryOutwaitsAMaxTtlThatOnlyTheLostServersKnew(),
                         "E1"),
                 new Control(
-                        "rule 11: a removed server that is forgotten at once",
-                        core("NodeState", "!servers.contains(it.getKey())", "false"),
-                        it -> it.aLeaderThatNobodyKnowsOfIsOutwaited(Loss.REMOVED),
+                        "rule 14: a lowering that forgets the former bound",
+                        draft("longest.compareTo(file.maxTtl()) > 0", "false"),
+                        it -> it.aLoweringDoesNotCutTheWaitForALongerPermitShort(),
+                        "E1"),
+                new Control(
+                        "rule 14: a former bound that ends before a longer lock",
+                        core("Coordinator", ".allMatch(this::admits)", ".allMatch(it -> true)"),
+                        it -> it.aLoweringDoesNotCutTheWaitForALongerPermitShort(),
+                        "E1"),
+                new Control(
+                        "rule 14: a former bound that ends before unknown permits",
+                        core("Coordinator", "if (!awaitsUnknownPermits", "if (true"),
+                        it -> it.aLoweringRightAfterARestartWaitsForPermitsThatNobodyKnowsOf(),
+                        "E1"),
+                new Control(
+                        "rule 14: a longer lock for a server that has missed the lowering",
+                        core("Coordinator", ".filter(it -> admits(it.candidacy))", ""),
+                        it -> it.aServerThatHasMissedALoweringGetsNoLongerLock(),
+                        "E1"),
+                new Control(
+                        "rule 14: a check that counts for another document",
+                        draft("inForce.configuration().configVersion().equals(checked.configVersion())", "true"),
+                        it -> it.aCheckOfThePermitsCountsOnlyForItsOwnDocument(),
                         "E1"),
                 new Control(
                         "rule 12: a resume that ends the reservation before its grant",
@@ -213,6 +226,10 @@ class ElectionControlsTest {
 
     private static Mutant core(String type, String right, String wrong) {
         return Mutant.of("flip.systems.election." + type, right, wrong);
+    }
+
+    private static Mutant draft(String right, String wrong) {
+        return Mutant.of("flip.systems.placement.DocumentDraft", right, wrong);
     }
 
     private static Mutant client(String right, String wrong) {

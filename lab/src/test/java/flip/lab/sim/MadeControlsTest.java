@@ -187,7 +187,8 @@ class MadeControlsTest {
 
     static void beginAnew(SimFixture stage, String... servers) {
         SimConfig old = SimFixture.simConfig(3, 3, stage.cluster().simConfig().timing(), "v", "w", "x", "y", "z");
-        SimConfig older = new SimConfig(0, old.quorum(), old.timing(), old.servers(), old.systems(), old.witness());
+        SimConfig older =
+                new SimConfig(0, old.quorum(), old.timing(), old.servers(), old.systems(), old.witness(), old.maxTtl());
         for (String id : servers) {
             stage.host(id).crash();
             stage.host(id).loseDisk();

@@ -171,6 +171,18 @@ public class SimAvailabilityTest {
     }
 
     @Test
+    void aRestartOfAllAgentsBesideALostServerCostsOnlyMaxTtl() {
+        Stage stage = new Stage(WITH_ARBITER)
+                .then(5, it -> it.compete(it.a))
+                .then(1, it -> it.cluster.hosts().forEach(SimHost::crash))
+                .then(20, it -> List.of(it.a, it.b).forEach(SimHost::start));
+
+        assertThat(stage.elections.candidates())
+                .allMatch(SimProgram.Entry::isSelected)
+                .hasSize(1);
+    }
+
+    @Test
     void aServerThatHasFlappedTakesOverFromADeadService() {
         assertMovedWithoutExcuse(flappedSixTimes().then(5, it -> it.setCheck(it.b, false)), "a");
     }
@@ -306,13 +318,6 @@ public class SimAvailabilityTest {
                         () -> new Stage(WITH_ARBITER)
                                 .then(0, it -> it.breakScripts(it.a))
                                 .then(20, it -> it.drain(it.a))),
-                new StoredCase(
-                        KnownOutage.ALL_AGENTS_RESTART,
-                        120,
-                        () -> new Stage(WITH_ARBITER)
-                                .then(5, it -> it.compete(it.a))
-                                .then(1, it -> it.cluster.hosts().forEach(SimHost::crash))
-                                .then(150, it -> List.of(it.a, it.b).forEach(SimHost::start))),
                 new StoredCase(
                         KnownOutage.DISK_HANGS,
                         8,

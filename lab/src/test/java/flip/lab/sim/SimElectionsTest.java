@@ -11,6 +11,7 @@ import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.election.ElectionLimits;
 import flip.systems.election.Packet;
 import flip.systems.election.Update;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimElectionsTest {
     private static final String PATH = "/db";
     private static final Duration TTL = Duration.ofSeconds(4);
+    private static final Duration LONG_TTL = Duration.ofSeconds(20);
     private static final Timing TIMING = Swarm.timing(250, 1000, 250, 0, 3);
     private static final SimConfig FOUR = SimFixture.driven(SimFixture.simConfig(4, 4, TIMING, "x"));
 
@@ -69,7 +71,7 @@ class SimElectionsTest {
             sim = SimFixture.with(simConfig, Rules.ALL);
             cluster = sim.cluster();
             elections = new SimElections(cluster, maxGrantsPerEpoch);
-            sim.run(2_000);
+            sim.run(2_000 + ElectionLimits.lockDelay(simConfig.maxTtl()).toMillis());
         }
 
         /** Starts a program with one candidate, and gives that the time to win. */
@@ -118,6 +120,16 @@ class SimElectionsTest {
             sim.run(1_000);
             sim.settle(cluster.servers());
             settle("abcd");
+        }
+
+        /** Puts another max_ttl in force. */
+        void setMaxTtl(Duration maxTtl) {
+            cluster.offer(sim.host("a"), cluster.simConfig().withMaxTtl(maxTtl));
+            sim.until(() -> document().maxTtl().equals(maxTtl));
+        }
+
+        ClusterSpec document() {
+            return cluster.document(view().configVersion());
         }
 
         void replay() {
@@ -498,9 +510,9 @@ class SimElectionsTest {
 
         stage.restartAgents("abc");
         stage.elections.drop(packet -> false);
-        stage.settle("abcd");
+        stage.sim.until(next::isSelected);
 
-        assertThat(next.isSelected()).isTrue();
+        assertThat(leader.isSelected()).isFalse();
     }
 
     @Test
@@ -551,24 +563,108 @@ class SimElectionsTest {
 
         leader.program().pause(true);
         stage.restartAgents("abcd");
-        stage.settle("abcd");
 
-        assertThat(next.isSelected()).isTrue();
+        assertThat(stage.millisUntil(next::isSelected)).isBetween(10_000L, 13_000L);
     }
 
     @Test
-    void noPermitIsLongerThanTheDiskSays() {
+    void aLoweringDoesNotCutTheWaitForALongerPermitShort() {
         Stage stage = new Stage();
-        stage.elections.stallSaves(true);
-        Entry first = stage.join("b");
-        first.program().pause(true);
+        Entry leader = stage.join("b", ElectionLimits.DEFAULT_TTL);
+        Entry next = stage.join("c", ElectionLimits.MIN_TTL);
+        leader.program().pause(true);
 
+        stage.setMaxTtl(ElectionLimits.MIN_TTL);
+        stage.sim.run(1_500);
         stage.restartAgents("abcd");
-        stage.elections.stallSaves(false);
-        Entry next = stage.join("c");
-        stage.settle("abcd");
+        stage.sim.until(next::isSelected);
 
-        assertThat(next.isSelected()).isTrue();
+        stage.sim.until(() -> stage.document().longestPermit().equals(ElectionLimits.MIN_TTL));
+        next.program().kill();
+        stage.restartAgents("abcd");
+        assertThat(stage.millisUntil(stage.join("c", ElectionLimits.MIN_TTL)::isSelected))
+                .isLessThan(5_000);
+    }
+
+    @Test
+    void aLoweringRightAfterARestartWaitsForPermitsThatNobodyKnowsOf() {
+        Stage stage = new Stage(FOUR.withMaxTtl(LONG_TTL), SimElections.MAX_GRANTS);
+        Entry leader = stage.join("b", LONG_TTL);
+        Entry next = stage.join("c", ElectionLimits.MIN_TTL);
+        leader.program().pause(true);
+        stage.restartAgents("abcd");
+        stage.sim.run(3_000);
+
+        stage.setMaxTtl(ElectionLimits.MIN_TTL);
+        stage.sim.run(1_500);
+        stage.restartAgents("abcd");
+        stage.sim.until(next::isSelected);
+
+        assertThat(leader.isSelected()).isFalse();
+    }
+
+    @Test
+    void aServerThatHasMissedALoweringGetsNoLongerLock() {
+        Stage stage = new Stage();
+        SimProgram late = stage.elections.startProgram(stage.sim.host("b"));
+        stage.elector("b").holdAnswers(true);
+        stage.setMaxTtl(ElectionLimits.MIN_TTL);
+        stage.sim.until(() -> stage.document().longestPermit().equals(ElectionLimits.MIN_TTL));
+
+        Entry entry = late.join(PATH, ElectionLimits.DEFAULT_TTL);
+        stage.sim.run(200);
+        stage.elector("b").holdAnswers(false);
+        stage.sim.run(1);
+        late.pause(true);
+        stage.restartAgents("abcd");
+        stage.sim.until(stage.join("c", ElectionLimits.MIN_TTL)::isSelected);
+
+        assertThat(entry.token()).isZero();
+    }
+
+    @Test
+    void aCheckOfThePermitsCountsOnlyForItsOwnDocument() {
+        Stage stage = new Stage();
+        View checked = stage.view();
+        Entry leader = stage.join("b", ElectionLimits.DEFAULT_TTL);
+        Entry next = stage.join("c", ElectionLimits.MIN_TTL);
+        leader.program().pause(true);
+        stage.setMaxTtl(ElectionLimits.MIN_TTL);
+        stage.sim.run(500);
+
+        stage.elections.forgetFormerPermits(stage.sim.host("a"), checked);
+        stage.sim.run(500);
+        stage.restartAgents("abcd");
+        stage.sim.until(next::isSelected);
+
+        assertThat(leader.isSelected()).isFalse();
+    }
+
+    @Test
+    void aRecoveryOutwaitsAMaxTtlThatOnlyTheLostServersKnew() {
+        Stage stage = new Stage();
+        Entry next = stage.join("d");
+        stage.sim.host("d").kill();
+        stage.sim.run(SETTLE_MILLIS);
+        stage.setMaxTtl(ElectionLimits.MAX_TTL);
+        stage.sim.run(500);
+        Entry leader = stage.join("b", ElectionLimits.MAX_TTL);
+        stage.sim.until(leader::isSelected);
+        leader.program().pause(true);
+        ids("abc").forEach(it -> stage.cluster.host(it).kill());
+        stage.sim.host("d").start();
+        stage.sim.run(SETTLE_MILLIS);
+
+        stage.sim.host("d").deliver(new Event.Recover(ImmutableSortedSet.copyOf(ids("abc")), 0));
+        stage.sim.run(115_000);
+        stage.sim.until(next::isSelected);
+
+        stage.sim.run(2_000);
+        next.program().kill();
+        stage.restartAgents("d");
+        assertThat(stage.millisUntil(stage.join("d")::isSelected))
+                .as("only the first wait is long")
+                .isLessThan(15_000);
     }
 
     /** Each of these hides the ttl of the leader on d from a cluster whose agents have all restarted. */
@@ -581,9 +677,10 @@ class SimElectionsTest {
     @ParameterizedTest
     @EnumSource
     void aLeaderThatNobodyKnowsOfIsOutwaited(Loss loss) {
-        SimConfig all = SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x"));
+        SimConfig all =
+                SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x")).withMaxTtl(LONG_TTL);
         Stage stage = new Stage(all, SimElections.MAX_GRANTS);
-        Entry leader = stage.join("d", ElectionLimits.MAX_TTL);
+        Entry leader = stage.join("d", LONG_TTL);
         Entry next = stage.join("c", ElectionLimits.MIN_TTL);
         leader.program().pause(true);
         stage.sim.host("d").kill();
@@ -599,9 +696,8 @@ class SimElectionsTest {
         stage.sim.run(SETTLE_MILLIS);
 
         stage.restartAgents(loss == Loss.DISK ? "abcd" : "abc");
-        stage.sim.run(100_000);
-        stage.sim.until(next::isSelected);
 
+        assertThat(stage.millisUntil(next::isSelected)).isLessThan(LONG_TTL.toMillis() + 4_000);
         assertThat(leader.isSelected()).isFalse();
     }
 

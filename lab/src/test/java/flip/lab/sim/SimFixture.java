@@ -66,7 +66,7 @@ final class SimFixture {
         ImmutableList<SystemSpec> systems = it.systems().stream()
                 .map(system -> SimConfigs.withTool(system, new ResourceAgent.Driver(Drivers.NAMES.get(0))))
                 .collect(ImmutableList.toImmutableList());
-        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems, it.witness());
+        return new SimConfig(it.version(), it.quorum(), it.timing(), it.servers(), systems, it.witness(), it.maxTtl());
     }
 
     /** Sharded system. */

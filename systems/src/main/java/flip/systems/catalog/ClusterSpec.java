@@ -1,9 +1,11 @@
 package flip.systems.catalog;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
+import java.time.Duration;
 import java.util.Objects;
 
 /**
@@ -12,20 +14,30 @@ import java.util.Objects;
  * @param configuration text that they were read from, and what the membership needs of it
  * @param systems systems by name
  * @param weights share of each server whose share is not 1
+ * @param maxTtl longest ttl of a candidate in elections
  * @param revision orders, and the last change
  */
 public record ClusterSpec(
         ClusterConfig configuration,
         ImmutableSortedMap<String, SystemSpec> systems,
         ImmutableSortedMap<ServerId, Integer> weights,
+        Duration maxTtl,
         Revision revision) {
+    /** The {@code max_ttl} of a file without that key. */
+    public static final Duration DEFAULT_MAX_TTL = Duration.ofSeconds(15);
+
     /** Makes the cluster spec of a file in which all servers have the same share. */
     public ClusterSpec(ClusterConfig configuration, ImmutableSortedMap<String, SystemSpec> systems) {
-        this(configuration, systems, ImmutableSortedMap.of(), Revision.FIRST);
+        this(configuration, systems, ImmutableSortedMap.of(), DEFAULT_MAX_TTL, Revision.FIRST);
     }
 
     public int weight(ServerId server) {
         return weights.getOrDefault(server, 1);
+    }
+
+    /** Longest permit that this document, or one before it, may have left valid. */
+    public Duration longestPermit() {
+        return Comparators.max(maxTtl, revision.formerPermits().maxTtl());
     }
 
     /** Names of the drivers that the systems of a server need. */

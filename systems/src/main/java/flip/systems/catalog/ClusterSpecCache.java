@@ -39,10 +39,14 @@ public final class ClusterSpecCache implements ClusterSpecReader {
 
     /** Cluster spec of the configuration that the view puts in force, if it is in the cache. */
     public Optional<ClusterSpec> inForce(View view) {
+        return peek(view).map(this::used);
+    }
+
+    /** Returns the same as {@link #inForce}, and leaves the order of the cache alone. */
+    public Optional<ClusterSpec> peek(View view) {
         return clusterSpecs.stream()
                 .filter(clusterSpec -> isOf(view, clusterSpec))
-                .findFirst()
-                .map(this::used);
+                .findFirst();
     }
 
     /** Returns whether the view puts the configuration of this cluster spec in force. */

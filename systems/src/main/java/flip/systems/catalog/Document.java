@@ -9,6 +9,7 @@ import com.google.common.collect.Lists;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.ServerId;
 import flip.membership.wire.Wire;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.function.BiFunction;
  * revision  NUMBER  AUTHOR  SUMMARY
  * lost      CHANGE
  * key       ID
+ * permits   FORMER_MAX_TTL_MILLIS  CLUSTER_ID
  * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [INITIATOR  INCARNATION]
  * homes     SYSTEM  SERVERS  SERVERS ...
  * </pre>
@@ -86,7 +88,7 @@ public final class Document {
         } catch (IllegalArgumentException beyondLimit) {
             throw new RefusedChangeException(String.valueOf(beyondLimit.getMessage()), beyondLimit);
         }
-        return new ClusterSpec(configuration, systems, file.weights(), revision);
+        return new ClusterSpec(configuration, systems, file.weights(), file.maxTtl(), revision);
     }
 
     private static ImmutableList<Constraint> concerning(
@@ -105,6 +107,10 @@ public final class Document {
             line(text, "lost", revision.lostChange());
         }
         revision.keyIds().forEach(id -> line(text, "key", id));
+        FormerPermits permits = revision.formerPermits();
+        if (!permits.equals(FormerPermits.NONE)) {
+            line(text, "permits", permits.maxTtl().toMillis(), permits.clusterId());
+        }
         for (Constraint it : revision.constraints()) {
             Constraint.Metadata note = it.note();
             line(
@@ -158,10 +164,14 @@ public final class Document {
         ImmutableList.Builder<String> keyIds = ImmutableList.builder();
         Map<String, List<String>> homes = new TreeMap<>();
         String lostChange = "";
+        FormerPermits permits = FormerPermits.NONE;
         for (List<String> line : lines) {
             switch (line.get(0)) {
                 case "lost" -> lostChange = field(line, 1);
                 case "key" -> keyIds.add(field(line, 1));
+                case "permits" ->
+                    permits = new FormerPermits(
+                            Duration.ofMillis(number(field(line, 1), 10)), number(field(line, 2), 10));
                 case "order" -> constraints.add(constraint(line));
                 case "homes" -> homes.put(field(line, 1), line);
                 default -> {}
@@ -171,7 +181,7 @@ public final class Document {
         return of(
                 file,
                 number(field(first, 1), 10),
-                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build(), lostChange),
+                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build(), lostChange, permits),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
                     return servers(spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));

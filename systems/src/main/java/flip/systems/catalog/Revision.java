@@ -12,15 +12,18 @@ import com.google.common.collect.ImmutableSet;
  * @param keyIds ids of the cluster's keys, the sealing one first; empty while the files decide
  * @param lostChange last change of a server that has given way to a second winner (W8), as one line. It is empty if
  *     none was lost since the last change of the configuration
+ * @param formerPermits what is known of permits beyond {@code max_ttl}
  */
 public record Revision(
         String author,
         String summary,
         ImmutableList<Constraint> constraints,
         ImmutableList<String> keyIds,
-        String lostChange) {
+        String lostChange,
+        FormerPermits formerPermits) {
     /** Revision of a file that nobody has changed. */
-    public static final Revision FIRST = new Revision("", "", ImmutableList.of(), ImmutableList.of(), "");
+    public static final Revision FIRST =
+            new Revision("", "", ImmutableList.of(), ImmutableList.of(), "", FormerPermits.NONE);
 
     public Revision {
         if (!Constraint.isLine(author)

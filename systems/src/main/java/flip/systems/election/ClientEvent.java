@@ -26,9 +26,10 @@ public sealed interface ClientEvent {
     record Wait(long n, WaitReason reason) implements ClientEvent {}
 
     /**
-     * A request has changed nothing. Only {@link Refusal#LOST} may come later than the answers to other requests.
+     * A request has changed nothing. Only {@link Refusal#LOST} and {@link Refusal#BAD_TTL} may come later than the
+     * answers to other requests. They then end the ref.
      *
-     * @param bound the upper bound that applies; for a stale ref the last one; otherwise 0
+     * @param bound the upper bound that applies, for a ttl in milliseconds; for a stale ref the last one; otherwise 0
      */
     record Refused(long ref, Refusal refusal, long bound) implements ClientEvent {}
 

@@ -3,6 +3,7 @@ package flip.systems.election;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Coordinator {
     private static final Duration VIEW_RETRY_DELAY = Duration.ofSeconds(5);
+
+    /** Pause between two searches for permits beyond max_ttl, while the document allows for some. */
+    private static final Duration PERMIT_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** Shortest time between two requests to resign, for one path. */
     private static final Duration RESIGN_INTERVAL = Duration.ofMinutes(1);
@@ -83,6 +87,13 @@ final class Coordinator {
             return claimants.values().stream().filter(it -> it.ticket != 0 && it != holder);
         }
 
+        /** The candidates that may have a valid permit. */
+        Stream<Candidacy> leaders() {
+            return Stream.concat(
+                    Stream.ofNullable(holder).map(it -> it.candidacy),
+                    reservation.stream().map(it -> it.lock().candidacy()));
+        }
+
         Optional<LockRecord> record(Duration reservedFor) {
             return holder == null
                     ? reservation.map(it -> it.lock().with(false, reservedFor))
@@ -117,10 +128,13 @@ final class Coordinator {
     /** Earliest end of unknown permits that a complete table vouches for. */
     private Moment vouchedEndAt = Moment.FOREVER;
 
-    /** Latest end of earlier permits that a member admits to. */
-    private Moment formerPermitsEndAt = Moment.NEVER;
+    /** End of the longest permit that the document allows, if it was given just before this term. */
+    private Moment formerPermitsEndAt = Moment.FOREVER;
 
-    private boolean isNewCluster = true;
+    /** Empty while this server lacks the document of its newest view. */
+    private Optional<TtlBounds> bounds = Optional.empty();
+
+    private Moment checkPermitsAt = Moment.FOREVER;
     private boolean synced;
 
     /** E1: set while a permit may be valid whose lock is in no record. */
@@ -163,8 +177,6 @@ final class Coordinator {
     private void reported(Moment now, ServerId from, Update.Reported report) {
         if (unreported.remove(from)) {
             report.unknownPermitsFor().ifPresent(it -> vouchedEndAt = Moment.earlier(vouchedEndAt, now.plus(it)));
-            formerPermitsEndAt = Moment.later(formerPermitsEndAt, now.plus(report.formerPermitsFor()));
-            isNewCluster &= report.isNew();
         }
     }
 
@@ -237,26 +249,62 @@ final class Coordinator {
         return lock.claimants.isEmpty() && lock.reservation.isEmpty() && lock.published.isEmpty();
     }
 
-    /** Grants free locks, and announces leaders. The epoch is that of the newest known view. */
-    void advance(Moment now, long knownEpoch) {
-        if (knownEpoch != epoch) {
+    /** Grants free locks, and announces leaders. The view is the newest known one, and the bounds are its own. */
+    void advance(Moment now, View view, Optional<TtlBounds> knownBounds) {
+        setBounds(now, knownBounds);
+        if (view.epoch() != epoch) {
             if (grantsInEpoch == maxGrantsPerEpoch) {
                 dirty.addAll(locks.keySet());
             }
-            epoch = knownEpoch;
+            epoch = view.epoch();
             grantsInEpoch = 0;
             requestViewAt = Moment.FOREVER;
         }
-        // E1: a member that has not reported may have any lock.
-        if (unreported.isEmpty()) {
+        if (mayDecide()) {
             expire(now);
             decideAll(now);
             sendGrants();
             askToResign(now);
+            checkLongerPermits(now, view);
         }
         if (!requestViewAt.isAfter(now)) {
             requestViewAt = now.plus(VIEW_RETRY_DELAY);
             world.requestView();
+        }
+    }
+
+    /** E1: a member that has not reported may have any lock. An unknown document may have any max_ttl. */
+    private boolean mayDecide() {
+        return unreported.isEmpty() && bounds.isPresent();
+    }
+
+    private void setBounds(Moment now, Optional<TtlBounds> next) {
+        if (next.equals(bounds)) {
+            return;
+        }
+        bounds = next;
+        next.ifPresent(it -> {
+            // E1: no earlier incarnation has had a lease since this term began (I10).
+            formerPermitsEndAt =
+                    Moment.earlier(formerPermitsEndAt, startedAt.plus(ElectionLimits.lockDelay(it.longestPermit())));
+            checkPermitsAt = it.longestPermit().equals(it.maxTtl()) ? Moment.FOREVER : now;
+            dirty.addAll(locks.keySet());
+        });
+    }
+
+    private boolean admits(Candidacy candidacy) {
+        return bounds.orElseThrow().admits(candidacy);
+    }
+
+    /** E1: under this document no coordinator grants a longer lock again, so what is found here stays true. */
+    private void checkLongerPermits(Moment now, View view) {
+        if (checkPermitsAt.isAfter(now)) {
+            return;
+        }
+        checkPermitsAt = now.plus(PERMIT_CHECK_INTERVAL);
+        if (!awaitsUnknownPermits
+                && locks.values().stream().flatMap(Lock::leaders).allMatch(this::admits)) {
+            world.longerPermitsEnded(view);
         }
     }
 
@@ -278,7 +326,7 @@ final class Coordinator {
 
     /** Each of the two bounds is enough by itself. */
     private Moment unknownPermitsEndAt() {
-        return isNewCluster ? Moment.NEVER : Moment.earlier(vouchedEndAt, formerPermitsEndAt);
+        return Moment.earlier(vouchedEndAt, formerPermitsEndAt);
     }
 
     private void decideAll(Moment now) {
@@ -332,7 +380,7 @@ final class Coordinator {
                 .map(Reservation::lock)
                 .map(it -> it.token() == claimant.formerToken && it.candidacy().isResumedBy(claimant.candidacy))
                 .orElse(awaitsUnknownPermits);
-        if (isOwn && lock.holder == null) {
+        if (isOwn && lock.holder == null && admits(claimant.candidacy)) {
             lock.assign(claimant, claimant.formerToken);
             replicating.add(path);
         } else {
@@ -346,7 +394,9 @@ final class Coordinator {
         if (lock.holder != null || mayHaveLeader(lock) || grantsInEpoch == maxGrantsPerEpoch) {
             return;
         }
+        // E1: a server may not know yet that max_ttl was lowered.
         Optional<Claimant> first = lock.waiting()
+                .filter(it -> admits(it.candidacy))
                 .min(Comparator.comparing((Claimant it) -> !it.canServe).thenComparing(it -> it.waitingSince));
         if (first.isEmpty()) {
             return;
@@ -432,10 +482,11 @@ final class Coordinator {
     }
 
     Moment wakeAt() {
-        if (!unreported.isEmpty()) {
+        if (!mayDecide()) {
             return requestViewAt;
         }
         Moment wake = Moment.earlier(requestViewAt, awaitsUnknownPermits ? unknownPermitsEndAt() : Moment.FOREVER);
+        wake = Moment.earlier(wake, checkPermitsAt);
         wake = expiries.isEmpty()
                 ? wake
                 : Moment.earlier(wake, expiries.element().at());

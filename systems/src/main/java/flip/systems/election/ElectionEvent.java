@@ -14,9 +14,6 @@ public sealed interface ElectionEvent {
     /** The process of a closed connection has exited. It answers {@link ElectionWorld#awaitExit}. */
     record Exited(long connection) implements ElectionEvent {}
 
-    /** A write of {@link ElectionWorld#saveTtl} has ended. */
-    record TtlSaved(boolean succeeded) implements ElectionEvent {}
-
     /** A packet has arrived, which was sealed with a key of this cluster. */
     record Received(Packet packet) implements ElectionEvent {}
 

@@ -10,7 +10,9 @@ public final class ElectionLimits {
     /** A permit is valid for the ttl, from the moment at which the client sent its ping. */
     public static final Duration MIN_TTL = Duration.ofSeconds(2);
 
+    /** The highest {@code max_ttl}. */
     public static final Duration MAX_TTL = Duration.ofMinutes(2);
+
     public static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
     /** A leader that is asked to resign gets permits for its grace. */

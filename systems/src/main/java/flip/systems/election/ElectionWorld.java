@@ -2,6 +2,7 @@ package flip.systems.election;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import java.time.Duration;
 
 /**
@@ -30,14 +31,17 @@ public interface ElectionWorld {
      */
     void awaitExit(long connection, Duration timeout);
 
-    /** Writes to the disk, durably. Exactly one {@link ElectionEvent.TtlSaved} must follow, before the next call. */
-    void saveTtl(SavedTtl ttl);
-
     /** Tells the node that a leader wants to resume, so that this server comes up before it is mature. */
     void leaderReturned();
 
     /** Asks for any new view, because the tokens of this epoch run out. The call is repeated if none comes. */
     void requestView();
+
+    /**
+     * Asks for a document that forgets the permits beyond {@code max_ttl}, because all of them have ended. That holds
+     * only for the document of this view. The call is repeated if none comes.
+     */
+    void longerPermitsEnded(View view);
 
     /** Tells the node which of its followed paths have their leader on this server. */
     void followedLocksChanged(ImmutableSortedSet<String> paths);

@@ -38,7 +38,6 @@ public final class Elector {
     private final LocalLocks locks;
     private final Sessions sessions;
     private final LockTable table;
-    private final TtlTracker ttls;
 
     /** Moment at which a coordinator on this server last asked the leader of a path to resign. */
     private final Map<String, Moment> askedToResignAt = new TreeMap<>();
@@ -47,23 +46,23 @@ public final class Elector {
     private Term term = Term.NONE;
     private Moment reportAt = Moment.FOREVER;
     private boolean hasAskedToComeUp;
+
+    /** Set from {@link #assumeNoEarlierPermits} until a coordinator may grant a lock. */
+    private boolean isBeforeFirstGrant;
+
     private Optional<OwnCoordinator> own = Optional.empty();
     private ImmutableSortedSet<String> followedLocks = ImmutableSortedSet.of();
 
     /** The coordinator on this server, with the channels to and from it, which need no network. */
     private record OwnCoordinator(Coordinator coordinator, Channel inbound, Channel outbound) {}
 
-    /**
-     * Makes the elector of a process. The previous process of this server must have ended.
-     *
-     * @param saved what the last {@link ElectionWorld#saveTtl} wrote; empty only if there was none
-     */
-    public Elector(Moment now, ServerId self, Optional<SavedTtl> saved, ElectionWorld world) {
-        this(now, self, saved, world, ElectionLimits.TOKENS_PER_EPOCH - 1);
+    /** Makes the elector of a process. */
+    public Elector(ServerId self, ElectionWorld world) {
+        this(self, world, ElectionLimits.TOKENS_PER_EPOCH - 1);
     }
 
     /** Makes an elector whose tokens run out sooner, for tests. */
-    public Elector(Moment now, ServerId self, Optional<SavedTtl> saved, ElectionWorld world, long maxGrantsPerEpoch) {
+    public Elector(ServerId self, ElectionWorld world, long maxGrantsPerEpoch) {
         this.self = self;
         this.world = world;
         this.maxGrantsPerEpoch = maxGrantsPerEpoch;
@@ -71,7 +70,14 @@ public final class Elector {
         locks = new LocalLocks(self, world);
         sessions = new Sessions(locks, world);
         table = new LockTable(self);
-        ttls = new TtlTracker(now, saved, world);
+    }
+
+    /**
+     * Spares a new cluster its wait. E1 then rests on the caller, who must know that no program has a permit. So it is
+     * only for development and tests. Call it before the first event.
+     */
+    public void assumeNoEarlierPermits() {
+        isBeforeFirstGrant = true;
     }
 
     /** Takes one event. The moment is read from a monotonic clock, after the event has come. */
@@ -81,7 +87,6 @@ public final class Elector {
             own.ifPresent(it -> coordinate(now, it));
             sessions.removeDenied(now);
             locks.freeOrphans(now);
-            saveTtl(now);
         } while (own.isPresent() && !own.get().inbound().isEmpty());
         transport.flush(now);
         publishFollowedLocks();
@@ -90,17 +95,6 @@ public final class Elector {
             world.leaderReturned();
         }
         hasAskedToComeUp = asksToComeUp;
-    }
-
-    private void saveTtl(Moment now) {
-        if (table.isSettled(now)) {
-            ttls.forgetFormerPermits();
-        }
-        ttls.update(
-                now,
-                locks.longestTtl(),
-                locks.isResuming() || !table.allKnownAt().isAfter(now));
-        locks.setDurableTtl(now, ttls.durable());
     }
 
     private void handle(Moment now, ElectionEvent event) {
@@ -119,8 +113,6 @@ public final class Elector {
             sessions.disconnected(now, gone.connection());
         } else if (event instanceof ElectionEvent.Exited exit) {
             locks.exited(now, exit.connection());
-        } else if (event instanceof ElectionEvent.TtlSaved saved) {
-            ttls.saveEnded(saved.succeeded());
         } else {
             tick(now);
         }
@@ -130,12 +122,7 @@ public final class Elector {
         NodeState former = node;
         node = next;
         boolean sameIncarnation = next.incarnation().equals(former.incarnation());
-        if (!sameIncarnation
-                || !next.view().equals(former.view())
-                || !next.servers().equals(former.servers())) {
-            if (next.isUp(self)) {
-                ttls.setBasis(now, next.basis());
-            }
+        if (!sameIncarnation || !next.view().equals(former.view())) {
             Term nextTerm = next.isUp(self) ? Term.of(next.view()) : Term.NONE;
             if (!nextTerm.equals(term)) {
                 startTerm(now, nextTerm);
@@ -145,6 +132,9 @@ public final class Elector {
             // E1: a later incarnation gives a permit for a lock of this one only after the coordinator has agreed.
             sessions.closeAll(now, EndReason.NOT_UP);
             locks.endIncarnation();
+        }
+        if (!next.maxTtl(self).equals(locks.maxTtl())) {
+            sessions.setMaxTtl(now, next.maxTtl(self));
         }
         locks.nodeChanged(now, next);
     }
@@ -183,6 +173,7 @@ public final class Elector {
             table.store(now, store);
         } else if (update instanceof Update.Synced synced) {
             table.synced(now, synced);
+            isBeforeFirstGrant = false;
         } else {
             locks.receive(now, update);
         }
@@ -203,18 +194,12 @@ public final class Elector {
     private void report(Moment now, Channel coordinator) {
         locks.report(now, coordinator);
         table.report(now, coordinator);
-        Moment formerPermitsEndAt = node.lacksServer()
-                ? now.plus(ElectionLimits.lockDelay(ElectionLimits.MAX_TTL))
-                : Moment.later(ttls.formerPermitsEndAt(), locks.formerPermitsEndAt());
-        coordinator.put(new Update.Reported(
-                table.vouch(now),
-                ElectionLimits.remaining(now, formerPermitsEndAt),
-                ttls.isNew() && node.hasLostNothing()));
+        coordinator.put(new Update.Reported(isBeforeFirstGrant ? Optional.of(Duration.ZERO) : table.vouch(now)));
     }
 
     private void coordinate(Moment now, OwnCoordinator local) {
         local.inbound().drain(update -> local.coordinator().receive(now, self, update));
-        local.coordinator().advance(now, node.view().epoch());
+        local.coordinator().advance(now, node.view(), node.ttlBounds());
         local.outbound().drain(update -> apply(now, update));
     }
 
@@ -237,10 +222,6 @@ public final class Elector {
     public Moment wakeAt() {
         Moment wake = Moment.earlier(reportAt, transport.wakeAt());
         wake = Moment.earlier(wake, Moment.earlier(sessions.wakeAt(), locks.wakeAt()));
-        wake = Moment.earlier(wake, ttls.wakeAt());
-        if (ttls.isNew()) {
-            wake = Moment.earlier(wake, table.allKnownAt());
-        }
         return own.isPresent() ? Moment.earlier(wake, own.get().coordinator().wakeAt()) : wake;
     }
 

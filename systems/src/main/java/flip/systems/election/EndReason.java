@@ -14,6 +14,8 @@ public enum EndReason {
     DRAINED,
     /** The leader was asked to resign, because its server cannot hold the data that follow it. */
     UNFIT,
+    /** The leader was asked to resign, because its ttl is above a {@code max_ttl} that was lowered. */
+    MAX_TTL,
     /** The incarnation of the server has ended. */
     NOT_UP
 }

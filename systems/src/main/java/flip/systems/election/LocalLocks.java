@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Sets;
-import com.google.common.collect.TreeMultiset;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
@@ -68,9 +67,6 @@ final class LocalLocks {
     /** The paths that each open connection leads. */
     private final Multimap<Long, PathState> leaders = LinkedHashMultimap.create();
 
-    /** The ttl of each candidate and orphan. */
-    private final TreeMultiset<Duration> ttls = TreeMultiset.create();
-
     /** Candidates whose former lock is known to be gone. {@link Sessions} removes them. */
     private final Set<Participant> denied = new LinkedHashSet<>();
 
@@ -81,7 +77,7 @@ final class LocalLocks {
 
     private boolean eligible;
     private boolean drained;
-    private Duration durableTtl = Duration.ZERO;
+    private Duration maxTtl = ElectionLimits.MAX_TTL;
     private ImmutableSet<String> unservedPaths = ImmutableSet.of();
     private long lastTicket;
     private int refs;
@@ -105,7 +101,6 @@ final class LocalLocks {
         boolean isNew = !paths.containsKey(participant.path);
         PathState path = paths.computeIfAbsent(participant.path, PathState::new);
         path.participants.add(participant);
-        participant.join.ifPresent(join -> ttls.add(join.ttl()));
         refs++;
         if (participant.formerToken() != Leader.VACANT) {
             resuming.add(participant);
@@ -151,7 +146,6 @@ final class LocalLocks {
             leaders.remove(participant.connection, path);
             orphan(now, path, participant, permittedAt, leaves, reason);
         } else {
-            participant.join.ifPresent(join -> ttls.remove(join.ttl()));
             update(now, path);
         }
     }
@@ -199,7 +193,6 @@ final class LocalLocks {
 
     private void free(Moment now, Orphan orphan) {
         PathState path = orphan.path();
-        ttls.remove(orphan.owner().candidacy().ttl());
         world.deposed(path.name, orphan.leader(), orphan.reason());
         if (isPresent(path)) {
             path.lock = Optional.empty();
@@ -232,11 +225,30 @@ final class LocalLocks {
         }
     }
 
-    /** Enters no candidate with a longer ttl. After a restart, this server must know how long its permits were (E1). */
-    void setDurableTtl(Moment now, Duration ttl) {
-        if (!durableTtl.equals(ttl)) {
-            durableTtl = ttl;
-            updateAll(now);
+    /** Asks each leader with a longer ttl to resign. */
+    void setMaxTtl(Moment now, Duration ttl) {
+        maxTtl = ttl;
+        leaders.values().forEach(path -> resignIfTooLong(now, path));
+    }
+
+    Duration maxTtl() {
+        return maxTtl;
+    }
+
+    /** Returns whether the ttl is above max_ttl. The coordinator judges a candidate that resumes. */
+    boolean mustRefuse(Participant participant) {
+        PathState path = paths.get(participant.path);
+        boolean leads = path != null && path.lock.isPresent() && path.entered == participant;
+        return isTooLong(participant) && !leads && participant.formerToken() == Leader.VACANT;
+    }
+
+    private boolean isTooLong(Participant participant) {
+        return participant.candidacy().ttl().compareTo(maxTtl) > 0;
+    }
+
+    private void resignIfTooLong(Moment now, PathState path) {
+        if (isTooLong(Objects.requireNonNull(path.entered))) {
+            askToResign(now, path, ResignReason.MAX_TTL);
         }
     }
 
@@ -252,14 +264,6 @@ final class LocalLocks {
     /** Forgets the locks of an incarnation that has ended. The next coordinator reserves them. */
     void endIncarnation() {
         orphans.forEach(orphan -> paths.remove(orphan.path().name, orphan.path()));
-    }
-
-    /** End of the last permit that an earlier incarnation of this process has given. */
-    Moment formerPermitsEndAt() {
-        return orphans.stream()
-                .filter(it -> !isPresent(it.path()))
-                .map(Orphan::freeAt)
-                .reduce(Moment.NEVER, Moment::later);
     }
 
     /** Tells the coordinator of a new term everything. From now on it hears of each change. */
@@ -307,7 +311,6 @@ final class LocalLocks {
             List<Orphan> former = takeOrphans(
                     it -> it.path().name.equals(path.name) && it.leader().token() == token);
             for (Orphan orphan : former) {
-                ttls.remove(orphan.owner().candidacy().ttl());
                 winner.formerEnd = Optional.of(orphan.reason());
             }
             if (former.stream().noneMatch(it -> isPresent(it.path()))) {
@@ -320,6 +323,7 @@ final class LocalLocks {
         if (drained || path.resignation.isPresent()) {
             askToResign(now, path, ResignReason.DRAINED);
         }
+        resignIfTooLong(now, path);
     }
 
     private void denyResumes(PathState path) {
@@ -375,7 +379,7 @@ final class LocalLocks {
 
     private Optional<Participant> firstOf(PathState path, Predicate<Participant> test) {
         return path.participants.stream()
-                .filter(it -> it.isCandidate() && it.candidacy().ttl().compareTo(durableTtl) <= 0)
+                .filter(Participant::isCandidate)
                 .filter(test)
                 .findFirst();
     }
@@ -440,11 +444,6 @@ final class LocalLocks {
 
     Collection<Participant> denied() {
         return denied;
-    }
-
-    /** Longest ttl of a candidate, or of a permit that this process has given; zero if there is none. */
-    Duration longestTtl() {
-        return ttls.isEmpty() ? Duration.ZERO : ttls.elementSet().last();
     }
 
     Moment wakeAt() {

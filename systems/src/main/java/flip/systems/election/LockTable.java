@@ -31,9 +31,6 @@ final class LockTable {
     /** Until then, a permit may be valid whose lock is in no record. */
     private Moment unknownPermitsEndAt = Moment.NEVER;
 
-    /** End of the last reservation, as of the sync. Reservations begin only with a term. */
-    private Moment reservationsEndAt = Moment.NEVER;
-
     LockTable(ServerId self) {
         this.self = self;
     }
@@ -65,10 +62,6 @@ final class LockTable {
     void synced(Moment now, Update.Synced sync) {
         entries.values().removeIf(it -> it.term() != term.id());
         unknownPermitsEndAt = now.plus(sync.unknownPermitsFor());
-        reservationsEndAt = entries.values().stream()
-                .filter(it -> it.reservedUntil().isAfter(now))
-                .map(Entry::reservedUntil)
-                .reduce(Moment.NEVER, Moment::later);
         complete = term.replicas().contains(self);
         synced = true;
     }
@@ -92,16 +85,6 @@ final class LockTable {
     /** Time for which the coordinator of this term grants nothing; zero if it has not said so. */
     Duration unknownPermitsFor(Moment now) {
         return synced ? ElectionLimits.remaining(now, unknownPermitsEndAt) : Duration.ZERO;
-    }
-
-    /** Moment from which the table has a record for each valid permit; {@link Moment#FOREVER} before the sync. */
-    Moment allKnownAt() {
-        return synced ? unknownPermitsEndAt : Moment.FOREVER;
-    }
-
-    /** Returns whether each valid permit belongs to a lock that a member holds. */
-    boolean isSettled(Moment now) {
-        return !Moment.later(allKnownAt(), reservationsEndAt).isAfter(now);
     }
 
     /** Returns the locks that are held or reserved, by path. */

@@ -1,15 +1,11 @@
 package flip.systems.election;
 
-import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableSet;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.ServerId;
-import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
-import flip.membership.wire.Wire;
-import java.util.Map;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * All that elections need to know of the node, at one moment.
@@ -20,6 +16,7 @@ import java.util.stream.Stream;
  * @param servers the configured ones
  * @param followedPaths paths that any system follows
  * @param unservedPaths those of them whose data this server cannot hold
+ * @param ttlBounds those of the view's document; empty while this server lacks its text
  */
 public record NodeState(
         View view,
@@ -31,7 +28,8 @@ public record NodeState(
         boolean stopping,
         ImmutableSet<ServerId> servers,
         ImmutableSet<String> followedPaths,
-        ImmutableSet<String> unservedPaths) {
+        ImmutableSet<String> unservedPaths,
+        Optional<TtlBounds> ttlBounds) {
     /** State while no node runs. */
     public static final NodeState NONE = new NodeState(
             View.NONE,
@@ -43,7 +41,8 @@ public record NodeState(
             false,
             ImmutableSet.of(),
             ImmutableSet.of(),
-            ImmutableSet.of());
+            ImmutableSet.of(),
+            Optional.empty());
 
     boolean isUp(ServerId self) {
         return incarnation.number() != 0 && view.isUp(self, incarnation);
@@ -60,34 +59,8 @@ public record NodeState(
         return leased ? Optional.empty() : Optional.of(ClientEvent.WaitReason.NOT_UP);
     }
 
-    /** Returns whether a configured server is away, and so cannot say which permits it gave. */
-    boolean lacksServer() {
-        return absent().anyMatch(it -> servers.contains(it.getKey()));
-    }
-
-    /** Returns whether this cluster replaces no other, and each server that was ever up is up now. */
-    boolean hasLostNothing() {
-        return !view.isRecovered()
-                && absent().allMatch(it -> it.getValue().incarnation().number() == 0);
-    }
-
-    /** Returns the {@link SavedTtl#basis} of this state. */
-    long basis() {
-        StringBuilder facts = new StringBuilder(view.clusterId() + " " + incarnation.identity());
-        absent().filter(it -> !servers.contains(it.getKey()))
-                .forEach(it -> Joiner.on(' ')
-                        .appendTo(
-                                facts,
-                                "",
-                                it.getKey(),
-                                it.getValue().identity(),
-                                it.getValue().incarnation().number()));
-        return Wire.digest(facts.toString());
-    }
-
-    /** Servers that were ever admitted, and are not up. */
-    private Stream<Map.Entry<ServerId, ServerState>> absent() {
-        return view.serverStates().entrySet().stream()
-                .filter(it -> it.getValue().identity() != 0 && it.getValue().state() != ServerState.State.UP);
+    /** Longest ttl that this server admits. While it is not up, its document may be out of date, and refuses nobody. */
+    Duration maxTtl(ServerId self) {
+        return ttlBounds.filter(it -> isUp(self)).map(TtlBounds::maxTtl).orElse(ElectionLimits.MAX_TTL);
     }
 }

@@ -123,8 +123,6 @@ public final class PacketCodec {
             out.octet(REPORTED);
             out.flag(report.unknownPermitsFor().isPresent());
             report.unknownPermitsFor().ifPresent(it -> out.number(it.toNanos()));
-            out.number(report.formerPermitsFor().toNanos());
-            out.flag(report.isNew());
         }
     }
 
@@ -169,9 +167,7 @@ public final class PacketCodec {
             case WITHDRAW -> new Update.Withdraw(readPath(in));
             case REPORTED ->
                 new Update.Reported(
-                        in.flag("whether the table is complete") ? Optional.of(readTime(in)) : Optional.empty(),
-                        readTime(in),
-                        in.flag("whether the server is new"));
+                        in.flag("whether the table is complete") ? Optional.of(readTime(in)) : Optional.empty());
             case STORE -> new Update.Store(readPath(in), readLock(in));
             case SYNCED -> new Update.Synced(readTime(in));
             case DENY -> new Update.Deny(in.number("the ticket"));

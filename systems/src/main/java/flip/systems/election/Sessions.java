@@ -104,7 +104,7 @@ final class Sessions {
 
     private void add(Session session, Participant participant, int maxRefs) {
         Optional<ClientEvent> refusal =
-                participant.join.flatMap(Sessions::validate).or(() -> admit(session, participant, maxRefs));
+                participant.join.flatMap(this::validate).or(() -> admit(session, participant, maxRefs));
         if (refusal.isPresent()) {
             world.reply(session.connection, refusal.get());
             return;
@@ -120,7 +120,7 @@ final class Sessions {
         locks.add(participant.joinedAt, participant);
     }
 
-    private static Optional<ClientEvent> validate(ClientRequest.Join join) {
+    private Optional<ClientEvent> validate(ClientRequest.Join join) {
         if (!ElectionLimits.fits(join.id(), ElectionLimits.MAX_ID_BYTES)) {
             return refuse(join.ref(), Refusal.BAD_ID, ElectionLimits.MAX_ID_BYTES);
         }
@@ -128,7 +128,7 @@ final class Sessions {
             return refuse(join.ref(), Refusal.BAD_VALUE, ElectionLimits.MAX_VALUE_BYTES);
         }
         if (!Range.closed(ElectionLimits.MIN_TTL, ElectionLimits.MAX_TTL).contains(join.ttl())) {
-            return refuse(join.ref(), Refusal.BAD_TTL, ElectionLimits.MAX_TTL.toSeconds());
+            return Optional.of(badTtl(join.ref()));
         }
         if (!Range.closed(Duration.ZERO, ElectionLimits.MAX_GRACE).contains(join.grace())) {
             return refuse(join.ref(), Refusal.BAD_GRACE, ElectionLimits.MAX_GRACE.toSeconds());
@@ -145,11 +145,30 @@ final class Sessions {
         if (participant.ref <= session.lastRef) {
             return refuse(participant.ref, Refusal.STALE_REF, session.lastRef);
         }
+        if (locks.mustRefuse(participant)) {
+            return Optional.of(badTtl(participant.ref));
+        }
         return locks.hasRoom(maxRefs) ? Optional.empty() : refuse(participant.ref, Refusal.TOO_MANY_REFS, maxRefs);
     }
 
     private static Optional<ClientEvent> refuse(long ref, Refusal refusal, long bound) {
         return Optional.of(new ClientEvent.Refused(ref, refusal, bound));
+    }
+
+    private ClientEvent badTtl(long ref) {
+        return new ClientEvent.Refused(ref, Refusal.BAD_TTL, locks.maxTtl().toMillis());
+    }
+
+    /** Takes another max_ttl. It shortens no ttl: longer candidates end, and longer leaders are asked to resign. */
+    void setMaxTtl(Moment now, Duration maxTtl) {
+        locks.setMaxTtl(now, maxTtl);
+        for (Session session : sessions.values()) {
+            for (Participant participant : List.copyOf(session.participants.values())) {
+                if (locks.mustRefuse(participant)) {
+                    end(now, session, participant, badTtl(participant.ref));
+                }
+            }
+        }
     }
 
     private void leave(Moment now, Session session, long ref) {

@@ -38,11 +38,8 @@ public sealed interface Update {
      * To the coordinator: this server has claimed all its locks in this term, and has sent all reservations.
      *
      * @param unknownPermitsFor time for which a permit may be valid that its table lacks; empty unless that is complete
-     * @param formerPermitsFor time for which a permit of its own earlier incarnations may be valid. It is the longest
-     *     possible time while a server is missing
-     * @param isNew whether this server has never given a permit, and sees no lost server or cluster that may have
      */
-    record Reported(Optional<Duration> unknownPermitsFor, Duration formerPermitsFor, boolean isNew) implements Update {}
+    record Reported(Optional<Duration> unknownPermitsFor) implements Update {}
 
     /** From the coordinator: the record of a path; empty if its lock is free. In a report, a reservation. */
     record Store(String path, Optional<LockRecord> lock) implements Update {}

@@ -15,9 +15,11 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.FormerPermits;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -165,7 +167,7 @@ public final class DocumentDraft {
     /** Deals the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
         removeIf(constraint -> whyVoid(constraint).isPresent());
-        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, lostChange);
+        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, lostChange, formerPermits());
         long number = Math.max(
                 inForce.configuration().version() + 1,
                 file.configuration().file().version());
@@ -188,6 +190,14 @@ public final class DocumentDraft {
         return next;
     }
 
+    /** E1: a lower max_ttl does not end the permits that were given under the higher one. */
+    private FormerPermits formerPermits() {
+        Duration longest = inForce.longestPermit();
+        return new FormerPermits(
+                longest.compareTo(file.maxTtl()) > 0 ? longest : Duration.ZERO,
+                inForce.revision().formerPermits().clusterId());
+    }
+
     /** Returns a document under the next number, with the same settings, orders and preference lists. */
     public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary) {
         return unchanged(inForce, author, summary, inForce.revision().lostChange());
@@ -195,11 +205,28 @@ public final class DocumentDraft {
 
     /** The same, with another {@link Revision#lostChange}. */
     public static ClusterSpec unchanged(ClusterSpec inForce, String author, String summary, String lostChange) {
+        return with(inForce, lostChange, inForce.revision().formerPermits(), author, summary);
+    }
+
+    /**
+     * Returns a document that differs only in saying that no permit is longer than its {@code max_ttl}.
+     *
+     * @param checked view in which the coordinator of the elections has found that
+     * @return empty if that view has another document, which may have allowed longer permits since
+     */
+    public static Optional<ClusterSpec> withoutFormerPermits(ClusterSpec inForce, View checked, String author) {
+        FormerPermits none = new FormerPermits(Duration.ZERO, checked.clusterId());
+        return inForce.configuration().configVersion().equals(checked.configVersion())
+                ? Optional.of(with(inForce, inForce.revision().lostChange(), none, author, "all permits beyond max_ttl have ended"))
+                : Optional.empty();
+    }
+
+    private static ClusterSpec with(ClusterSpec inForce, String lostChange, FormerPermits permits, String author, String summary) {
         Revision former = inForce.revision();
         return Document.of(
                 inForce,
                 inForce.configuration().version() + 1,
-                new Revision(author, summary, former.constraints(), former.keyIds(), lostChange),
+                new Revision(author, summary, former.constraints(), former.keyIds(), lostChange, permits),
                 (spec, group) -> group.preferenceList());
     }
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 
 /** Plan of one epoch: which server should hold which group and datum. */
 public final class Plan {
+    private final ClusterSpec clusterSpec;
     private final View view;
     private final Timing timing;
     private final ImmutableSet<ServerId> servers;
@@ -42,6 +43,7 @@ public final class Plan {
 
     /** Makes the plan of a view, as this server sees it. The cluster spec must be that of the view's configuration. */
     public Plan(ClusterSpec clusterSpec, View view, ServerId self) {
+        this.clusterSpec = clusterSpec;
         this.view = view;
         timing = clusterSpec.configuration().timing();
         servers = ImmutableSet.copyOf(clusterSpec.configuration().roster().ids());
@@ -76,6 +78,11 @@ public final class Plan {
                 .collect(ImmutableList.toImmutableList());
         resourceAgents =
                 ours.stream().flatMap(placed -> placed.spec().steps().stream()).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** The document of the view. */
+    public ClusterSpec clusterSpec() {
+        return clusterSpec;
     }
 
     public View view() {

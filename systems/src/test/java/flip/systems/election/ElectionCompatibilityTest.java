@@ -57,7 +57,7 @@ class ElectionCompatibilityTest {
     private static final ImmutableMap<String, Packet> MEANINGS = ImmutableMap.of(
             "claim", packet(new Update.Claim("/db", 3, CANDIDACY, 4, 5, true, Duration.ofMillis(1500), -1)),
             "withdraw", packet(new Update.Withdraw("/db")),
-            "reported", packet(new Update.Reported(Optional.of(Duration.ofSeconds(1)), Duration.ofSeconds(2), false)),
+            "reported", packet(new Update.Reported(Optional.of(Duration.ofSeconds(1)))),
             "store",
                     packet(new Update.Store(
                             "/db", Optional.of(new LockRecord(B, 7_000_001, CANDIDACY, true, Duration.ofSeconds(3))))),

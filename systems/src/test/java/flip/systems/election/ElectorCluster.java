@@ -39,7 +39,8 @@ final class ElectorCluster {
     private final Map<ServerId, Host> hosts = new TreeMap<>();
     private final Queue<Hop> network = new ArrayDeque<>();
     private final Map<ServerId, ServerState> states = new TreeMap<>();
-    ImmutableSet<ServerId> servers = ImmutableSet.of(new ServerId("a"), new ServerId("b"), new ServerId("c"));
+    private final ImmutableSet<ServerId> servers =
+            ImmutableSet.of(new ServerId("a"), new ServerId("b"), new ServerId("c"));
     private Moment now = new Moment(0);
     private long epoch;
 
@@ -65,6 +66,14 @@ final class ElectorCluster {
         }
     }
 
+    /** Chooses a view whose document has these bounds, in seconds. Only these servers learn of it. */
+    void configure(int maxTtl, int longestPermit, Host... learners) {
+        for (Host host : learners) {
+            host.bounds = Optional.of(new TtlBounds(Duration.ofSeconds(maxTtl), Duration.ofSeconds(longestPermit)));
+        }
+        nextView(learners);
+    }
+
     void voteDown(Host host, Host... learners) {
         host.leased = false;
         states.put(host.id, new ServerState(host.incarnation, ServerState.State.DOWN, true));
@@ -74,7 +83,7 @@ final class ElectorCluster {
     /** Starts the agents anew. All of them are up in the next view, which everybody learns. */
     void restart(Host... restarted) {
         for (Host host : restarted) {
-            host.elector = new Elector(now, host.id, host.saved, host, host.maxGrantsPerEpoch);
+            host.elector = new Elector(host.id, host, host.maxGrantsPerEpoch);
             host.incarnation = host.incarnation.next();
             host.leased = true;
             states.put(host.id, new ServerState(host.incarnation, ServerState.State.UP, true));
@@ -90,7 +99,6 @@ final class ElectorCluster {
                 Objects.requireNonNull(hosts.get(hop.to())).step(new ElectionEvent.Received(hop.packet()));
             }
             for (Host host : hosts.values()) {
-                host.endSave();
                 if (!host.elector.wakeAt().isAfter(now)) {
                     host.step(new ElectionEvent.Ticked());
                 }
@@ -111,9 +119,8 @@ final class ElectorCluster {
         private final long maxGrantsPerEpoch;
         Elector elector;
         Incarnation incarnation = FIRST;
-        Optional<SavedTtl> saved = Optional.empty();
-        private Optional<SavedTtl> saving = Optional.empty();
-        boolean diskWorks = true;
+        Optional<TtlBounds> bounds = Optional.of(new TtlBounds(ElectionLimits.MAX_TTL, ElectionLimits.MAX_TTL));
+        final List<View> longerPermitsEnded = new ArrayList<>();
         final List<Long> awaitedExits = new ArrayList<>();
         boolean mature = true;
         boolean stopping;
@@ -134,18 +141,11 @@ final class ElectorCluster {
 
         private Host(String name, long maxGrantsPerEpoch) {
             id = new ServerId(name);
-            elector = new Elector(now, id, saved, this, maxGrantsPerEpoch);
+            elector = new Elector(id, this, maxGrantsPerEpoch);
+            elector.assumeNoEarlierPermits();
             this.maxGrantsPerEpoch = maxGrantsPerEpoch;
             hosts.put(id, this);
             states.put(id, new ServerState(FIRST, ServerState.State.UP, true));
-        }
-
-        private void endSave() {
-            if (saving.isPresent()) {
-                saved = diskWorks ? saving : saved;
-                saving = Optional.empty();
-                step(new ElectionEvent.TtlSaved(diskWorks));
-            }
         }
 
         Client connect() {
@@ -182,7 +182,8 @@ final class ElectorCluster {
                     stopping,
                     servers,
                     ImmutableSet.of("/db"),
-                    unservedPaths);
+                    unservedPaths,
+                    bounds);
         }
 
         void step(ElectionEvent event) {
@@ -222,8 +223,8 @@ final class ElectorCluster {
         }
 
         @Override
-        public void saveTtl(SavedTtl ttl) {
-            saving = Optional.of(ttl);
+        public void longerPermitsEnded(View checked) {
+            longerPermitsEnded.add(checked);
         }
 
         @Override

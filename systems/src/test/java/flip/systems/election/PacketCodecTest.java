@@ -23,8 +23,8 @@ class PacketCodecTest {
     private final Packet sample = packet(
             claim(Duration.ofDays(800)),
             new Update.Withdraw("/b"),
-            new Update.Reported(Optional.empty(), Duration.ofNanos(1), true),
-            new Update.Reported(Optional.of(Duration.ZERO), ElectionLimits.MAX_TTL, false),
+            new Update.Reported(Optional.empty()),
+            new Update.Reported(Optional.of(ElectionLimits.MAX_TTL)),
             new Update.Store("/c", Optional.empty()),
             new Update.Store("/c", Optional.of(new LockRecord(LONGEST, 7, CANDIDACY, true, Duration.ofNanos(8)))),
             new Update.Synced(Duration.ofNanos(9)),

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 /** Locks that outlast a connection, an incarnation, or all agents. The leader is on b, with a ttl of 10 s. */
 class TtlTest {
     private static final int LOCK_DELAY_MILLIS = 10_300;
-    private static final int MAX_LOCK_DELAY_MILLIS = 122_500;
+
+    /** The lock delay of a max_ttl of 15 s. */
+    private static final int MAX_LOCK_DELAY_MILLIS = 15_400;
 
     /** Time for the reports of a new term, and for a grant. */
     private static final int TERM_MILLIS = 130;
@@ -27,6 +29,7 @@ class TtlTest {
     private final long token = leader.tokens().get(0);
 
     TtlTest() {
+        cluster.configure(15, 15, a, b, c);
         leader.ping();
     }
 
@@ -176,7 +179,7 @@ class TtlTest {
     }
 
     @Test
-    void afterARestartOfAllAgentsALeaderResumesAndOthersWaitForTheLongestTtl() {
+    void afterARestartOfAllAgentsALeaderResumesAndOthersWaitForMaxTtl() {
         cluster.restart(a, b, c);
         Client again = b.connect().resume(token, SECRET);
         Client other = c.connect();
@@ -184,80 +187,121 @@ class TtlTest {
         cluster.advance(TERM_MILLIS);
 
         assertThat(again.tokens()).containsExactly(token);
-        assertThat(c.status().unknownPermitsFor()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
-        assertWinsAfter(other, LOCK_DELAY_MILLIS - TERM_MILLIS);
+        assertThat(c.status().unknownPermitsFor()).isBetween(Duration.ofSeconds(15), Duration.ofSeconds(16));
+        assertWinsAfter(other, MAX_LOCK_DELAY_MILLIS - TERM_MILLIS);
     }
 
     @Test
-    void withoutALeaderARestartOfAllAgentsCostsNoWait() {
+    void aMissingServerCostsNoMoreThanMaxTtl() {
+        cluster.voteDown(b);
+
+        cluster.restart(a, c);
+
+        assertWinsAfter(c.candidate("next"), MAX_LOCK_DELAY_MILLIS - 10);
+    }
+
+    @Test
+    void theWaitDoesNotBeginAnewWhileOneTableSurvives() {
+        cluster.restart(a, b, c);
+        cluster.advance(10_000);
+
+        cluster.restart(a, b);
+
+        assertWinsAfter(c.candidate("next"), MAX_LOCK_DELAY_MILLIS - 10_010);
+    }
+
+    @Test
+    void aRestartJustAfterALoweringWaitsForTheFormerBound() {
+        cluster.configure(2, 15, a, b, c);
+
+        cluster.restart(a, b, c);
+
+        Client next = c.connect();
+        next.send(new ClientRequest.Join(1, "/db", "", "", ElectionLimits.MIN_TTL));
+        keepAlive(15_000, next);
+        assertThat(a.longerPermitsEnded).isEmpty();
+        assertWinsAfter(next, MAX_LOCK_DELAY_MILLIS - 15_000);
+        keepAlive(1_000, next);
+        assertThat(a.longerPermitsEnded).contains(a.view);
+    }
+
+    @Test
+    void aCoordinatorWithoutTheDocumentGrantsNothing() {
+        a.bounds = Optional.empty();
+        cluster.nextView(a, b, c);
+        Client next = c.candidate("next");
         leader.leave(1);
-        cluster.advance(1010);
+        cluster.advance(10);
+        assertThat(next.tokens()).isEmpty();
 
-        cluster.restart(a, b, c);
-        cluster.advance(TERM_MILLIS);
+        cluster.configure(15, 15, a);
+        cluster.advance(10);
 
-        assertThat(c.candidate("next").tokens()).hasSize(1);
+        assertThat(next.tokens()).hasSize(1);
     }
 
     @Test
-    void aMissingServerCostsTheLongestPossibleTtlUntilItIsBack() {
-        b.diskWorks = false; // It is off.
-        cluster.voteDown(b);
-        cluster.restart(a, c);
-        cluster.advance(20_000);
-        assertThat(a.status().unknownPermitsFor()).isGreaterThan(Duration.ofSeconds(100));
-
-        cluster.restart(b);
-
-        assertWinsAfter(c.candidate("next"), LOCK_DELAY_MILLIS - 10);
-    }
-
-    @Test
-    void aLostDiskCostsTheLongestPossibleTtl() {
-        b.saved = Optional.empty();
-
-        cluster.restart(a, b, c);
-
-        assertWinsAfter(c.candidate("next"), MAX_LOCK_DELAY_MILLIS - 10);
-    }
-
-    @Test
-    void aServerThatWasJustRemovedCostsTheLongestPossibleTtl() {
-        cluster.servers = ImmutableSet.of(a.id, c.id);
-        cluster.voteDown(b);
-
-        cluster.restart(a, c);
-
-        assertWinsAfter(c.candidate("next"), MAX_LOCK_DELAY_MILLIS - 10);
-    }
-
-    @Test
-    void aServerThatWasRemovedLongAgoCostsNothing() {
-        cluster.servers = ImmutableSet.of(a.id, c.id);
-        cluster.voteDown(b, a, c);
-        cluster.advance(LOCK_DELAY_MILLIS + 2000);
-        a.nodeChanged();
-        c.nodeChanged();
-        cluster.advance(2000);
-
-        cluster.restart(a, c);
-        cluster.advance(TERM_MILLIS);
-
-        assertThat(c.candidate("next").tokens()).hasSize(1);
-    }
-
-    @Test
-    void aCandidateWaitsUntilItsTtlIsOnTheDisk() {
-        c.diskWorks = false;
+    void aTtlAboveMaxTtlIsRefusedWithTheBound() {
         Client client = c.connect();
-        client.join(1, "/other", "");
-        cluster.advance(3000);
-        assertThat(client.tokens()).isEmpty();
 
-        c.diskWorks = true;
-        cluster.advance(1010);
+        client.send(new ClientRequest.Join(1, "/long", "", "", Duration.ofMillis(15_001)));
+        client.send(new ClientRequest.Join(2, "/longest", "", "", Duration.ofSeconds(15)));
+        cluster.advance(10);
 
+        assertThat(client.eventsOf(ClientEvent.Refused.class)).containsExactly(badTtl(15_000));
         assertThat(client.tokens()).hasSize(1);
+    }
+
+    @Test
+    void aLoweringEndsLongerCandidatesAndKeepsTheBoundUntilTheLeaderHasLeft() {
+        Client next = c.candidate("next");
+
+        cluster.configure(5, 15, a, b, c);
+        keepAlive(2_000, leader);
+
+        assertThat(next.events).endsWith(badTtl(5_000));
+        assertThat(leader.events).contains(new ClientEvent.Resign(1, ResignReason.MAX_TTL));
+        assertThat(a.longerPermitsEnded).isEmpty();
+
+        leader.leave(1);
+        cluster.advance(1_010);
+
+        assertThat(a.longerPermitsEnded).contains(a.view);
+        assertThat(b.endReasons).containsExactly(EndReason.MAX_TTL);
+    }
+
+    @Test
+    void aLoweringWaitsForTheReservationOfALostServer() {
+        cluster.voteDown(b, a, c);
+        cluster.configure(5, 15, a, c);
+
+        cluster.advance(LOCK_DELAY_MILLIS - 10);
+        assertThat(a.longerPermitsEnded).isEmpty();
+        cluster.advance(1_020);
+
+        assertThat(a.longerPermitsEnded).isNotEmpty();
+    }
+
+    @Test
+    void aServerThatHasMissedALoweringGetsNoLongerLock() {
+        cluster.configure(5, 15, a, b);
+        Client next = c.candidate("next");
+
+        leader.leave(1);
+        cluster.advance(10);
+
+        assertThat(next.tokens()).isEmpty();
+    }
+
+    @Test
+    void aLeaderCannotResumeWithATtlAboveMaxTtl() {
+        cluster.configure(5, 15, a, b, c);
+        cluster.restart(a, b, c);
+
+        Client again = b.connect().resume(token, SECRET);
+        cluster.advance(TERM_MILLIS);
+
+        assertThat(again.hasLost()).isTrue();
     }
 
     @Test
@@ -291,6 +335,10 @@ class TtlTest {
 
         assertThat(second.eventsOf(ClientEvent.Resign.class)).hasSize(1);
         assertThat(b.endReasons).containsExactly(EndReason.UNFIT);
+    }
+
+    private static ClientEvent.Refused badTtl(long boundMillis) {
+        return new ClientEvent.Refused(1, ClientEvent.Refusal.BAD_TTL, boundMillis);
     }
 
     private static void cannotServe(Host host) {

@@ -100,7 +100,8 @@ final class RandomCluster {
         });
         ClusterSpec plain =
                 Given.clusterSpec(roster, data.keySet().stream().map(this::spec).toArray(SystemSpec[]::new));
-        return new ClusterSpec(plain.configuration(), plain.systems(), weights.buildOrThrow(), Revision.FIRST);
+        return new ClusterSpec(
+                plain.configuration(), plain.systems(), weights.buildOrThrow(), plain.maxTtl(), Revision.FIRST);
     }
 
     private SystemSpec spec(String system) {

@@ -7,6 +7,7 @@ import flip.agent.api.StatusReport;
 import flip.agent.cli.common.AdminClient;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
+import flip.agent.config.ElectionSettings;
 import flip.agent.config.Settings;
 import flip.agent.config.SharedSecrets;
 import flip.agent.disk.DataDir;
@@ -34,7 +35,7 @@ import java.util.concurrent.TimeUnit;
  * The cluster of {@code flip agent --dev}: an ordinary agent with a generated configuration.
  *
  * <p>All its files are in a folder beside the election socket. So each socket has its own cluster. The folder stays
- * after the agent's end, because tokens must keep growing.
+ * after the agent's end, so a later start knows that earlier permits may be valid.
  */
 final class DevServer {
     private static final String ID = "dev";
@@ -87,6 +88,7 @@ final class DevServer {
 
     /** Runs the agent to its end, and returns the exit code. Prints the next steps once it is ready. */
     int run(Commands.AgentRunner agents, PrintWriter out) throws CliException {
+        boolean isNew = !Files.exists(folder);
         Path config = writeConfig();
         ScheduledExecutorService poller = Threads.scheduler("flip-dev");
         Runnable poll = () -> {
@@ -98,8 +100,10 @@ final class DevServer {
         };
         Future<?> unused = poller.scheduleWithFixedDelay(poll, POLL_PERIOD_MS, POLL_PERIOD_MS, TimeUnit.MILLISECONDS);
         try {
+            System.setProperty(ElectionSettings.NEW_DEV_CLUSTER, String.valueOf(isNew));
             return agents.run(config, Optional.of(ID));
         } finally {
+            System.clearProperty(ElectionSettings.NEW_DEV_CLUSTER);
             poller.shutdown();
         }
     }

@@ -2,6 +2,7 @@ package flip.agent.config;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Range;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.ClusterConfig;
@@ -12,6 +13,8 @@ import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.election.ElectionLimits;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Reads the cluster's part of a configuration. */
@@ -38,6 +41,7 @@ final class ClusterConfigReader {
                 .map(cluster -> new SystemsReader(cluster, servers, self).read())
                 .orElse(ImmutableSortedMap.of());
         Optional<Long> quorum = quorum(servers);
+        Duration maxTtl = maxTtl();
         WitnessReader witnessReader = new WitnessReader(file, servers, systems.values());
         Witness witness = witnessReader.read();
         timing.ifPresent(witnessReader::checkHeartbeat);
@@ -58,7 +62,7 @@ final class ClusterConfigReader {
                     .filter(entry -> entry.weight() != 1)
                     .collect(ImmutableSortedMap.toImmutableSortedMap(
                             ServerId::compareTo, ServerEntry::id, ServerEntry::weight));
-            return Optional.of(new ClusterSpec(configuration, systems, weights, Revision.FIRST));
+            return Optional.of(new ClusterSpec(configuration, systems, weights, maxTtl, Revision.FIRST));
         } catch (IllegalArgumentException e) {
             problems.error(SourcePosition.WHOLE, String.valueOf(e.getMessage()), "");
             return Optional.empty();
@@ -74,6 +78,21 @@ final class ClusterConfigReader {
         clusterSpec.ifPresent(it -> HealthTargets.check(file, it));
         clusterSpec.ifPresent(it -> WitnessReader.checkPings(file, it));
         return clusterSpec;
+    }
+
+    private Duration maxTtl() {
+        Duration maxTtl = file.duration("max_ttl", Duration.ZERO).orElse(ClusterSpec.DEFAULT_MAX_TTL);
+        if (!Range.closed(ElectionLimits.MIN_TTL, ElectionLimits.MAX_TTL).contains(maxTtl)) {
+            file.refuse(
+                    "max_ttl",
+                    "max_ttl must be %ds to %ds, not %s"
+                            .formatted(
+                                    ElectionLimits.MIN_TTL.toSeconds(),
+                                    ElectionLimits.MAX_TTL.toSeconds(),
+                                    Durations.spelled(maxTtl)),
+                    "Write the longest ttl of your programs, such as \"30s\".");
+        }
+        return maxTtl;
     }
 
     private Optional<Long> quorum(ImmutableList<ServerEntry> servers) {

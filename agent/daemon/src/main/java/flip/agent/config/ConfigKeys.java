@@ -43,6 +43,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "ping_timeout",
             "guard",
             "mature",
+            "max_ttl",
             "servers",
             "cluster");
 

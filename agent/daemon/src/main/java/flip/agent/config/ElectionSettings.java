@@ -12,6 +12,9 @@ public record ElectionSettings(Path socket, boolean isConfigured) {
     /** Folder of the default socket. */
     public static final Path SYSTEM_FOLDER = Path.of("/run/flip-elect");
 
+    /** System property that {@code flip agent --dev} sets at its first start, so that elections begin at once. */
+    public static final String NEW_DEV_CLUSTER = "flip.dev.new";
+
     /** Socket of an agent that cannot have one in {@link #SYSTEM_FOLDER}. */
     public static Path fallbackSocket(Path dataDir) {
         return dataDir.resolve("elect.sock").toAbsolutePath();

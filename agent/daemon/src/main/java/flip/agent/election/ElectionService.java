@@ -7,11 +7,10 @@ import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.ElectionSettings;
-import flip.agent.disk.TtlFile;
-import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ClientRequest;
 import flip.systems.election.ElectionEvent;
@@ -21,7 +20,6 @@ import flip.systems.election.Elector;
 import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
 import flip.systems.election.Packet;
-import flip.systems.election.SavedTtl;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
@@ -51,22 +49,20 @@ public final class ElectionService implements AutoCloseable {
     private record Snapshot(Moment takenAt, ElectionStatus status) {}
 
     private final ElectionLoop loop;
-    private final ServerId self;
     private final NodeBridge bridge;
     private final PeerMonitor peers;
     private final ElectionServer server;
     private final Runnable viewRequester;
+    private final Consumer<View> longerPermitsEnded;
     private final ConnectionQuota quota = new ConnectionQuota();
     private final LeaderEvents events = new LeaderEvents();
     private final ElectionReporter reporter = new ElectionReporter();
     private final ElectionLoop.Timer tickTimer;
     private final ElectionLoop.Timer statusTimer;
 
-    /** Only on the loop. The first one stands in until the disk may be read. */
-    private Elector elector;
+    /** Only on the loop. */
+    private final Elector elector;
 
-    private volatile Optional<TtlFile> ttlFile = Optional.empty();
-    private volatile Optional<String> saveFailure = Optional.empty();
     private volatile Snapshot snapshot;
     private volatile Optional<SocketMonitor> socket = Optional.empty();
     private volatile Optional<String> socketFailure = Optional.empty();
@@ -75,35 +71,35 @@ public final class ElectionService implements AutoCloseable {
      * Starts the thread.
      *
      * @param viewRequester asks for any new view; must not block
+     * @param longerPermitsEnded see {@link ElectionWorld#longerPermitsEnded}; must not block
      * @param broken gets the cause when an invariant is broken
      */
-    public ElectionService(ServerId self, Runnable viewRequester, Consumer<Throwable> broken) {
-        this(self, viewRequester, broken, ElectionSocket::peerUser);
+    public ElectionService(
+            ServerId self, Runnable viewRequester, Consumer<View> longerPermitsEnded, Consumer<Throwable> broken) {
+        this(self, viewRequester, longerPermitsEnded, broken, ElectionSocket::peerUser);
     }
 
     ElectionService(
-            ServerId self, Runnable viewRequester, Consumer<Throwable> broken, Function<SocketChannel, String> users) {
+            ServerId self,
+            Runnable viewRequester,
+            Consumer<View> longerPermitsEnded,
+            Consumer<Throwable> broken,
+            Function<SocketChannel, String> users) {
         this.viewRequester = viewRequester;
+        this.longerPermitsEnded = longerPermitsEnded;
         loop = new ElectionLoop(broken);
-        this.self = self;
-        elector = new Elector(ElectionLoop.now(), self, Optional.of(SavedTtl.UNKNOWN), new AgentWorld());
+        elector = new Elector(self, new AgentWorld());
         peers = new PeerMonitor(loop, connection -> step(new ElectionEvent.Exited(connection)));
-        server = new ElectionServer(loop, this::step, id -> elector.ttl(id), quota, peers, users);
+        server = new ElectionServer(loop, this::step, elector::ttl, quota, peers, users);
         bridge = new NodeBridge(loop, this::step, server::setAdmitsCandidates);
         tickTimer = loop.newTimer(this::tick);
         statusTimer = loop.newTimer(() -> snapshot = capture());
         snapshot = capture();
     }
 
-    /**
-     * Reads what earlier processes have saved. Call it once, before the socket is opened and a node runs. The folder
-     * must be locked, which proves that those processes give no more permits.
-     */
-    public void restore(Path dataDir) {
-        TtlFile file = new TtlFile(dataDir);
-        ttlFile = Optional.of(file);
-        Optional<SavedTtl> saved = file.read();
-        loop.execute(() -> elector = new Elector(ElectionLoop.now(), self, saved, new AgentWorld()));
+    /** See {@link Elector#assumeNoEarlierPermits}. Call it before a node runs. */
+    public void assumeNoEarlierPermits() {
+        loop.execute(elector::assumeNoEarlierPermits);
     }
 
     public NodeBridge bridge() {
@@ -143,10 +139,6 @@ public final class ElectionService implements AutoCloseable {
         List<Problem> problems = new ArrayList<>();
         socketFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it)));
         socket.flatMap(SocketMonitor::problem).ifPresent(problems::add);
-        saveFailure
-                .filter(it -> snapshot.status().paths().stream().anyMatch(path -> path.candidates() > 0))
-                .ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTIONS_STALLED, it)
-                        .withRemedy("Repair the disk of data_dir. The agent tries again every second.")));
         problems.addAll(quota.problems());
         return problems;
     }
@@ -226,29 +218,6 @@ public final class ElectionService implements AutoCloseable {
         }
 
         @Override
-        public void saveTtl(SavedTtl ttl) {
-            TtlFile file = ttlFile.orElseThrow();
-            Threads.reportIfFails(Threads.supplyAsync(() -> write(file, ttl))
-                    .exceptionally(failure -> Optional.of(failure.toString()))
-                    .thenAccept(failure -> {
-                        saveFailure =
-                                failure.map(it -> "candidates on %s may have to wait, because %s cannot be written: %s"
-                                        .formatted(self, file.path(), it));
-                        loop.execute(() -> step(new ElectionEvent.TtlSaved(failure.isEmpty())));
-                    }));
-        }
-
-        /** Returns the cause of a failure. */
-        private static Optional<String> write(TtlFile file, SavedTtl ttl) {
-            try {
-                file.write(ttl);
-                return Optional.empty();
-            } catch (IOException e) {
-                return Optional.of(e.toString());
-            }
-        }
-
-        @Override
         public void leaderReturned() {
             bridge.leaderReturned();
         }
@@ -256,6 +225,11 @@ public final class ElectionService implements AutoCloseable {
         @Override
         public void requestView() {
             viewRequester.run();
+        }
+
+        @Override
+        public void longerPermitsEnded(View view) {
+            longerPermitsEnded.accept(view);
         }
 
         @Override

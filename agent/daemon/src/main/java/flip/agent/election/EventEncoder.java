@@ -8,11 +8,12 @@ import flip.systems.election.ClientEvent;
 import flip.systems.election.ElectionLimits;
 import flip.systems.election.EndReason;
 import flip.systems.election.Leader;
+import java.math.BigDecimal;
 import java.util.Optional;
 
 /** Makes the lines for programs, each with its line feed (docs/reference/elections.md). */
 final class EventEncoder {
-    static final String TTL_BOUNDS = "ttl must be a number of seconds from %s to %s"
+    static final String TTL_BOUNDS = "ttl must be a number of seconds from %s to %s, and at most the cluster's max_ttl"
             .formatted(ElectionLimits.MIN_TTL.toSeconds(), ElectionLimits.MAX_TTL.toSeconds());
     static final String GRACE_BOUNDS =
             "grace must be a number of seconds from 0 to " + ElectionLimits.MAX_GRACE.toSeconds();
@@ -47,6 +48,9 @@ final class EventEncoder {
                 default -> "invalid";
             };
             json = error(Optional.of(refused.ref()), code, describe(refused));
+            if (refused.refusal() == ClientEvent.Refusal.BAD_TTL) {
+                json.addProperty("max_ttl", seconds(refused.bound()));
+            }
         }
         return line(json);
     }
@@ -67,6 +71,7 @@ final class EventEncoder {
             case NO_LEASE -> "this server has lost its lease";
             case DRAINED -> "this server is drained";
             case UNFIT -> "this server cannot hold the data that follow the path, and another candidate's can";
+            case MAX_TTL -> "its ttl is above the cluster's max_ttl, which was lowered";
             case NOT_UP -> "this server has left the cluster, or was voted down";
         };
     }
@@ -86,13 +91,20 @@ final class EventEncoder {
             case BAD_PATH -> "path must have 1 to " + bound + " visible ASCII characters";
             case BAD_ID -> "id must be at most " + bound + " bytes of UTF-8";
             case BAD_VALUE -> "value must be at most " + bound + " bytes of UTF-8";
-            case BAD_TTL -> TTL_BOUNDS;
+            case BAD_TTL ->
+                "ttl must be a number of seconds from %s to %s, the cluster's max_ttl"
+                        .formatted(ElectionLimits.MIN_TTL.toSeconds(), seconds(bound));
             case BAD_GRACE -> GRACE_BOUNDS;
             case LOST -> "the lock is lost: that token and secret are not its leader's any more";
             case STALE_REF -> "ref must be above " + bound + ", the last one of this connection";
             case UNKNOWN_REF -> "ref must name a candidate or watcher of this connection";
             case TOO_MANY_REFS -> "this server takes at most " + bound + " candidates and watchers";
         };
+    }
+
+    /** Returns a number without needless digits, such as 15 or 2.5. */
+    private static BigDecimal seconds(long millis) {
+        return BigDecimal.valueOf(millis).divide(BigDecimal.valueOf(1000));
     }
 
     private static JsonObject event(String name, String key, long number) {

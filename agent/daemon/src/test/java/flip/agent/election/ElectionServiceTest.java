@@ -62,7 +62,7 @@ class ElectionServiceTest {
     ElectionServiceTest(@TempDir Path folder) {
         this.folder = folder;
         socket = folder.resolve("run/socket");
-        service.restore(folder);
+        service.assumeNoEarlierPermits();
         service.bridge().stateChanged(NodeStates.up(NodeStates.A));
         service.listen(new ElectionSettings(socket, true), folder);
     }
@@ -151,22 +151,17 @@ class ElectionServiceTest {
     }
 
     @Test
-    void aTtlThatCannotBeSavedIsAProblemWhileACandidateIsThere() throws IOException {
-        LineClient client = connect();
-        client.send("{'op':'join','ref':1,'path':'/1','ttl':59}").next("selected");
-        Path file = folder.resolve("elections");
-        Files.delete(file);
-        Files.createDirectory(file);
+    void aRefusalNamesTheMaxTtlAlsoAfterALowering() throws IOException {
+        LineClient leader = connect();
+        leader.send(join(1)).next("selected");
+        LineClient waiting = connect();
+        waiting.send(join(1)).next("changed");
 
-        client.send(join(2));
-        await().atMost(TIMEOUT).until(() -> !service.problems().isEmpty());
-        assertThat(service.problems().get(0).message()).contains(file + " cannot be written");
+        service.bridge().stateChanged(NodeStates.up(Duration.ofMillis(2500), NodeStates.A));
 
-        client.send("{'op':'leave','ref':1}\n{'op':'leave','ref':2}");
-        await().atMost(TIMEOUT).until(() -> service.problems().isEmpty());
-
-        Files.delete(file);
-        assertThat(client.send(join(3)).next("selected")).contains("'ref':3");
+        assertThat(leader.next("resign")).contains("'reason':'max_ttl'");
+        assertThat(waiting.next("error")).contains("'ref':1,'code':'invalid'", "from 2 to 2.5", "'max_ttl':2.5}");
+        assertThat(waiting.send(join(2)).next()).contains("'ref':2,'code':'invalid'", "'max_ttl':2.5}");
     }
 
     @Test
@@ -436,8 +431,7 @@ class ElectionServiceTest {
     @Test
     void aServerWithoutItsSocketStillReports() {
         FakeNode node = new FakeNode(Runnable::run);
-        try (ElectionService second = new ElectionService(NodeStates.B, () -> {}, broken::add)) {
-            second.restore(folder);
+        try (ElectionService second = new ElectionService(NodeStates.B, () -> {}, view -> {}, broken::add)) {
             second.listen(new ElectionSettings(socket, true), folder);
             second.bridge().attach(node);
             second.bridge().stateChanged(NodeStates.up(NodeStates.A, NodeStates.B));
@@ -472,7 +466,7 @@ class ElectionServiceTest {
     }
 
     private ElectionService newService() {
-        return new ElectionService(NodeStates.A, () -> {}, broken::add, it -> users.apply(it));
+        return new ElectionService(NodeStates.A, () -> {}, view -> {}, broken::add, it -> users.apply(it));
     }
 
     private LineClient connect() throws IOException {

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import flip.agent.fuzz.Limits;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
 import flip.membership.wire.WireException;
 import flip.systems.election.ClientEvent;
 import flip.systems.election.ElectionEvent;
@@ -19,9 +20,7 @@ import flip.systems.election.NodeState;
 import flip.systems.election.Packet;
 import flip.systems.election.PacketCodec;
 import flip.systems.election.Peer;
-import flip.systems.election.SavedTtl;
 import java.time.Duration;
-import java.util.Optional;
 
 /** An elector in virtual time, with the connection 1. All that it says must be well-formed. */
 final class FuzzElector implements ElectionWorld {
@@ -29,12 +28,12 @@ final class FuzzElector implements ElectionWorld {
     private final NodeState node;
     private Moment now = new Moment(0);
     private boolean isAsked;
-    private boolean isSaving;
     private long term;
 
     FuzzElector(ServerId self, NodeState node) {
         this.node = node;
-        elector = new Elector(now, self, Optional.empty(), this);
+        elector = new Elector(self, this);
+        elector.assumeNoEarlierPermits();
         step(new ElectionEvent.NodeChanged(node));
         step(new ElectionEvent.Connected(1, Peer.UNKNOWN));
         advance(Duration.ofSeconds(1));
@@ -47,10 +46,6 @@ final class FuzzElector implements ElectionWorld {
 
     void step(ElectionEvent event) {
         elector.step(now, event);
-        if (isSaving) {
-            isSaving = false;
-            step(new ElectionEvent.TtlSaved(true));
-        }
         if (isAsked) {
             isAsked = false;
             step(new ElectionEvent.NodeAnswered(node));
@@ -97,9 +92,7 @@ final class FuzzElector implements ElectionWorld {
     public void awaitExit(long connection, Duration timeout) {}
 
     @Override
-    public void saveTtl(SavedTtl ttl) {
-        isSaving = true;
-    }
+    public void longerPermitsEnded(View view) {}
 
     @Override
     public void leaderReturned() {}

@@ -8,9 +8,12 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.ServerStates;
 import flip.membership.protocol.View;
+import flip.systems.election.ElectionLimits;
 import flip.systems.election.NodeState;
+import flip.systems.election.TtlBounds;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** States of a node that has a lease. */
@@ -21,6 +24,10 @@ final class NodeStates {
     private NodeStates() {}
 
     static NodeState up(ServerId... servers) {
+        return up(ElectionLimits.MAX_TTL, servers);
+    }
+
+    static NodeState up(Duration maxTtl, ServerId... servers) {
         Incarnation first = new Incarnation(1, 1);
         Map<ServerId, ServerState> states = new TreeMap<>();
         for (ServerId server : servers) {
@@ -45,6 +52,7 @@ final class NodeStates {
                 false,
                 ImmutableSet.copyOf(servers),
                 ImmutableSet.of(),
-                ImmutableSet.of());
+                ImmutableSet.of(),
+                Optional.of(new TtlBounds(maxTtl, maxTtl)));
     }
 }

@@ -123,10 +123,10 @@ public final class SingleNodeFixture {
         try (StateFile file = StateFile.open(folder.resolve("data"));
                 ScriptRunner runner = new ScriptRunner(scripts);
                 EventJournal journal = new EventJournal(folder.resolve("data"));
-                ElectionService elections = new ElectionService(settings.self(), () -> {}, broken::add);
+                ElectionService elections = new ElectionService(settings.self(), () -> {}, view -> {}, broken::add);
                 DriverRegistry drivers = new DriverRegistry(new ScriptResolver(List.of(folder)), folder);
                 AddressWatch watch = new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
-            elections.restore(folder.resolve("data"));
+            elections.assumeNoEarlierPermits();
             Plugins plugins = Plugins.load(settings.pluginsDir());
             ProgramRunner programs = new ProgramRunner(scripts, settings, file());
             NodeServices nodeServices = new NodeServices(

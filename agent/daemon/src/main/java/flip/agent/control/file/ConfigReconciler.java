@@ -91,6 +91,7 @@ public final class ConfigReconciler implements AutoCloseable {
     private final OrderExpiry orderExpiry;
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final AtomicBoolean isViewRequested = new AtomicBoolean();
+    private final AtomicReference<View> permitsCheckedIn = new AtomicReference<>();
     private final AtomicReference<PendingFile> waiting = new AtomicReference<>();
     private final AtomicReference<FormerWinner> formerWinner = new AtomicReference<>();
     private volatile ClusterSpec latest;
@@ -173,6 +174,12 @@ public final class ConfigReconciler implements AutoCloseable {
         scheduleReconcile();
     }
 
+    /** Tries once to note in the document of that view that no permit is above its max_ttl. This never waits. */
+    public void forgetFormerPermits(View checked) {
+        permitsCheckedIn.set(checked);
+        scheduleReconcile();
+    }
+
     private void reconcile() {
         isWoken.set(false);
         next.cancel(false);
@@ -231,9 +238,16 @@ public final class ConfigReconciler implements AutoCloseable {
         }
         boolean hasKeys = keys.follow(agreed);
         Optional<Duration> untilOrdersEnd = orderExpiry.endOrders(agreed);
+        String author = "the agent of " + host.self();
         if (isViewRequested.getAndSet(false)) {
-            proposeUnchanged(agreed);
+            proposeForElections(
+                    agreed,
+                    DocumentDraft.unchanged(
+                            agreed.clusterSpec(), author, "nothing changes, but elections get new tokens"));
         }
+        Optional.ofNullable(permitsCheckedIn.getAndSet(null))
+                .flatMap(checked -> DocumentDraft.withoutFormerPermits(agreed.clusterSpec(), checked, author))
+                .ifPresent(it -> proposeForElections(agreed, it));
         boolean isDone = hasKeys && waiting.get() == null && formerWinner.get() == null;
         return isDone ? untilOrdersEnd : Optional.of(RETRY_DELAY);
     }
@@ -331,16 +345,11 @@ public final class ConfigReconciler implements AutoCloseable {
         pending.result().completeExceptionally(new CommandException(code, message));
     }
 
-    private void proposeUnchanged(Agreed agreed) {
+    private void proposeForElections(Agreed agreed, ClusterSpec document) {
         try {
-            proposals.propose(
-                    agreed,
-                    DocumentDraft.unchanged(
-                            agreed.clusterSpec(),
-                            "the agent of " + host.self(),
-                            "nothing changes, but elections get new tokens"));
+            proposals.propose(agreed, document);
         } catch (CommandException e) {
-            log.debug("elections will ask for a view again: {}", e.getMessage());
+            log.debug("elections will ask again: {}", e.getMessage());
         }
     }
 
