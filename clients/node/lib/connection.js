@@ -195,7 +195,7 @@ class Connection {
     this.#admitted().forEach((each) => each.permitted(ping));
   }
 
-  #refused(participant, { code, message }) {
+  #refused(participant, { code, message, max_ttl: maxTtl }) {
     if (code === 'closed') {
       this.#disconnect('closed', message);
     } else if (participant && code === 'limit') {
@@ -208,6 +208,9 @@ class Connection {
     } else if (participant?.hasLock()) {
       // Whatever the code, the lock is not resumed. A lasting refusal comes again for the new join.
       this.#lose(participant, 'lost', message);
+    } else if (participant?.lowerTtl(maxTtl)) {
+      this.#participants.delete(participant.ref);
+      this.#enter(participant);
     } else {
       participant?.refused(code, message);
     }

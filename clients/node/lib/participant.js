@@ -142,6 +142,17 @@ class Participant {
     return this.#emit('wait', reason, message);
   }
 
+  /** Takes the agent's bound for the next `join`, without a lock. Returns false unless it is lower. */
+  lowerTtl(maxTtl) {
+    const { path, ttl } = this.#request;
+    if (typeof maxTtl !== 'number' || !(maxTtl < ttl)) {
+      return false;
+    }
+    this.#runtime.warn(`${path}: ttl ${ttl} is above the cluster's max_ttl; using ${maxTtl}`);
+    this.#request = { ...this.#request, ttl: maxTtl };
+    return true;
+  }
+
   refused(code, message) {
     this.stop();
     const error = Object.assign(new Error(`${this.#request.path}: ${message}`), { code });

@@ -732,6 +732,31 @@ test('a refused join is an error, and stops the candidate', () => {
   assert.equal(socket.ended, true);
 });
 
+test('a ttl above max_ttl becomes that bound, with a warning', () => {
+  const { candidate, runtime, socket } = joined(undefined, { ttl: 60 });
+
+  socket.reply({ event: 'error', ref: 1, code: 'invalid', message: 'too long', max_ttl: 3 });
+  socket.permit();
+  socket.reply({ event: 'selected', ref: 2, token: '7' });
+
+  assert.deepEqual(
+    socket.sent('join').map(({ ttl }) => ttl),
+    [60, 3],
+  );
+  assert.deepEqual(runtime.warnings, ["/db: ttl 60 is above the cluster's max_ttl; using 3"]);
+  assert.equal(candidate.isSelected(), true);
+  runtime.advance(2000);
+  assert.equal(candidate.isSelected(), false, 'the permit has the new ttl');
+});
+
+test('a refusal that names no lower max_ttl is an error', () => {
+  const { runtime, socket } = joined();
+
+  socket.reply({ event: 'error', ref: 1, code: 'invalid', message: 'bad ttl', max_ttl: 3 });
+
+  assert.deepEqual(runtime.uncaught, ['/db: bad ttl']);
+});
+
 test('lines may come in pieces, and unknown events are ignored', () => {
   const { socket, log } = joined();
 
