@@ -47,6 +47,9 @@ class AgentClusterTest {
     /** True if the files have a fourth server, which does not vote. */
     private boolean fourth;
 
+    /** A new cluster elects nobody for so long. */
+    private String maxTtl = "2s";
+
     private record Running(Agent agent, CompletableFuture<Integer> exit) {}
 
     @BeforeEach
@@ -631,6 +634,7 @@ class AgentClusterTest {
     void aDrainFromAnotherServerWaitsOnlyForTheLeader() throws IOException {
         startAll();
         awaitHealthy("flip", "flip1", "flip2");
+        setMaxTtl(1, "120s");
         String join = "{'op':'join','ref':1,'path':'/db','id':'%s','ttl':120,'grace':600}";
         try (LineClient leader = new LineClient(folder.resolve("flip1/flip1.elect"));
                 LineClient successor = new LineClient(folder.resolve("flip/flip.elect"))) {
@@ -649,6 +653,34 @@ class AgentClusterTest {
             leader.send("{'op':'leave','ref':1}");
 
             assertThat(drain.join()).containsIgnoringWhitespaces("/db is now led by new on flip");
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void aLoweredMaxTtlEndsALongerLeaderAndThenTheFormerBound() throws IOException {
+        startAll();
+        awaitHealthy("flip", "flip1", "flip2");
+        setMaxTtl(1, "120s");
+        String join = "{'op':'join','ref':%d,'path':'/db','ttl':120,'grace':600}";
+        try (LineClient leader = new LineClient(folder.resolve("flip1/flip1.elect"))) {
+            leader.send(join.formatted(1)).next("selected");
+
+            setMaxTtl(2, "3s");
+
+            assertThat(leader.next("resign")).contains("'reason':'max_ttl'");
+            leader.send("{'op':'leave','ref':1}");
+            assertThat(leader.send(join.formatted(2)).next("error")).contains("'max_ttl':3}");
+            await().atMost(BOUND).until(() -> report("flip2").configurationVersion() == 3);
+        }
+    }
+
+    private void setMaxTtl(int version, String value) {
+        maxTtl = value;
+        write("flip", version, "\"192.168.0.2\", \"192.168.0.1\"");
+        running("flip").agent().reload();
+        for (String id : List.of("flip", "flip1", "flip2")) {
+            await().atMost(BOUND).until(() -> report(id).configurationVersion() == version);
         }
     }
 
@@ -719,7 +751,7 @@ class AgentClusterTest {
     private void write(String id, int version, String data) {
         String text = """
                 {"id": "%s", "key": "a key of sixteen or more", "version": %d, "quorum": 2,
-                 "gossip_interval": 100, "ping_timeout": 1000, "guard": 200, "mature": 0,
+                 "gossip_interval": 100, "ping_timeout": 1000, "guard": 200, "mature": 0, "max_ttl": "%s",
                  "data_dir": "%s", "scripts_dir": "%s", "admin": {"socket": "%s"},
                  "elections": {"socket": "%1$s.elect"},
                  "servers": {
@@ -731,6 +763,7 @@ class AgentClusterTest {
                 """.formatted(
                         id,
                         version,
+                        maxTtl,
                         folder.resolve(id).resolve("data"),
                         folder.resolve("scripts"),
                         folder.resolve(id).resolve("flip.sock"),

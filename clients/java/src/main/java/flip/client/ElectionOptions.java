@@ -64,7 +64,8 @@ public final class ElectionOptions {
 
     /**
      * Returns a copy with this ttl, from 2 to 120 s. A leader that hears nothing from its agent is told to stop after
-     * two thirds of the ttl. A successor waits the whole ttl for a leader that has vanished.
+     * two thirds of the ttl. A successor waits the whole ttl for a leader that has vanished. A candidate whose ttl is
+     * above the cluster's {@code max_ttl} waits, and its listener is told why.
      */
     public ElectionOptions withTtl(Duration ttl) {
         return new ElectionOptions(

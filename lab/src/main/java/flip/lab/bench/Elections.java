@@ -18,7 +18,7 @@ public final class Elections {
     private static final int DEFAULT_RUNS = 3;
     private static final int MAX_RUNS_WITH_MANY_PATHS = 2;
     private static final int PATHS = 1_000;
-    private static final Duration TTL = Duration.ofSeconds(10);
+    static final Duration TTL = Duration.ofSeconds(10);
 
     /** The period of etcd's renewals, and the length of a cut. */
     private static final Duration THIRD_OF_TTL = TTL.dividedBy(3);

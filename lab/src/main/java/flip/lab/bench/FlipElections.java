@@ -22,7 +22,7 @@ final class FlipElections implements ElectionContender {
     private final ElectionCluster cluster;
 
     FlipElections(int servers) {
-        cluster = new ElectionCluster(servers, Timings.LAN);
+        cluster = new ElectionCluster(servers, Timings.LAN, Elections.TTL);
     }
 
     ElectionCluster cluster() {

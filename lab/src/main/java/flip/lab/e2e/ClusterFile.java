@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -169,6 +170,12 @@ public final class ClusterFile {
     void padBeyondADatagram() {
         system("padding", "up", "down"); // Only programs of the user may have unknown keys.
         json.getAsJsonObject("cluster").getAsJsonObject("config").addProperty("padding", "long ".repeat(2000));
+    }
+
+    /** Sets {@code max_ttl}. A new cluster elects nobody for so long. */
+    public ClusterFile maxTtl(Duration maxTtl) {
+        json.addProperty("max_ttl", maxTtl.toMillis());
+        return this;
     }
 
     /** The ids of all servers. */

@@ -24,10 +24,10 @@ public final class ElectionCluster implements AutoCloseable {
     private int programs;
 
     /** Builds the hosts. No agent runs before {@link #start}. */
-    public ElectionCluster(int size, Timings timings) {
+    public ElectionCluster(int size, Timings timings, Duration maxTtl) {
         addresses = numbered("192.168.0.", size);
         lab = Laboratory.open(numbered("s", size), addresses, Duration.ofSeconds(1));
-        file = ClusterFile.bare(timings);
+        file = ClusterFile.bare(timings).maxTtl(maxTtl);
         lab.hosts().servers().forEach(host -> file.server(host, true));
         file.addresses(addresses.toArray(String[]::new));
         agents = Agents.of(lab, file.driver("ip_driver"));
@@ -43,14 +43,25 @@ public final class ElectionCluster implements AutoCloseable {
 
     /** Starts the agents of these hosts, and waits until all servers are up. */
     public void start(List<Host> hosts) {
-        for (Host host : hosts) {
-            JsonObject elections = new JsonObject();
-            elections.addProperty("socket", electionSocket(host));
-            ClusterFile own = file.copy();
-            own.json().add("elections", elections);
-            agents.start(host.name(), host.name(), own);
-        }
+        hosts.forEach(host -> agents.start(host.name(), host.name(), fileOf(host)));
         awaitAllUp();
+    }
+
+    /**
+     * Has the agents take a higher {@code max_ttl}, and does not wait. A cluster that starts with a low one elects its
+     * first leader sooner.
+     */
+    public void raiseMaxTtl(Duration maxTtl) {
+        file.maxTtl(maxTtl).json().addProperty("version", 1);
+        hosts().servers().forEach(host -> agents.reload(host.name(), fileOf(host)));
+    }
+
+    private ClusterFile fileOf(Host host) {
+        JsonObject elections = new JsonObject();
+        elections.addProperty("socket", electionSocket(host));
+        ClusterFile own = file.copy();
+        own.json().add("elections", elections);
+        return own;
     }
 
     /** Waits until each server has an address and a last will. */

@@ -57,7 +57,7 @@ class ElectCommandTest {
 
     @BeforeAll
     static void startAgent() throws IOException {
-        start("exec flip agent --dev").awaitLine("flip is ready");
+        start("exec flip agent --dev --max-ttl 120s").awaitLine("flip is ready");
     }
 
     @AfterEach
@@ -275,13 +275,13 @@ class ElectCommandTest {
         Program patient = start(flip + "elect /a --ttl 120 --wait 2m -- sh -c 'echo token $FLIP_TOKEN; exec cat'");
         Program hasty = start(flip + "elect /b --ttl 2 -- sh -c 'echo ready; sleep 600'");
         hasty.awaitLine("no agent listens on");
-        Program agent = start(flip + "agent --dev");
+        Program agent = start(flip + "agent --dev --max-ttl 120s");
         String token = patient.awaitLine("token ");
         hasty.awaitLine("ready");
 
         agent.kill();
         hasty.awaitLine("lost the lead of /b, and stopped the command");
-        start(flip + "agent --dev");
+        start(flip + "agent --dev --max-ttl 120s");
 
         hasty.expectExit(75);
         assertThat(awaitLeader("/a", folder.resolve("other")).token()).hasToString(token);
@@ -293,11 +293,12 @@ class ElectCommandTest {
     @Test
     @NeedsNamespaces
     void aLeaderOutlastsACutAndHasItsGraceInADrain() throws Exception {
-        try (ElectionCluster cluster = new ElectionCluster(3, Timings.TOLERANT)) {
+        try (ElectionCluster cluster = new ElectionCluster(3, Timings.TOLERANT, Duration.ofSeconds(2))) {
             List<Host> hosts = cluster.hosts().servers();
             Host host = hosts.get(2);
             Path stopped = cluster.agents().folder().resolve("stopped");
             cluster.start(hosts);
+            cluster.raiseMaxTtl(Duration.ofSeconds(120));
             Daemon slow = run(
                     cluster,
                     host,

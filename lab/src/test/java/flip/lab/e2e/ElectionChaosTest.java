@@ -2,6 +2,7 @@ package flip.lab.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import flip.lab.e2e.CompetingProgram.Kind;
 import flip.lab.e2e.LeaderJournal.Tenure;
 import java.io.IOException;
@@ -74,6 +75,8 @@ class ElectionChaosTest {
         KILL_COORDINATOR_AND_PROGRAM,
         RESTART_AGENT,
         RESTART_ALL_AGENTS,
+        EMPTY_DISK,
+        EMPTY_DISK_AND_RESTART_ALL_AGENTS,
         CUT_LINK_AND_LEAVE,
         CUT_OFF_HOST,
         CUT_OFF_TWO_HOSTS,
@@ -87,6 +90,7 @@ class ElectionChaosTest {
     private final Random random = new Random();
     private final Map<String, CompetingProgram> programs = new TreeMap<>();
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
+    private Duration maxTtl;
     private ElectionCluster cluster;
     private PostgresServer database;
     private LeaderJournal journal;
@@ -94,7 +98,8 @@ class ElectionChaosTest {
 
     @BeforeEach
     void start(TestInfo test) throws IOException {
-        cluster = new ElectionCluster(SERVERS, TIMINGS);
+        maxTtl = Duration.ofSeconds(test.getTags().contains("long") ? 10 : 2);
+        cluster = new ElectionCluster(SERVERS, TIMINGS, maxTtl);
         database = new PostgresServer(cluster.hosts().client());
         database.execute(SCHEMA);
         journal = new LeaderJournal(cluster.agents().folder().resolve("journal"));
@@ -104,7 +109,7 @@ class ElectionChaosTest {
         for (int i = 0; i < PROGRAMS; i++) {
             Kind kind = kinds.get(i % kinds.size());
             // Only the longer ttl outlasts a restart of the agent.
-            int ttlSeconds = test.getTags().contains("long") && i % 2 == 0 ? 10 : 2;
+            int ttlSeconds = i % 2 == 0 ? (int) maxTtl.toSeconds() : 2;
             CompetingProgram program =
                     new CompetingProgram(cluster, kind, servers.get(i % SERVERS), ttlSeconds, journal, database);
             programs.put(program.id(), program);
@@ -165,6 +170,7 @@ class ElectionChaosTest {
             inject(Fault.RESTART_AGENT);
         }
         assertThat(resumes).as("leaders that have resumed").isPositive();
+        assertThatALeaderFollowsTheWorstFaultInTime();
     }
 
     private void inject(Fault fault) throws IOException {
@@ -188,6 +194,8 @@ class ElectionChaosTest {
             }
             case RESTART_AGENT -> restartAndLeave(List.of(host), tenure);
             case RESTART_ALL_AGENTS -> restartAndLeave(cluster.hosts().servers(), tenure);
+            case EMPTY_DISK -> emptyDisk(random.nextBoolean() ? host : others.get(0), List.of(), tenure);
+            case EMPTY_DISK_AND_RESTART_ALL_AGENTS -> emptyDisk(host, others, tenure);
             case CUT_LINK_AND_LEAVE -> {
                 segment.cut(List.of(coordinator), List.of(host == coordinator ? others.get(0) : host));
                 leader.signal(Daemon.TERM);
@@ -215,6 +223,28 @@ class ElectionChaosTest {
         }
         cluster.start(killed);
         injected.merge(fault, 1, Integer::sum);
+    }
+
+    /** Empties one disk, and restarts that agent with some others. The leader is killed, so it cannot resume. */
+    private void emptyDisk(Host emptied, List<Host> restarted, Tenure tenure) {
+        List<Host> hosts = Lists.asList(emptied, restarted.toArray(Host[]::new));
+        hosts.forEach(it -> agentOf(it).kill());
+        programOf(tenure).signal(Netns.KILL);
+        cluster.agents().wipeDisk(emptied.name());
+        cluster.start(hosts);
+    }
+
+    /** Each path must have a leader within twice max_ttl of the last fault, which is the start of the agents. */
+    private void assertThatALeaderFollowsTheWorstFaultInTime() {
+        Tenure tenure = latestTenure();
+        Host host = programOf(tenure).host();
+        emptyDisk(host, cluster.hosts().others(host), tenure);
+        long start = System.nanoTime();
+
+        await("a successor of " + tenure, () -> latestTenure().token() > tenure.token());
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(maxTtl.multipliedBy(2));
+        awaitLeaderAbove(tenure.token());
     }
 
     /** The leader may resume, or lose its permit before the agents are back. Both must be safe. */

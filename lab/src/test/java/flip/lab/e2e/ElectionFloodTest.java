@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
 import com.google.gson.JsonObject;
 import java.io.BufferedReader;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -84,7 +86,7 @@ class ElectionFloodTest {
     }
 
     private void startCluster(Path folder) {
-        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop");
+        ClusterFile file = fixture.documented(Timings.TOLERANT).policy("stop").maxTtl(Duration.ofSeconds(2));
         for (String server : file.serverIds()) {
             JsonObject elections = new JsonObject();
             elections.addProperty("socket", folder.resolve(server).toString());
@@ -92,6 +94,11 @@ class ElectionFloodTest {
             fixture.agents().start(server, server, file.copy());
         }
         fixture.awaitAllUp();
+        // The wait of the new cluster stays short.
+        file.maxTtl(Duration.ofSeconds(60)).json().addProperty("version", 1);
+        String last = Iterables.getLast(file.serverIds());
+        fixture.agents().reload(last, file);
+        file.serverIds().forEach(server -> fixture.awaitStatus(server, it -> it.configurationVersion() == 1));
     }
 
     private long epoch() throws IOException {

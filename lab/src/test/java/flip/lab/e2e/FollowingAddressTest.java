@@ -5,6 +5,7 @@ import static flip.lab.e2e.ClusterExtension.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,8 @@ class FollowingAddressTest {
     @Test
     void theAddressesFollowTheLeaderThroughLeaveKillAndDrain() {
         long begun = System.nanoTime();
-        ClusterFile file = fixture.documented(Timings.TOLERANT).driver("ip_driver");
+        ClusterFile file =
+                fixture.documented(Timings.TOLERANT).driver("ip_driver").maxTtl(Duration.ofSeconds(10));
         file.with("ip", "{'follow': '/db'}");
         file.serverIds().forEach(it -> startAgent(it, file));
         fixture.awaitProblem("flip2", "is on no server: it follows /db, which has no leader");

@@ -143,7 +143,7 @@ class NodeElectionTest {
         assertThat(awaitToken(leader, SELECTED)).isGreaterThan(token);
     }
 
-    /** Runs last. After its restart, the only agent grants no new lock for the longest ttl. */
+    /** Runs last. After its restart, the only agent grants no new lock for max_ttl. */
     @Test
     @Order(Integer.MAX_VALUE)
     void aProgramForVipKeepsItsTokenWhenTheAgentRestarts() {
@@ -162,7 +162,7 @@ class NodeElectionTest {
     }
 
     private void startAgent() {
-        agent = flip("agent", "--dev");
+        agent = flip("agent", "--dev", "--max-ttl", "120s");
         awaitLine(agent, "flip is ready");
     }
 

@@ -249,6 +249,8 @@ class SystemdTest {
                 .replace("After=flip.service", "DefaultDependencies=no")
                 .replace("User=mailer", "User=nobody\nEnvironmentFile=/etc/default/flip")
                 .replace("-- /usr/local/bin/mailer", "--ttl 120 -- sleep 603");
+        host.run("sed -i 's/\"version\": 1,/\"version\": 2, \"max_ttl\": \"120s\",/' /etc/flip/flip.json");
+        host.run("systemctl reload flip");
         host.write("/etc/systemd/system/mailer.service", unit);
         host.run("systemctl daemon-reload; systemctl start mailer");
         host.awaitSuccess("pgrep -fx 'sleep 603'");

@@ -471,7 +471,7 @@ public class SimAvailabilityTest {
                         Mutant.of(
                                 "flip.systems.election.ElectionLimits", "ttl.plus(ttl.dividedBy(50))", "ttl.plus(ttl)"),
                         () -> brokenBy(() -> new Stage(WITH_ARBITER)
-                                .then(5, it -> it.compete(it.a))
+                                .then(15, it -> it.compete(it.a))
                                 .then(5, it -> it.compete(it.b))
                                 .then(30, it -> it.a.crash()))),
                 new Control(

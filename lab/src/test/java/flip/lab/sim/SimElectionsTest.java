@@ -607,6 +607,7 @@ class SimElectionsTest {
     void aServerThatHasMissedALoweringGetsNoLongerLock() {
         Stage stage = new Stage();
         SimProgram late = stage.elections.startProgram(stage.sim.host("b"));
+        late.stubborn(true);
         stage.elector("b").holdAnswers(true);
         stage.setMaxTtl(ElectionLimits.MIN_TTL);
         stage.sim.until(() -> stage.document().longestPermit().equals(ElectionLimits.MIN_TTL));
@@ -614,7 +615,7 @@ class SimElectionsTest {
         Entry entry = late.join(PATH, ElectionLimits.DEFAULT_TTL);
         stage.sim.run(200);
         stage.elector("b").holdAnswers(false);
-        stage.sim.run(1);
+        stage.sim.run(300);
         late.pause(true);
         stage.restartAgents("abcd");
         stage.sim.until(stage.join("c", ElectionLimits.MIN_TTL)::isSelected);

@@ -3,6 +3,7 @@ package flip.agent.cli;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.ServerOptions;
+import flip.systems.catalog.ClusterSpec;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,20 +44,29 @@ final class AgentCommand implements Callable<Integer> {
                     "Run a cluster of one server on loopback, to try elections. Needs neither root nor a file. Listens on FLIP_ELECT_SOCKET, if that is set.")
     private boolean dev;
 
+    @Option(
+            names = "--max-ttl",
+            paramLabel = "TIME",
+            description = "With --dev: the longest ttl of a candidate, 2s to 120s. Default: 15s.")
+    private String maxTtl = ClusterSpec.DEFAULT_MAX_TTL.toSeconds() + "s";
+
     AgentCommand(Commands.AgentRunner agents) {
         this.agents = agents;
     }
 
     @Override
     public Integer call() throws CliException {
+        ParseResult given = spec.commandLine().getParseResult();
         if (!dev) {
+            if (given.hasMatchedOption("--max-ttl")) {
+                throw new CliException(ExitCode.USAGE, "--max-ttl needs --dev: otherwise write max_ttl in the file");
+            }
             return agents.run(server.config(), server.id());
         }
-        ParseResult given = spec.commandLine().getParseResult();
         if (given.hasMatchedOption("--config") || given.hasMatchedOption("--name")) {
             throw new CliException(
                     ExitCode.USAGE, "--dev makes its own configuration: leave out --config and --name, or --dev");
         }
-        return DevServer.ofEnvironment().run(agents, spec.commandLine().getOut());
+        return DevServer.ofEnvironment().run(agents, maxTtl, spec.commandLine().getOut());
     }
 }

@@ -61,6 +61,7 @@ final class DevServer {
               "ping_timeout": 1500,
               "guard": 50,
               "mature": 0,
+              "max_ttl": %s,
               "servers": {"%s": {"ip": "127.0.0.1", "port": %s}}
             }
             """;
@@ -87,9 +88,9 @@ final class DevServer {
     }
 
     /** Runs the agent to its end, and returns the exit code. Prints the next steps once it is ready. */
-    int run(Commands.AgentRunner agents, PrintWriter out) throws CliException {
+    int run(Commands.AgentRunner agents, String maxTtl, PrintWriter out) throws CliException {
         boolean isNew = !Files.exists(folder);
-        Path config = writeConfig();
+        Path config = writeConfig(maxTtl);
         ScheduledExecutorService poller = Threads.scheduler("flip-dev");
         Runnable poll = () -> {
             if (isReady()) {
@@ -108,7 +109,7 @@ final class DevServer {
         }
     }
 
-    private Path writeConfig() throws CliException {
+    private Path writeConfig(String maxTtl) throws CliException {
         if (Utf8.encodedLength(socket.toString()) > MAX_SOCKET_BYTES) {
             throw refused("the path has more than " + MAX_SOCKET_BYTES + " bytes");
         }
@@ -130,6 +131,7 @@ final class DevServer {
                             ADMIN_SOCKET,
                             httpPort,
                             new JsonPrimitive(socket.toString()),
+                            new JsonPrimitive(maxTtl),
                             ID,
                             FreePort.onLoopback()));
         } catch (DataDirException e) {

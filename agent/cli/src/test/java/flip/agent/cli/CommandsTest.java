@@ -186,6 +186,7 @@ class CommandsTest {
                 "elect /a --wait soon -- true | flip: --wait must be a time from 0 to 24h, but is \"soon\"",
                 "elect /a --hold 25h -- true | flip: --hold must be a time from 0 to 24h, but is \"25h\"",
                 "elect /a --json -- true | flip: --json needs --leader or --watch",
+                "agent --max-ttl 30s | flip: --max-ttl needs --dev: otherwise write max_ttl in the file",
                 "elect /a --ttl 1 -- true | flip: the ttl must be 2 to 120 s, but is 1.0 s",
                 "elect /a --ttl 3m -- true | flip: the ttl must be 2 to 120 s, but is 180.0 s",
                 "elect /a --grace 601 -- true | flip: the grace must be 0 to 600 s, but is 601.0 s",

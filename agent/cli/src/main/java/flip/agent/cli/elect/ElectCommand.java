@@ -84,7 +84,7 @@ public final class ElectCommand implements Callable<Integer> {
             names = "--ttl",
             paramLabel = "TIME",
             description =
-                    "How long the others wait for a leader that has vanished: 2s to 120s. The leader outlasts shorter trouble. Default: 10s.")
+                    "How long the others wait for a leader that has vanished: 2s up to the cluster's max_ttl. The leader outlasts shorter trouble. Default: 10s.")
     private String ttl = "10s";
 
     @Option(

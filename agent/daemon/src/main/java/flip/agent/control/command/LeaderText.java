@@ -40,7 +40,10 @@ final class LeaderText {
         if (next.configuration().witness() instanceof Witness.Gateway) {
             return warning(elections.clusterLocks(), "must stop, because a gateway as witness allows no candidates");
         }
-        List<String> warnings = new ArrayList<>();
+        List<LockReport> tooLong = elections.clusterLocks().stream()
+                .filter(it -> it.ttlMs() > next.maxTtl().toMillis())
+                .toList();
+        List<String> warnings = new ArrayList<>(warning(tooLong, "must resign for a ttl above max_ttl"));
         for (ServerId server : before.configuration().roster().ids()) {
             if (!next.configuration().roster().ids().contains(server)) {
                 warnings.addAll(warning(

@@ -39,7 +39,7 @@ final class ElectionStalls {
                 .map(it -> Problem.of(
                                 ProblemCode.ELECTIONS_STALLED,
                                 "a candidate waits for " + it.path() + ", " + Explanation.unknownPermits(elections))
-                        .withRemedy("Wait. If a server is missing, its return may shorten the wait."));
+                        .withRemedy("Wait. A lower max_ttl shortens the wait after the next restart of all agents."));
     }
 
     private static Problem problem(String server, long waitedMs) {

@@ -82,6 +82,17 @@ class LeaderCommandsTest {
     }
 
     @Test
+    void aLowerMaxTtlEndsTheLongerLeaders() {
+        ClusterSpec before = cluster.document;
+        ClusterSpec lowered = new ClusterSpec(
+                before.configuration(), before.systems(), before.weights(), Duration.ofSeconds(2), before.revision());
+
+        assertThat(LeaderText.configWarnings(before, before, cluster.elections)).isEmpty();
+        assertThat(LeaderText.configWarnings(before, lowered, cluster.elections))
+                .containsExactly("the leaders of /cron, /db, /other must resign for a ttl above max_ttl");
+    }
+
+    @Test
     void aGatewayAsWitnessEndsAllLeaders() {
         ClusterSpec pair = new AgreedSpecReader(cluster.settings.self()).read("""
                 {"servers": {"a": {"ip": "10.0.0.1", "port": 1, "systems": ["ip"]},
