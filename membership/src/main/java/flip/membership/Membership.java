@@ -14,6 +14,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import flip.membership.protocol.Ownership;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ReleaseProgress;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
@@ -283,6 +284,14 @@ public final class Membership {
     /** Keeps a new incarnation from asking for data until {@link #ready}, or until that moment. */
     public void awaitReadiness(Moment atMost) {
         local.setReadyAt(atMost);
+    }
+
+    /**
+     * Has a new cluster begin above this epoch, if this server forms it. The agent gives the time of day in
+     * milliseconds. So fencing tokens also grow across a new installation on empty disks.
+     */
+    public void setEpochFloor(long floor) {
+        proposer.setEpochFloor(Math.max(0, Math.min(floor, RecoveryOrder.MAX_FLOOR)));
     }
 
     /** Notes that this server could take data over at once. */

@@ -56,6 +56,7 @@ final class Proposer {
     private ImmutableList<Change> agreedLocally = ImmutableList.of();
     private ImmutableList<Change> announced = ImmutableList.of();
     private View proposed = View.NONE;
+    private long epochFloor;
     private final PrepareReplies replies = new PrepareReplies();
     private final Set<ServerId> accepts = new TreeSet<>();
     private Moment startedAt = Moment.NEVER;
@@ -319,6 +320,10 @@ final class Proposer {
                 .toList();
     }
 
+    void setEpochFloor(long floor) {
+        epochFloor = floor;
+    }
+
     private void form(Moment now, Message.Promised base, Effects effects) {
         if (base.accepted().isFormed()) {
             changes = ImmutableList.of();
@@ -326,7 +331,7 @@ final class Proposer {
         } else if (!changes.isEmpty() && changes.stream().allMatch(change -> votes(change) >= quorum)) {
             ClusterConfig file = self.knownConfigs().latest();
             RecoveryOrder recovery = self.stateTracker().current().recovery();
-            View first = ViewBuilder.first(file, replies.identities(), recovery, self.random());
+            View first = ViewBuilder.first(file, replies.identities(), recovery, epochFloor, self.random());
             propose(now, first, effects);
         } else {
             askWhenRipe(now);

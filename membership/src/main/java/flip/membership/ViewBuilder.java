@@ -61,18 +61,20 @@ final class ViewBuilder {
     }
 
     /**
-     * The first view of a new cluster, in which every server is out. Its epoch is 1. After a recovery the epoch is one
-     * above all that the survivors can have heard of.
+     * The first view of a new cluster, in which every server is out. Its epoch is one above the floor. After a recovery
+     * the epoch is one above all that the survivors can have heard of.
      *
      * @param configuration that all voters have
      * @param identities of all voters that are there, as they answered
      * @param recovery what an operator said of the others
+     * @param epochFloor see {@link Membership#setEpochFloor}
      * @param random draws the cluster id
      */
     static View first(
             ClusterConfig configuration,
             Map<ServerId, Long> identities,
             RecoveryOrder recovery,
+            long epochFloor,
             RandomGenerator random) {
         int voters = 0;
         ImmutableSortedMap.Builder<ServerId, ServerState> serverStates = ImmutableSortedMap.naturalOrder();
@@ -90,7 +92,7 @@ final class ViewBuilder {
         return new View(
                 1 + random.nextLong(Long.MAX_VALUE - 1),
                 1,
-                recovery.epoch() + 1,
+                (recovery.isNone() ? epochFloor : recovery.epoch()) + 1,
                 configuration.configVersion(),
                 Comparators.max(
                         recovery.longestBinding(), configuration.timing().longestBinding()),

@@ -138,6 +138,11 @@ public final class Node {
         }
     }
 
+    /** See {@link Membership#setEpochFloor}. Call it before the first event. */
+    public void setEpochFloor(long floor) {
+        membership.setEpochFloor(floor);
+    }
+
     /** Takes one event. A broken invariant throws an AssertionError, and the process must stop. */
     public void step(Moment now, Event event, World world) {
         if (ended) {

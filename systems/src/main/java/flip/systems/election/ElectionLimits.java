@@ -25,8 +25,8 @@ public final class ElectionLimits {
     public static final int MAX_VALUE_BYTES = 512;
 
     /**
-     * A token is an epoch times this, plus a count. After a recovery, epochs are as high as the time in milliseconds.
-     * So a larger factor would not fit 63 bits.
+     * A token is an epoch times this, plus a count. Epochs are as high as the time in milliseconds. So a larger factor
+     * would not fit 63 bits.
      */
     public static final long TOKENS_PER_EPOCH = 1_000_000;
 

@@ -41,6 +41,7 @@ class DevServerTest {
     @Tag("slow")
     void aProgramLeadsAgainWithAHigherTokenAfterTheAgentWasKilled() throws Exception {
         Path socket = folder.resolve("socket");
+        long startMillis = System.currentTimeMillis();
         Process first = start(socket);
         assertRefused(socket, "another `flip agent --dev` runs there");
 
@@ -49,6 +50,7 @@ class DevServerTest {
                 ElectionOptions.defaults().withSocket(socket).withTtl(Duration.ofSeconds(2)),
                 new ElectionListener() {})) {
             long token = await().atMost(TIMEOUT).until(() -> election.token().orElse(0), it -> it > 0);
+            assertThat(token).as("a new cluster begins at the clock").isGreaterThan(startMillis * 1_000_000);
             first.destroyForcibly().waitFor();
             await().atMost(TIMEOUT).until(() -> !election.isSelected());
             Process second = start(socket);

@@ -16,12 +16,18 @@ import java.util.SplittableRandom;
  *
  * @param self id of the server
  * @param now time of the start
+ * @param epochFloor time of day at the start, in milliseconds. A new cluster begins above that epoch
  * @param seed of all random choices
  * @param configuration text of the cluster's part of the server's own file. It has no key
  * @param persistentState that the server kept; empty for a new server, or one whose disk was lost
  */
 public record NodeStart(
-        ServerId self, Moment now, long seed, String configuration, Optional<PersistentState> persistentState) {
+        ServerId self,
+        Moment now,
+        long epochFloor,
+        long seed,
+        String configuration,
+        Optional<PersistentState> persistentState) {
     /**
      * Makes the node.
      *
@@ -30,7 +36,9 @@ public record NodeStart(
      * @throws IllegalArgumentException when the configuration in the persistent state cannot be read
      */
     public Node node(ClusterSpec file, ClusterSpecReader reader) {
-        return new Node(
+        Node node = new Node(
                 self, FlipVersion.ofJar(), file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
+        node.setEpochFloor(epochFloor);
+        return node;
     }
 }

@@ -90,7 +90,8 @@ public final class RunningNode implements AutoCloseable {
         long seed = new SecureRandom().nextLong();
         log.info("seed {}", seed);
         ClusterConfig configuration = settings.clusterSpec().configuration();
-        NodeStart nodeStart = new NodeStart(settings.self(), clock.now(), seed, configuration.text(), persistentState);
+        NodeStart nodeStart = new NodeStart(
+                settings.self(), clock.now(), System.currentTimeMillis(), seed, configuration.text(), persistentState);
         nodeServices.stepRecorder().nodeStarts(nodeStart);
         Node core = core(nodeStart, settings, nodeServices.clusterSpecs(), file);
         // The file may be an old one, or one that the cluster has refused.

@@ -40,7 +40,7 @@ final class RecordedNode implements World {
         this.stepRecorder = stepRecorder;
         this.seen = stepRecorder.recorded(this);
         AgreedSpecReader reader = new AgreedSpecReader(SELF);
-        NodeStart nodeStart = new NodeStart(SELF, now, seed, CONFIGURATION, Optional.empty());
+        NodeStart nodeStart = new NodeStart(SELF, now, 0, seed, CONFIGURATION, Optional.empty());
         stepRecorder.nodeStarts(nodeStart);
         node = nodeStart.node(reader.read(CONFIGURATION), reader);
     }
