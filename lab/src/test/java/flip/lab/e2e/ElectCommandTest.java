@@ -159,6 +159,24 @@ class ElectCommandTest {
     }
 
     @Test
+    void aHoldOutlastsADrainAndItsGrace() throws Exception {
+        Program first = elect("--grace 0 --hold 1h -- sh -c 'echo pids $$'");
+        long pid = Long.parseLong(first.awaitLine("pids "));
+        await().atMost(TIMEOUT).until(() -> ProcessHandle.of(pid).isEmpty());
+        String socket = " --socket socket.dev/flip.sock";
+
+        try {
+            start("exec flip drain dev" + socket).awaitLine("waiting for the leader of " + path);
+        } finally {
+            start("exec flip undrain dev" + socket).expectExit(0);
+        }
+
+        elect("--wait 0 -- echo ran").expectExit(73);
+        first.signal("TERM", "");
+        first.expectExit(0);
+    }
+
+    @Test
     void aHoldEndsByItself() throws Exception {
         elect("--hold 500ms -- true").expectExit(0);
     }

@@ -1,5 +1,6 @@
 package flip.agent.cli.elect;
 
+import com.google.common.collect.Comparators;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.TextColors;
@@ -36,6 +37,9 @@ final class Candidate implements ElectionListener {
     /** Time from KILL by which the command is gone, even on a busy host. */
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The longest grace that the agent allows. */
+    private static final Duration MAX_HOLD_IN_DRAIN = Duration.ofMinutes(10);
+
     private final CandidateSettings settings;
     private final @Nullable WaitLimit waitLimit;
     private final Duration hold;
@@ -52,6 +56,9 @@ final class Candidate implements ElectionListener {
     /** Completes when the command is gone, or will not be run. */
     private final CompletableFuture<Boolean> commandEnded = new CompletableFuture<>();
 
+    /** Completes when the lock may be freed. */
+    private final CompletableFuture<Boolean> holdEnded = new CompletableFuture<>();
+
     private volatile int stopCode;
 
     /** Without a limit, it waits for ever. */
@@ -65,6 +72,8 @@ final class Candidate implements ElectionListener {
     /** Returns the exit code of the command. */
     int run(List<String> command) throws CliException, InterruptedException {
         ElectionOptions options = settings.options();
+        // The agent gives a leader that must resign permits only for its grace, and the hold needs them.
+        options = options.withGrace(Comparators.max(settings.grace(), Comparators.min(hold, MAX_HOLD_IN_DRAIN)));
         try {
             JobDriver jobs = JobDriver.start(line -> ElectCommand.report(err, line), settings.ttl(), settings.grace());
             driver.complete(jobs);
@@ -86,6 +95,7 @@ final class Candidate implements ElectionListener {
             if (exitCode.isPresent()) {
                 keepLock(hold.minusNanos(System.nanoTime() - wonAtNanos));
             }
+            holdEnded.complete(true);
             joined.close();
             jobs.clearLock();
             return exitCode.orElseThrow(
@@ -105,10 +115,12 @@ final class Candidate implements ElectionListener {
     public void deselected() {
         Election joined = election.join();
         joined.close(); // Or the client would join again.
-        lost.complete(true);
         boolean resigns = joined.stopReason()
                 .filter(reason -> reason.code() == StopReason.Code.RESIGN)
                 .isPresent();
+        if (!resigns) {
+            lost.complete(true);
+        }
         Duration stopTime = resigns ? settings.grace() : joined.remaining();
         driver.join().stop(stopTime);
         if (!WaitLimit.completesWithin(commandEnded, stopTime.plus(KILL_TIMEOUT))) {
@@ -118,6 +130,19 @@ final class Candidate implements ElectionListener {
                             + ", but THE COMMAND STILL RUNS: kill it. It may have changed its user");
             commandEnded.join();
         }
+        if (resigns) {
+            awaitEndOfHold(joined);
+        }
+    }
+
+    /** A command that has ended keeps its lock through a drain. Otherwise a late copy would run it again. */
+    private void awaitEndOfHold(Election joined) {
+        while (!joined.remaining().isZero()) {
+            if (WaitLimit.completesWithin(holdEnded, joined.remaining())) {
+                return;
+            }
+        }
+        lost.complete(true);
     }
 
     @Override
@@ -145,6 +170,7 @@ final class Candidate implements ElectionListener {
         } finally {
             if (givesUp) {
                 commandEnded.complete(true);
+                holdEnded.complete(true);
                 joined.close();
             }
         }
