@@ -32,8 +32,11 @@ public final class ElectionLimits {
 
     private static final int MAX_REFS_PER_SERVER = 1_000;
 
-    /** Bounds the memory of the coordinator. */
+    /** Bounds the memory of the coordinator. The reserves add a quarter. */
     static final int MAX_REFS_PER_CLUSTER = 16_000;
+
+    /** Number of users whose shares fit into the reserve beyond {@link #maxRefs}. */
+    static final int USER_SHARES = 5;
 
     /** Time that the kill of a command may take beyond its permit. */
     private static final Duration KILL_MARGIN = Duration.ofMillis(100);
@@ -50,7 +53,12 @@ public final class ElectionLimits {
         return end.isAfter(now) ? end.since(now) : Duration.ZERO;
     }
 
-    /** Most candidates and watchers on one of so many servers. */
+    /** Candidates and watchers that a user may have, although others have filled the server. */
+    static int userShare(int maxRefs) {
+        return maxRefs / 20;
+    }
+
+    /** Most candidates and watchers on one of so many servers, without the reserve for further users. */
     public static int maxRefs(int servers) {
         return Math.min(MAX_REFS_PER_SERVER, MAX_REFS_PER_CLUSTER / Math.max(1, servers));
     }

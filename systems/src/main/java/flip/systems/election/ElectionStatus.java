@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param awaited servers whose report or acknowledgement is missing here, each with the time of that wait
  * @param waitReason why this server enters no candidates; empty if it does
  * @param maxRefs most candidates and watchers on this server
+ * @param usersWithoutRoom users that get no further candidate or watcher on this server
  * @param unknownPermitsFor time for which the cluster grants nothing, because it cannot know all earlier permits
  * @param locks all locks of the cluster, by path; empty while this server is not up
  * @param paths those with a candidate, a watcher or a lock on this server, sorted
@@ -23,6 +24,7 @@ public record ElectionStatus(
         Optional<ClientEvent.WaitReason> waitReason,
         int connections,
         int maxRefs,
+        ImmutableList<String> usersWithoutRoom,
         Duration unknownPermitsFor,
         ImmutableSortedMap<String, LockRecord> locks,
         ImmutableList<PathStatus> paths) {

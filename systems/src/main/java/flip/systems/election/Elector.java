@@ -240,6 +240,7 @@ public final class Elector {
                 node.waitReason(),
                 sessions.size(),
                 maxRefs(),
+                locks.usersWithoutRoom(maxRefs()),
                 table.unknownPermitsFor(now),
                 table.locks(now),
                 locks.status());

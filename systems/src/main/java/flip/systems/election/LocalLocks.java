@@ -4,7 +4,9 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultiset;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import java.time.Duration;
@@ -82,16 +84,30 @@ final class LocalLocks {
     private long lastTicket;
     private int refs;
 
+    /** The user of each participant and orphan. */
+    private final Multiset<String> users = TreeMultiset.create();
+
     LocalLocks(ServerId self, ElectionWorld world) {
         this.self = self;
         this.world = world;
     }
 
     /**
-     * Returns whether there is room for one more participant. Orphans and unsent updates have room of their own, so a
-     * program that restarts is not refused.
+     * Returns whether there is room for one more participant of that user. The first {@code maxRefs} are open to all.
+     * Beyond those, each user has a share of a reserve, so that one user cannot lock the others out.
      */
-    boolean hasRoom(int maxRefs) {
+    boolean hasRoom(String user, int maxRefs) {
+        int share = ElectionLimits.userShare(maxRefs);
+        return isBelow(maxRefs) || (users.count(user) < share && isBelow(maxRefs + ElectionLimits.USER_SHARES * share));
+    }
+
+    /** Users that have participants here, and get no further one. */
+    ImmutableList<String> usersWithoutRoom(int maxRefs) {
+        return users.elementSet().stream().filter(it -> !hasRoom(it, maxRefs)).collect(ImmutableList.toImmutableList());
+    }
+
+    /** Orphans and unsent updates have room of their own, so a program that restarts is not refused. */
+    private boolean isBelow(int maxRefs) {
         return refs < maxRefs
                 && paths.size() < 2 * maxRefs
                 && coordinator.map(Channel::backlog).orElse(0) < 2 * maxRefs;
@@ -102,6 +118,7 @@ final class LocalLocks {
         PathState path = paths.computeIfAbsent(participant.path, PathState::new);
         path.participants.add(participant);
         refs++;
+        users.add(participant.peer.user());
         if (participant.formerToken() != Leader.VACANT) {
             resuming.add(participant);
         }
@@ -146,6 +163,7 @@ final class LocalLocks {
             leaders.remove(participant.connection, path);
             orphan(now, path, participant, permittedAt, leaves, reason);
         } else {
+            users.remove(participant.peer.user());
             update(now, path);
         }
     }
@@ -193,6 +211,7 @@ final class LocalLocks {
 
     private void free(Moment now, Orphan orphan) {
         PathState path = orphan.path();
+        users.remove(orphan.owner().peer.user());
         world.deposed(path.name, orphan.leader(), orphan.reason());
         if (isPresent(path)) {
             path.lock = Optional.empty();
@@ -311,6 +330,7 @@ final class LocalLocks {
             List<Orphan> former = takeOrphans(
                     it -> it.path().name.equals(path.name) && it.leader().token() == token);
             for (Orphan orphan : former) {
+                users.remove(orphan.owner().peer.user());
                 winner.formerEnd = Optional.of(orphan.reason());
             }
             if (former.stream().noneMatch(it -> isPresent(it.path()))) {

@@ -1,7 +1,7 @@
 package flip.systems.election;
 
 /**
- * Process at the other end of a connection. It is only shown to operators.
+ * Process at the other end of a connection. It is shown to operators, and its user has a share of the limits.
  *
  * @param user name or number of its user, of at most {@link #MAX_USER_BYTES} bytes; empty if unknown
  * @param pid its process id; 0 if unknown

@@ -148,7 +148,9 @@ final class Sessions {
         if (locks.mustRefuse(participant)) {
             return Optional.of(badTtl(participant.ref));
         }
-        return locks.hasRoom(maxRefs) ? Optional.empty() : refuse(participant.ref, Refusal.TOO_MANY_REFS, maxRefs);
+        return locks.hasRoom(participant.peer.user(), maxRefs)
+                ? Optional.empty()
+                : refuse(participant.ref, Refusal.TOO_MANY_REFS, maxRefs);
     }
 
     private static Optional<ClientEvent> refuse(long ref, Refusal refusal, long bound) {

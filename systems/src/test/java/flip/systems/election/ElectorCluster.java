@@ -149,9 +149,13 @@ final class ElectorCluster {
         }
 
         Client connect() {
+            return connect("www");
+        }
+
+        Client connect(String user) {
             Client client = new Client(this, clients.size());
             clients.add(client);
-            step(new ElectionEvent.Connected(client.connection, new Peer("www", 100 + client.connection)));
+            step(new ElectionEvent.Connected(client.connection, new Peer(user, 100 + client.connection)));
             return client;
         }
 

@@ -357,6 +357,41 @@ class ElectorTest {
     }
 
     @Test
+    void oneUsersWatchersLeaveEachOtherUserAShare() {
+        Client greedy = b.connect("greedy");
+        Client other = b.connect("other");
+
+        watch(greedy, 1001);
+        watch(other, 51);
+
+        assertThat(greedy.eventsOf(ClientEvent.Refused.class))
+                .map(ClientEvent.Refused::ref)
+                .containsExactly(1001L);
+        assertThat(other.eventsOf(ClientEvent.Refused.class))
+                .map(ClientEvent.Refused::ref)
+                .containsExactly(51L);
+        assertThat(b.candidate("third").tokens()).hasSize(1);
+        other.leave(1);
+        assertThat(b.status().usersWithoutRoom()).containsExactly("greedy");
+    }
+
+    @Test
+    void theSharesOfAllUsersAreBounded() {
+        watch(b.connect("greedy"), 1000);
+        for (int user = 0; user < 5; user++) {
+            watch(b.connect("user" + user), 50);
+        }
+
+        assertThat(b.candidate("late").events).containsExactly(new ClientEvent.Refused(1, Refusal.TOO_MANY_REFS, 1000));
+    }
+
+    private static void watch(Client client, int count) {
+        for (int ref = 1; ref <= count; ref++) {
+            client.send(new ClientRequest.Watch(ref, "/watched"));
+        }
+    }
+
+    @Test
     void updatesForAnUnreachableCoordinatorAreBounded() {
         b.unreachable.addAll(List.of(a.id, c.id));
         Client client = b.connect();

@@ -140,6 +140,14 @@ public final class ElectionService implements AutoCloseable {
         socketFailure.ifPresent(it -> problems.add(Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, it)));
         socket.flatMap(SocketMonitor::problem).ifPresent(problems::add);
         problems.addAll(quota.problems());
+        ElectionStatus status = snapshot.status();
+        for (String user : status.usersWithoutRoom()) {
+            String message =
+                    "user %s gets no further candidate or watcher, because this server has reached its limit of %d"
+                            .formatted(user.isEmpty() ? "unknown" : user, status.maxRefs());
+            problems.add(Problem.of(ProblemCode.ELECTION_SOCKET_FAILED, message)
+                    .withRemedy("Restart the program that leaks them. `flip status --elections` lists their paths."));
+        }
         return problems;
     }
 

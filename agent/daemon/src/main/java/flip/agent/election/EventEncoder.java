@@ -98,7 +98,9 @@ final class EventEncoder {
             case LOST -> "the lock is lost: that token and secret are not its leader's any more";
             case STALE_REF -> "ref must be above " + bound + ", the last one of this connection";
             case UNKNOWN_REF -> "ref must name a candidate or watcher of this connection";
-            case TOO_MANY_REFS -> "this server takes at most " + bound + " candidates and watchers";
+            case TOO_MANY_REFS ->
+                "this server takes at most " + bound
+                        + " candidates and watchers, and a small share for each further user";
         };
     }
 

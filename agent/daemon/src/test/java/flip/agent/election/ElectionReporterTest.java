@@ -63,6 +63,7 @@ class ElectionReporterTest {
                 Optional.empty(),
                 0,
                 1000,
+                ImmutableList.of(),
                 Duration.ofMinutes(2),
                 locks.buildOrThrow(),
                 ImmutableList.of());

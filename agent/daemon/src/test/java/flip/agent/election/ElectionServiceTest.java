@@ -324,6 +324,11 @@ class ElectionServiceTest {
             assertThat(client.next("selected")).contains("'ref':" + ref + ",");
         }
         assertThat(client.send(join(1001)).next()).contains("'ref':1001", "'limit'", "at most 1000");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(service.problems())
+                        .singleElement()
+                        .matches(it -> it.message()
+                                .startsWith("user " + System.getProperty("user.name") + " gets no further")));
     }
 
     @Test
