@@ -643,6 +643,9 @@ class AgentClusterTest {
             await().atMost(BOUND)
                     .untilAsserted(() -> assertThat(order(0, "drain flip1 --dry-run"))
                             .contains("the leader of /db on flip1 must resign"));
+            assertThat(order(0, "plan --down flip1")).contains("the leader of /db on flip1 would be lost");
+            assertThat(order(0, "plan --down flip")).doesNotContain("leader");
+            assertThat(order(0, "plan --down flip --down flip2")).contains("no quorum", "on flip1 would be lost");
 
             StringWriter output = new StringWriter();
             CompletableFuture<String> drain =

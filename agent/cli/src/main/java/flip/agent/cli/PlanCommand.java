@@ -1,5 +1,7 @@
 package flip.agent.cli;
 
+import flip.agent.api.ApiJson;
+import flip.agent.api.ElectionReport;
 import flip.agent.api.PlanPreview;
 import flip.agent.api.StatusReport;
 import flip.agent.api.WitnessReport;
@@ -20,9 +22,11 @@ import java.io.PrintWriter;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -37,7 +41,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows which server would hold what if some servers failed or came back.",
             "Nothing is moved. The other servers count as the agent of this host sees them, or, with"
-                    + " --config, as up."
+                    + " --config, as up.",
+            "With an agent, --down also names the leaders of elections that would be lost."
         },
         exitCodeList = {
             "0:The plan is shown.",
@@ -77,7 +82,7 @@ final class PlanCommand implements Callable<Integer> {
             then = answer(clusterSpec, down, up);
             now = answer(clusterSpec, List.of(), List.of());
             ClusterConfig configuration = clusterSpec.configuration();
-            warnWithoutQuorum(
+            checkQuorum(
                     configuration.roster().voters().stream().map(ServerId::value),
                     !configuration.witness().equals(Witness.NONE),
                     configuration.quorum());
@@ -85,13 +90,16 @@ final class PlanCommand implements Callable<Integer> {
             then = asked(path());
             now = json ? then : asked("/v1/plan");
             StatusReport status = client.status();
-            warnWithoutQuorum(
+            boolean hasQuorum = checkQuorum(
                     status.servers().entrySet().stream()
                             .filter(it -> it.getValue().voter())
                             .filter(it -> answers(status, it.getKey()))
                             .map(Map.Entry::getKey),
                     witnessVotes(status),
                     status.quorum().need());
+            if (!down.isEmpty()) {
+                warnOfLeaders(hasQuorum ? down : status.servers().keySet());
+            }
         }
         if (json) {
             out.println(then.toJson());
@@ -119,15 +127,31 @@ final class PlanCommand implements Callable<Integer> {
         return (server != null && server.reached()) || id.equals(status.server()) || up.contains(id);
     }
 
-    /** A plan assumes that a quorum agrees to it. */
-    private void warnWithoutQuorum(Stream<String> voters, boolean witnessVotes, int quorum) {
+    /** Returns whether a quorum is left, and warns if not. A plan assumes that one agrees to it. */
+    private boolean checkQuorum(Stream<String> voters, boolean witnessVotes, int quorum) {
         long left = voters.filter(it -> !down.contains(it)).count() + (witnessVotes ? 1 : 0);
         if (left < quorum) {
             String warning =
                     "warning: there would be no quorum for this plan (%d of %d needed voters). Nothing would fail over, and under the policy `stop` no server would hold anything"
                             .formatted(left, quorum);
-            spec.commandLine().getErr().println(Terminal.wrapped(warning, Terminal.columns()));
+            warn(warning);
         }
+        return left >= quorum;
+    }
+
+    /** Names the leaders on the servers that would give no more permits. */
+    private void warnOfLeaders(Collection<String> servers) throws CliException {
+        ElectionReport elections = ApiJson.read(ElectionPages.readAll(client), ElectionReport.class);
+        for (String server : new TreeSet<>(servers)) {
+            List<ElectionReport.LockReport> locks = elections.locksOn(server);
+            if (!locks.isEmpty()) {
+                warn("warning: " + ElectionReport.leaders(locks) + " on " + server + " would be lost");
+            }
+        }
+    }
+
+    private void warn(String warning) {
+        spec.commandLine().getErr().println(Terminal.wrapped(warning, Terminal.columns()));
     }
 
     private static Table table(PlanPreview.Answer now, PlanPreview.Answer then) {

@@ -1,7 +1,5 @@
 package flip.agent.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import flip.agent.api.ApiJson;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.StatusReport;
@@ -10,8 +8,6 @@ import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -37,7 +33,6 @@ import picocli.CommandLine.Spec;
         footer = {"  flip status", "  flip status --watch"})
 public final class StatusCommand implements Callable<Integer> {
     private static final long WATCH_PERIOD_MS = 1000;
-    private static final String CLUSTER_LOCKS = "cluster_locks";
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -105,25 +100,12 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private String shownElections(TextColors textColors) throws CliException {
-        JsonObject all = getObject("/v1/elections");
-        JsonArray page = all.getAsJsonArray(CLUSTER_LOCKS);
-        while (page != null && page.size() == ElectionReport.MAX_PAGE_LOCKS) {
-            String last =
-                    page.get(page.size() - 1).getAsJsonObject().get("path").getAsString();
-            page = getObject("/v1/elections?after=" + URLEncoder.encode(last, StandardCharsets.UTF_8))
-                    .getAsJsonArray(CLUSTER_LOCKS);
-            all.getAsJsonArray(CLUSTER_LOCKS).addAll(page);
-        }
-        String text = ApiJson.write(all);
+        String text = ElectionPages.readAll(client);
         ElectionTable table = new ElectionTable(textColors, Terminal.columns());
         return (json ? text : String.join("\n", table.lines(ApiJson.read(text, ElectionReport.class)))) + "\n";
     }
 
     /** A tree keeps the values exact, and the fields of a later version. */
-    private JsonObject getObject(String url) throws CliException {
-        return client.get(url).as(text -> ApiJson.read(text, JsonObject.class));
-    }
-
     private void print(String text) {
         spec.commandLine().getOut().print(text);
         spec.commandLine().getOut().flush();

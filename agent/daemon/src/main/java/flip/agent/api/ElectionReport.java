@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,9 @@ public record ElectionReport(
 
     /** Most locks in one answer. All locks of a cluster may not fit into the memory as JSON. */
     public static final int MAX_PAGE_LOCKS = 1000;
+
+    /** Most leaders that a sentence names. More are counted. */
+    public static final int MAX_NAMED_LEADERS = 5;
 
     /** Report of an agent that runs no elections. */
     public static final ElectionReport NONE =
@@ -104,6 +108,19 @@ public record ElectionReport(
     public Optional<LockReport> lock(String path) {
         int index = search(path);
         return index < 0 ? Optional.empty() : Optional.of(clusterLocks.get(index));
+    }
+
+    /** Returns the locks that one server holds, or that are reserved for a leader there. */
+    public List<LockReport> locksOn(String server) {
+        return clusterLocks.stream().filter(it -> it.server().equals(server)).toList();
+    }
+
+    /** Names the leaders of these locks, such as "the leaders of /a, /b". There must be a lock. */
+    public static String leaders(List<LockReport> locks) {
+        int omitted = locks.size() - MAX_NAMED_LEADERS;
+        return (locks.size() == 1 ? "the leader of " : "the leaders of ")
+                + locks.stream().limit(MAX_NAMED_LEADERS).map(LockReport::path).collect(Collectors.joining(", "))
+                + (omitted > 0 ? " and " + omitted + " more" : "");
     }
 
     /** Returns this report with only the paths that a status lists, and without the locks of the cluster. */

@@ -393,7 +393,7 @@ public final class CommandExecutor {
 
         private String successors() {
             return drainedServer()
-                    .map(it -> LeaderText.successors(LeaderText.locksOn(it, electionsBefore), elections.get()))
+                    .map(it -> LeaderText.successors(electionsBefore.locksOn(it), elections.get()))
                     .orElse("");
         }
 

@@ -173,14 +173,14 @@ final class HandoverMonitor {
      * @return why a lock may still be there; empty if none is
      */
     Optional<String> awaitResignations(String server, Supplier<ElectionReport> elections, Consumer<String> progress) {
-        List<LockReport> locks = LeaderText.locksOn(server, elections.get());
+        List<LockReport> locks = elections.get().locksOn(server);
         if (locks.isEmpty()) {
             return Optional.empty();
         }
         Duration lastPermit = locks.stream().map(HandoverMonitor::lockDelay).reduce(Duration.ZERO, Comparators::max);
         Duration timeout = baseTimeout.plus(ElectionLimits.MAX_GRACE).plus(lastPermit);
         progress.accept("waiting for %s to stop: at most the grace, and then %d s"
-                .formatted(LeaderText.leaders(locks), lastPermit.toSeconds() + 1));
+                .formatted(ElectionReport.leaders(locks), lastPermit.toSeconds() + 1));
         return cluster.await(() -> endOfResignations(server, elections.get()), timeout)
                 .orElseGet(() -> new End(Optional.of("it still has a lock after %d s".formatted(timeout.toSeconds()))))
                 .failure();
@@ -192,7 +192,7 @@ final class HandoverMonitor {
             return Optional.of(new End(
                     Optional.of("its leaders may still work: this server has lost its quorum, or its agent stops")));
         }
-        if (LeaderText.locksOn(server, elections).isEmpty()) {
+        if (elections.locksOn(server).isEmpty()) {
             return Optional.of(new End(Optional.empty()));
         }
         return cluster.lastAgreed()

@@ -1,6 +1,5 @@
 package flip.agent.control.command;
 
-import com.google.common.collect.Lists;
 import flip.agent.api.ElectionReport;
 import flip.agent.api.ElectionReport.LockReport;
 import flip.agent.os.TextSanitizer;
@@ -12,27 +11,11 @@ import java.util.List;
 
 /** Describes the leaders that a command ends, for its answer. */
 final class LeaderText {
-    /** Most paths that are named. More are counted. */
-    private static final int MAX_NAMED = 5;
-
     private LeaderText() {}
-
-    /** Returns the locks that one server holds, or that are reserved for a leader there. */
-    static List<LockReport> locksOn(String server, ElectionReport elections) {
-        return elections.clusterLocks().stream()
-                .filter(it -> it.server().equals(server))
-                .toList();
-    }
-
-    /** A subject such as "the leaders of /a, /b". There must be a lock. */
-    static String leaders(List<LockReport> locks) {
-        return (locks.size() == 1 ? "the leader of " : "the leaders of ")
-                + MoveText.firstOf(Lists.transform(locks, LockReport::path), MAX_NAMED);
-    }
 
     /** Warns of the leaders on a server that is drained. */
     static List<String> drainWarnings(String server, ElectionReport elections) {
-        return warning(locksOn(server, elections), "on " + server + " must resign");
+        return warning(elections.locksOn(server), "on " + server + " must resign");
     }
 
     /** Warns of the leaders that another configuration ends. */
@@ -47,7 +30,7 @@ final class LeaderText {
         for (ServerId server : before.configuration().roster().ids()) {
             if (!next.configuration().roster().ids().contains(server)) {
                 warnings.addAll(warning(
-                        locksOn(server.value(), elections),
+                        elections.locksOn(server.value()),
                         "on " + server + " must stop without a grace, and a successor waits for the ttl"));
             }
         }
@@ -57,11 +40,11 @@ final class LeaderText {
     /** Says who has these locks now, in sentences that each begin with a full stop. */
     static String successors(List<LockReport> former, ElectionReport now) {
         StringBuilder text = new StringBuilder();
-        for (LockReport lock : former.subList(0, Math.min(MAX_NAMED, former.size()))) {
+        for (LockReport lock : former.subList(0, Math.min(ElectionReport.MAX_NAMED_LEADERS, former.size()))) {
             String state = now.lock(lock.path()).map(LeaderText::ledBy).orElse("has no leader now");
             text.append(". ").append(lock.path()).append(' ').append(state);
         }
-        int omitted = former.size() - MAX_NAMED;
+        int omitted = former.size() - ElectionReport.MAX_NAMED_LEADERS;
         return text + (omitted > 0 ? ". For " + omitted + " more, see `flip status --elections`" : "");
     }
 
@@ -71,6 +54,6 @@ final class LeaderText {
     }
 
     private static List<String> warning(List<LockReport> locks, String predicate) {
-        return locks.isEmpty() ? List.of() : List.of(leaders(locks) + " " + predicate);
+        return locks.isEmpty() ? List.of() : List.of(ElectionReport.leaders(locks) + " " + predicate);
     }
 }
