@@ -674,7 +674,7 @@ class AgentClusterTest {
             assertThat(leader.next("resign")).contains("'reason':'max_ttl'");
             leader.send("{'op':'leave','ref':1}");
             assertThat(leader.send(join.formatted(2)).next("error")).contains("'max_ttl':3}");
-            await().atMost(BOUND).until(() -> report("flip2").configurationVersion() == 3);
+            await().atMost(BOUND).until(() -> order(0, "events").contains("all permits beyond max_ttl have ended"));
         }
     }
 

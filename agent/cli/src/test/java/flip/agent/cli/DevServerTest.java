@@ -81,7 +81,8 @@ class DevServerTest {
     }
 
     private static void assertRefused(Path socket, String reason) {
-        assertThatThrownBy(() -> new DevServer(socket).run((config, id) -> 0, new PrintWriter(Writer.nullWriter())))
+        assertThatThrownBy(
+                        () -> new DevServer(socket).run((config, id) -> 0, "15s", new PrintWriter(Writer.nullWriter())))
                 .isInstanceOf(CliException.class)
                 .hasMessageContainingAll(socket.toString(), reason, "FLIP_ELECT_SOCKET");
     }

@@ -85,7 +85,7 @@ final class ClusterConfigReader {
         if (!Range.closed(ElectionLimits.MIN_TTL, ElectionLimits.MAX_TTL).contains(maxTtl)) {
             file.refuse(
                     "max_ttl",
-                    "max_ttl must be %ds to %ds, not %s"
+                    "max_ttl must be %d to %d s, not %s"
                             .formatted(
                                     ElectionLimits.MIN_TTL.toSeconds(),
                                     ElectionLimits.MAX_TTL.toSeconds(),

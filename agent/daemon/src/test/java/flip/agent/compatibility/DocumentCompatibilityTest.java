@@ -72,6 +72,10 @@ class DocumentCompatibilityTest {
                             document.revision().summary()));
             facts.add("lost " + document.revision().lostChange());
             facts.add("keys " + document.revision().keyIds());
+            facts.add("permits "
+                    + List.of(
+                            document.longestPermit(),
+                            document.revision().formerPermits().clusterId()));
             for (Constraint it : document.revision().constraints()) {
                 Constraint.Metadata note = it.note();
                 sampled.add(it.kind());

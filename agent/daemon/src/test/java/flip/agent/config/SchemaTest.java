@@ -26,6 +26,7 @@ class SchemaTest {
             "guard-too-short.json",
             "http-port-of-cluster.json",
             "key-twice.json",
+            "max-ttl-too-long.json",
             "no-key-file.json",
             "no-voter.json",
             "other-id.json",
