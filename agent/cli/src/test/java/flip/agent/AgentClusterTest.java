@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -681,10 +682,15 @@ class AgentClusterTest {
     private void setMaxTtl(int version, String value) {
         maxTtl = value;
         write("flip", version, "\"192.168.0.2\", \"192.168.0.1\"");
-        running("flip").agent().reload();
-        for (String id : List.of("flip", "flip1", "flip2")) {
-            await().atMost(BOUND).until(() -> report(id).configurationVersion() == version);
-        }
+        // On a busy machine, the agent may ask for another reload.
+        await().atMost(BOUND)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    running("flip").agent().reload();
+                    return Stream.of("flip", "flip1", "flip2")
+                            .allMatch(id -> report(id).configurationVersion() == version);
+                });
     }
 
     private String order(int exitCode, String line) {

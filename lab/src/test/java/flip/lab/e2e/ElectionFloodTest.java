@@ -97,7 +97,13 @@ class ElectionFloodTest {
         // The wait of the new cluster stays short.
         file.maxTtl(Duration.ofSeconds(60)).json().addProperty("version", 1);
         String last = Iterables.getLast(file.serverIds());
-        fixture.agents().reload(last, file);
+        // On a busy machine, the agent may ask for another reload.
+        await().atMost(ClusterExtension.TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    fixture.agents().reload(last, file);
+                    return AgentStatus.ask(fixture.agents().socket(last)).configurationVersion() == 1;
+                });
         file.serverIds().forEach(server -> fixture.awaitStatus(server, it -> it.configurationVersion() == 1));
     }
 
