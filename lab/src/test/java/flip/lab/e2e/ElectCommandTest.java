@@ -316,7 +316,7 @@ class ElectCommandTest {
             Host host = hosts.get(2);
             Path stopped = cluster.agents().folder().resolve("stopped");
             cluster.start(hosts);
-            cluster.raiseMaxTtl(Duration.ofSeconds(120));
+            cluster.raiseMaxTtl(Duration.ofMinutes(2));
             Daemon slow = run(
                     cluster,
                     host,

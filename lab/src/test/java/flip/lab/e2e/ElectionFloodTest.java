@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
 import com.google.gson.JsonObject;
 import java.io.BufferedReader;
@@ -96,7 +95,7 @@ class ElectionFloodTest {
         fixture.awaitAllUp();
         // The wait of the new cluster stays short.
         file.maxTtl(Duration.ofSeconds(60)).json().addProperty("version", 1);
-        String last = Iterables.getLast(file.serverIds());
+        String last = file.serverIds().get(file.serverIds().size() - 1);
         // On a busy machine, the agent may ask for another reload.
         await().atMost(ClusterExtension.TIMEOUT)
                 .pollInterval(Duration.ofSeconds(1))
