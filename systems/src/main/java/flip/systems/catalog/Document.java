@@ -181,7 +181,8 @@ public final class Document {
         return of(
                 file,
                 number(field(first, 1), 10),
-                new Revision(field(first, 2), field(first, 3), constraints.build(), keyIds.build(), lostChange, permits),
+                new Revision(
+                        field(first, 2), field(first, 3), constraints.build(), keyIds.build(), lostChange, permits),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
                     return servers(spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));

@@ -167,7 +167,8 @@ public final class DocumentDraft {
     /** Deals the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
         removeIf(constraint -> whyVoid(constraint).isPresent());
-        Revision revision = new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, lostChange, formerPermits());
+        Revision revision =
+                new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, lostChange, formerPermits());
         long number = Math.max(
                 inForce.configuration().version() + 1,
                 file.configuration().file().version());
@@ -217,11 +218,17 @@ public final class DocumentDraft {
     public static Optional<ClusterSpec> withoutFormerPermits(ClusterSpec inForce, View checked, String author) {
         FormerPermits none = new FormerPermits(Duration.ZERO, checked.clusterId());
         return inForce.configuration().configVersion().equals(checked.configVersion())
-                ? Optional.of(with(inForce, inForce.revision().lostChange(), none, author, "all permits beyond max_ttl have ended"))
+                ? Optional.of(with(
+                        inForce,
+                        inForce.revision().lostChange(),
+                        none,
+                        author,
+                        "all permits beyond max_ttl have ended"))
                 : Optional.empty();
     }
 
-    private static ClusterSpec with(ClusterSpec inForce, String lostChange, FormerPermits permits, String author, String summary) {
+    private static ClusterSpec with(
+            ClusterSpec inForce, String lostChange, FormerPermits permits, String author, String summary) {
         Revision former = inForce.revision();
         return Document.of(
                 inForce,
