@@ -66,7 +66,7 @@ class PackageDependenciesTest {
             driver      -> process script disk api telemetry kernel helper.io helper.driver helper.jobs
             plugins     -> api telemetry
             host        -> address api driver script config telemetry kernel helper.net
-            hooks       -> script plugins config api telemetry
+            hooks       -> script plugins config api net telemetry
             health      -> hooks driver script process helper.https
             telemetry   -> api config
             election    -> api config disk telemetry

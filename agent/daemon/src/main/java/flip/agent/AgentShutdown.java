@@ -4,7 +4,9 @@ import com.google.common.collect.Comparators;
 import flip.agent.api.EventCode;
 import flip.agent.os.Threads;
 import flip.agent.telemetry.Events;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.Witness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
@@ -23,6 +25,10 @@ final class AgentShutdown {
 
     /** Time between TERM and KILL of a script, with some reserve. */
     private static final Duration KILL_GRACE = Duration.ofSeconds(3);
+
+    /** Time in which a winner gives its vote back: an open claim, a test and the record, with a view between them. */
+    private static final Duration HANDOFF_TIME =
+            WitnessRequest.Claim.TIMEOUT.plusSeconds(5).multipliedBy(3);
 
     /** Signals within this time count as one request, because a process and its group may both get one. */
     private static final Duration SIGNAL_DEBOUNCE = Duration.ofSeconds(1);
@@ -175,6 +181,7 @@ final class AgentShutdown {
     private static Duration longestStop(ServerId self, ClusterSpec clusterSpec) {
         return SLACK.plus(clusterSpec.configuration().timing().pingTimeout())
                 .plus(longestRelease(self, clusterSpec))
+                .plus(clusterSpec.configuration().witness() instanceof Witness.Store ? HANDOFF_TIME : Duration.ZERO)
                 .plus(longestNotify(self, clusterSpec));
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.membership.WitnessRequest;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.event.Event;
@@ -156,16 +157,28 @@ class AgentShutdownTest {
                 .isEqualTo(SLACK.plus(TURN).plus(TURN));
     }
 
+    @Test
+    void theTimeLimitLetsAStoreAnswerThreeSlowRequests() {
+        ClusterSpec pair = clusterSpec("\"witness\": {\"program\": \"witness_dir\"},", 8, 8);
+
+        assertThat(new AgentShutdown(SELF, pair).limit())
+                .isGreaterThan(SLACK.plus(TURN).plus(WitnessRequest.Claim.TIMEOUT.multipliedBy(3)));
+    }
+
     /** Cluster spec of two systems, of which this server carries the first. */
     private static ClusterSpec clusterSpec(int data, int ofAnother) {
+        return clusterSpec("", data, ofAnother);
+    }
+
+    private static ClusterSpec clusterSpec(String moreKeys, int data, int ofAnother) {
         String text = """
-                {"id": "a", "key": "a key of sixteen or more",
+                {"id": "a", "key": "a key of sixteen or more", %s
                  "servers": {"a": {"ip": "127.0.0.1", "port": 2200, "systems": ["own"]},
                              "b": {"ip": "127.0.0.1", "port": 2201, "systems": ["other"]}},
                  "cluster": {"system": {
                      "own": {"alive": "up", "down": "down", "data": [%s]},
                      "other": {"alive": "up", "down": "down", "data": [%s]}}}}
-                """.formatted(ids(data), ids(ofAnother));
+                """.formatted(moreKeys, ids(data), ids(ofAnother));
         ReadResult readResult = ConfigurationFile.read(text, Path.of("flip.json"), new LocalIdSource.Named("a"), false);
         return ((ReadResult.Accepted) readResult).settings().clusterSpec();
     }
