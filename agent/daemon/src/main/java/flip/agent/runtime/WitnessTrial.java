@@ -1,5 +1,7 @@
 package flip.agent.runtime;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.WitnessStore;
 import flip.agent.host.GatewayWitness;
@@ -23,6 +25,12 @@ public final class WitnessTrial {
     private static final String FIRST_VALUE = "trial.1";
     private static final List<String> VALUES = List.of(FIRST_VALUE, "trial.2");
 
+    /** Stores that have just passed. An apply validates twice, and a firewall may refuse the sixth login. */
+    private final Cache<Witness.Store, Boolean> passed = CacheBuilder.newBuilder()
+            .maximumSize(1)
+            .expireAfterWrite(Duration.ofMinutes(2))
+            .build();
+
     private final WitnessStore store;
     private final ServerId self;
 
@@ -38,7 +46,14 @@ public final class WitnessTrial {
         if (witness instanceof Witness.Gateway gateway) {
             return probe(gateway, next);
         }
-        return witness instanceof Witness.Store it ? claimTwice(it) : Optional.empty();
+        if (!(witness instanceof Witness.Store it) || passed.getIfPresent(it) != null) {
+            return Optional.empty();
+        }
+        Optional<String> failure = claimTwice(it);
+        if (failure.isEmpty()) {
+            passed.put(it, true);
+        }
+        return failure;
     }
 
     /** Claims and reads a name of its own, so that the trial decides nothing. */

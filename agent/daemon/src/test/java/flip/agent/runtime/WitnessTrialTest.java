@@ -35,6 +35,13 @@ class WitnessTrialTest {
     }
 
     @Test
+    void aStoreThatHasJustPassedIsNotAskedAgain() throws IOException {
+        failure("cd \"${0%/*}\"; echo >>logins; [ $1 != get ] || exec cat $2; " + CLAIM);
+
+        assertThat(Files.readAllLines(folder.resolve("logins"))).hasSize(3);
+    }
+
+    @Test
     void aProgramThatCannotReadDoesNot() throws IOException {
         assertThat(failure(CLAIM).orElseThrow()).contains("`get NAME`");
     }
@@ -53,7 +60,10 @@ class WitnessTrialTest {
                         ConfigurationFile.read(FILE, file, new LocalIdSource.Named("a"), false))
                 .settings();
         try (ProgramRunner programs = new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file)) {
-            return new WitnessTrial(programs, settings.self()).failure(settings.clusterSpec());
+            WitnessTrial trial = new WitnessTrial(programs, settings.self());
+            Optional<String> ofPreview = trial.failure(settings.clusterSpec());
+            assertThat(trial.failure(settings.clusterSpec()).isPresent()).isEqualTo(ofPreview.isPresent());
+            return ofPreview;
         }
     }
 }
