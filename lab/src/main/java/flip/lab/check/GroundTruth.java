@@ -30,6 +30,9 @@ public interface GroundTruth {
     /** Whether its host sleeps, or did so and its process has not compared the clocks since. */
     boolean hasSlept(ServerId server);
 
+    /** Whether its process was told to stop. */
+    boolean isShutDown(ServerId server);
+
     /** Ends of the leases of that server. */
     LeaseEnd leaseEnd(ServerId server);
 

@@ -10,6 +10,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Vote;
+import flip.membership.protocol.Witness;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -192,6 +193,14 @@ final class QuorumAgreed implements Invariant {
         }
     }
 
+    /** W9: returns whether a server stops beside a store, is out, and holds nothing. */
+    private boolean mayHandOff(ServerId server, View view) {
+        return truth.isShutDown(server)
+                && !view.isUp(server)
+                && truth.holds().byServer(server).isEmpty()
+                && truth.document(view.configVersion()).configuration().witness() instanceof Witness.Store;
+    }
+
     private void counted(ServerId server, Notice.Chosen chosen) {
         View view = chosen.view();
         if (chosenViews.chosen(view.clusterId(), view.epoch()).isEmpty()) {
@@ -203,10 +212,8 @@ final class QuorumAgreed implements Invariant {
                     .filter(voter -> chosenViews.isVoter(chosen.round(), view, voter.getKey(), voter.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
-            // W5: a renewal needs both voters. W9: a winner that is out, and holds nothing, is enough.
-            boolean hasLeft =
-                    !view.isUp(server) && truth.holds().byServer(server).isEmpty();
-            int count = change instanceof Change.Renew && !hasLeft
+            // W5: a renewal needs both voters.
+            int count = change instanceof Change.Renew && !mayHandOff(server, view)
                     ? agreeing.size()
                     : chosenViews.countVotes(
                             chosen.round().clusterId(), chosen.round().generation(), agreeing);

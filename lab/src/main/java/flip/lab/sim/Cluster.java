@@ -388,6 +388,11 @@ final class Cluster implements GroundTruth, SimEnvironment {
     }
 
     @Override
+    public boolean isShutDown(ServerId server) {
+        return host(server).isShutDown();
+    }
+
+    @Override
     public LeaseEnd leaseEnd(ServerId server) {
         return host(server).leaseEnd();
     }
