@@ -123,7 +123,7 @@ public enum EventCode {
     LEADER_DEPOSED(
             Topic.ELECTIONS,
             Severity.INFO,
-            "A program on this server leads no more. The reason is `left`, `disconnected`, `silent`, `no_lease`, `drained`, `unfit` or `not_up`.",
+            "A program on this server leads no more. The reason is `left`, `disconnected`, `silent`, `no_lease`, `drained`, `unfit`, `max_ttl` or `not_up`.",
             "path candidate token reason"),
     LEADERS_CHANGED(
             Topic.ELECTIONS, Severity.INFO, "Counts the changes that got no event of their own.", "elected deposed"),

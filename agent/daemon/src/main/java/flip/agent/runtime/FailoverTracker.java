@@ -21,6 +21,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
+import flip.membership.protocol.Witness;
 import flip.systems.Node;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.DataGroup;
@@ -77,8 +78,6 @@ final class FailoverTracker {
 
     /** Time for which a report waits for its failover. It may come before this server has the view. */
     private static final Duration REPORT_RETENTION = Duration.ofSeconds(2);
-
-    private static final String WITNESS_ADVICE = "`flip doctor` tries it, and names the ping_timeout that it needs.";
 
     /** Most open failovers that are all looked at after each step. */
     private static final int MAX_EAGER_FAILOVERS = 16;
@@ -235,6 +234,13 @@ final class FailoverTracker {
                 && plan.view().isUp(id, member.incarnation());
     }
 
+    /** No timing spares the junior of a pair its wait for the gateway. */
+    private String witnessAdvice() {
+        return plan.clusterSpec().configuration().witness() instanceof Witness.Store
+                ? " `flip doctor` tries it, and names the ping_timeout that it needs."
+                : "";
+    }
+
     private void trackLease(Moment now, Instant time) {
         boolean hadLease = leased;
         leased = node.leaseUntil().isAfter(now);
@@ -278,7 +284,7 @@ final class FailoverTracker {
                 outage.witnessed = true;
                 outage.retarget(now, List.of(self));
                 outage.obstacle = witnessDecidedAt.isAfter(ended.at())
-                        ? "The lease ended while this server waited for the witness. " + WITNESS_ADVICE
+                        ? "The lease ended while this server waited for the witness." + witnessAdvice()
                         : "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells.";
                 open.put(spec.name(), outage);
             }
@@ -473,7 +479,7 @@ final class FailoverTracker {
                 timeline.mark(Stage.LAST_HEARD, heard, from, false);
                 timeline.mark(Stage.SUSPECTED, silence.suspected(), from, false);
                 if (witnessDecidedAt.isAfter(heard.plus(timing.longestBinding()))) {
-                    obstacle = "The failover waited for the witness. " + WITNESS_ADVICE;
+                    obstacle = "The failover waited for the witness." + witnessAdvice();
                 } else if (unleasedAt.isAfter(heard.plus(timing.longestBinding()))) {
                     obstacle = "The failover waited for a quorum. No setting shortens that.";
                 }
