@@ -1,7 +1,6 @@
 package flip.agent.hooks;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Iterables;
 import flip.agent.net.KeyRing;
 import flip.agent.os.Threads;
 import flip.membership.WitnessAnswer;
@@ -56,7 +55,7 @@ public final class WitnessStore {
     public CompletableFuture<WitnessAnswer> claim(WitnessRequest.Claim claim) {
         Call call = new Call(claim, new Program(claim.program()));
         return call.run(List.of(claim.name(), claim.value()), "", lines -> {
-            String last = Iterables.getLast(lines, "");
+            String last = last(lines);
             if (VALUE.matcher(last).matches()) {
                 return new WitnessAnswer.Stored(claim.id(), last);
             }
@@ -82,7 +81,7 @@ public final class WitnessStore {
                 return new WitnessAnswer.Invalid(get.id(), String.valueOf(e.getMessage()));
             }
         }
-        String last = Iterables.getLast(lines);
+        String last = last(lines);
         if (last.equals(ABSENT)) {
             return new WitnessAnswer.Absent(get.id());
         }
@@ -103,6 +102,10 @@ public final class WitnessStore {
                         .orElseGet(
                                 () -> CompletableFuture.completedFuture(new WitnessAnswer.Unknown(put.id(), tooLong))))
                 .exceptionally(fault -> call.failure(" was not started: " + fault));
+    }
+
+    private static String last(List<String> lines) {
+        return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
     }
 
     /** One run of the program. */
