@@ -396,12 +396,12 @@ class ElectorTest {
         b.unreachable.addAll(List.of(a.id, c.id));
         Client client = b.connect();
 
-        for (int ref = 0; ref <= 2000; ref++) {
+        for (int ref = 0; ref <= 2500; ref++) {
             client.join(ref, "/" + ref, "");
             client.leave(ref);
         }
 
-        assertThat(client.events).contains(new ClientEvent.Refused(2000, Refusal.TOO_MANY_REFS, 1000));
+        assertThat(client.events).contains(new ClientEvent.Refused(2500, Refusal.TOO_MANY_REFS, 1000));
         assertThat(b.status().awaited()).containsOnlyKeys(a.id);
     }
 }
