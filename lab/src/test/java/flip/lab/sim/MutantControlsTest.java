@@ -274,7 +274,7 @@ class MutantControlsTest {
                         () -> SMALL.only(PARTITION, ISOLATION, CRASH, LOSS),
                         9,
                         true),
-                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 5, true));
+                new Control("a vote before the voter's own grant ended", GRANT_IS_FORGOTTEN, () -> SMALL, 9, true));
     }
 
     private static Control of(String mistake, Mutant mutant, Mutant.Code<Swarm> swarm, long seed) {
