@@ -302,7 +302,7 @@ final class Connection {
             refusal = new WaitReason(code, message);
         }
         refusedAt = now;
-        election.onWait(refusal);
+        election.onRefused(refusal);
     }
 
     private static Leader leader(JsonObject json) throws ProtocolException {

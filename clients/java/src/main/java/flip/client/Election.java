@@ -89,6 +89,10 @@ public final class Election implements AutoCloseable {
     private boolean leaderCurrent;
 
     private @Nullable WaitReason waitReason;
+
+    /** Why the agent has refused the last join; null once it names a leader. */
+    private @Nullable WaitReason refusal;
+
     private boolean closed;
 
     /** From the call of {@code selected} until {@code deselected} has returned. */
@@ -362,8 +366,14 @@ public final class Election implements AutoCloseable {
         leaderPending |= !leaderKnown || !Objects.equals(leader, next);
         leaderKnown = true;
         leaderCurrent = true;
+        refusal = null;
         leader = next;
         update();
+    }
+
+    void onRefused(WaitReason reason) {
+        refusal = reason;
+        onWait(reason);
     }
 
     void onWait(WaitReason reason) {
@@ -411,7 +421,7 @@ public final class Election implements AutoCloseable {
     }
 
     private String describeWait(String fallback) {
-        WaitReason reason = connection.waitReason();
+        WaitReason reason = connection.waitReason() == null ? refusal : connection.waitReason();
         return reason == null ? fallback : reason.message();
     }
 

@@ -465,6 +465,18 @@ class ElectionTest {
     }
 
     @Test
+    void awaitLeaderNamesARefusedJoin() throws Exception {
+        Election election = join();
+        ScriptedAgent agent = accept();
+        agent.expect("join");
+
+        agent.send("{'event':'error','ref':1,'code':'invalid','message':'above max_ttl'}");
+
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> election.awaitLeader(Duration.ZERO)).hasMessage("above max_ttl"));
+    }
+
+    @Test
     void awaitLeaderDoesNotTrustAnOldPermitThatIsStillValid() throws Exception {
         Election election = join();
         awaitRead(elect(7));
