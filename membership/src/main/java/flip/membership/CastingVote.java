@@ -66,6 +66,9 @@ final class CastingVote {
     private Moment doubtUntil = Moment.NEVER;
     private boolean isCarrierMissing;
 
+    /** W2: whether this server could neither serve with a win, nor hear that its peer is back. */
+    private boolean isUnplugged;
+
     /** Start of the write that shows whether the disk could keep a win; NEVER while there is no need to claim. */
     private Moment trialWriteAt = Moment.NEVER;
 
@@ -111,8 +114,9 @@ final class CastingVote {
         return handoff;
     }
 
-    void setCarrierMissing(boolean missing) {
+    void setCarrierMissing(boolean missing, boolean cutOff) {
         isCarrierMissing = missing;
+        isUnplugged = missing && cutOff;
     }
 
     /**
@@ -308,6 +312,7 @@ final class CastingVote {
                 && !hasLost
                 && !state().isSplit()
                 && !problems.isDiskFailing()
+                && !(isUnplugged && isStore())
                 && !local.isStopping();
     }
 

@@ -130,7 +130,13 @@ final class HandoffProtocol {
         }
         answeredAt = now;
         if (answer instanceof WitnessAnswer.Unknown unknown) {
-            stage = local.isStopping() && !isReading ? Stage.FAILED : stage;
+            if (local.isStopping() && !isReading) {
+                stage = Stage.FAILED;
+                effects.note(new Notice.Told(
+                        Notice.Code.WITNESS_FAILED,
+                        "no handoff record is stored, so %s cannot go on alone until this server is back"
+                                .formatted(self.peer().orElseThrow())));
+            }
             tester.requestFailed(now, unknown.reason(), effects);
             return Optional.empty();
         }

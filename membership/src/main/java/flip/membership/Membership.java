@@ -368,9 +368,9 @@ public final class Membership {
         });
     }
 
-    /** Notes whether an interface of this server's addresses lacks its carrier. */
-    public List<Effect> carrierChanged(Moment now, boolean isMissing) {
-        return step(now, effects -> castingVote.setCarrierMissing(isMissing));
+    /** Notes whether an interface of this server's addresses lacks its carrier, and the way to the others, too. */
+    public List<Effect> carrierChanged(Moment now, boolean isMissing, boolean isCutOff) {
+        return step(now, effects -> castingVote.setCarrierMissing(isMissing, isCutOff));
     }
 
     /** Returns whether the peer is silent, and the first claim at the gateway may still give this server a lease. */

@@ -454,6 +454,8 @@ final class WitnessTest {
         cluster.runFor(WitnessRequest.Claim.TIMEOUT.plusSeconds(2));
 
         assertThat(cluster.isRunning("a")).isFalse();
+        assertThat(cluster.noticesWith("no handoff record is stored, so b cannot"))
+                .hasSize(1);
         assertServesAlone("a");
     }
 

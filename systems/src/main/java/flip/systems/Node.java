@@ -198,7 +198,7 @@ public final class Node {
         } else if (event instanceof Event.WitnessAnswered witness) {
             effects.addAll(membership.witnessAnswered(now, witness.answer()));
         } else if (event instanceof Event.CarrierChanged carrier) {
-            effects.addAll(membership.carrierChanged(now, carrier.isMissing()));
+            effects.addAll(membership.carrierChanged(now, carrier.isMissing(), carrier.isCutOff()));
         } else if (event instanceof Event.LeaderReturned) {
             comeUpEarly(now, world);
         } else if (event instanceof Event.ClockJumped) {

@@ -44,7 +44,7 @@ final class SimHostMonitor {
     private boolean isCutOff;
 
     /** What the process was told last. */
-    private boolean isCarrierMissing;
+    private Event.CarrierChanged carrier = new Event.CarrierChanged(false, false);
 
     private long nextScanNanos = Long.MAX_VALUE;
 
@@ -60,7 +60,7 @@ final class SimHostMonitor {
         plan = Optional.of(next);
         if (isStarting) {
             fitness = new HostFitness();
-            isCarrierMissing = false;
+            carrier = new Event.CarrierChanged(false, false);
             scan();
         } else {
             scanWithin(NOTICE_NANOS);
@@ -98,7 +98,7 @@ final class SimHostMonitor {
 
     /** Returns whether the last scan has missed the carrier of a system of this host. */
     boolean isCarrierMissing() {
-        return isCarrierMissing;
+        return carrier.isMissing();
     }
 
     boolean hasRoute(String system) {
@@ -134,9 +134,10 @@ final class SimHostMonitor {
         }
         HostFacts facts = facts(plan.get());
         fitness.scanned(host.now(), facts).forEach(verdicts);
-        if (facts.isCarrierMissing() != isCarrierMissing) {
-            isCarrierMissing = facts.isCarrierMissing();
-            host.deliver(new Event.CarrierChanged(isCarrierMissing));
+        Event.CarrierChanged found = new Event.CarrierChanged(facts.isCarrierMissing(), facts.isUnplugged());
+        if (!found.equals(carrier)) {
+            carrier = found;
+            host.deliver(found);
         }
         if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
             scanWithin(

@@ -254,6 +254,13 @@ public class SimAvailabilityTest {
         assertMovedWithoutExcuse(ownerLosesItsCable(), "b");
     }
 
+    @Test
+    void aServerWithoutItsCableTakesNoHandoff() {
+        Stage stage = ownerLosesItsCable().then(20, it -> it.stop(it.b)).then(10, it -> it.b.start());
+
+        assertThat(stage.servers()).containsExactly("b");
+    }
+
     /** The store is on another network. */
     private static Stage ownerLosesItsCable() {
         return new Stage(WITH_STORE).then(5, it -> {}).then(30, it -> {
@@ -464,7 +471,7 @@ public class SimAvailabilityTest {
                         () -> brokenBy(() -> ownerStallsAndDies(0))),
                 new Control(
                         "a server without a carrier claims before its peer",
-                        Mutant.of("flip.membership.CastingVote", "isCarrierMissing = missing;", ""),
+                        Mutant.of("flip.membership.CastingVote", "isCarrierMissing = missing;", "missing = false;"),
                         () -> brokenBy(SimAvailabilityTest::ownerLosesItsCable)),
                 new Control(
                         "the lock of a lost leader stays reserved for twice its ttl",

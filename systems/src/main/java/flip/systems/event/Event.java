@@ -86,8 +86,12 @@ public sealed interface Event {
     /** A request of {@link World#askWitness} has ended. */
     record WitnessAnswered(WitnessAnswer answer) implements Event {}
 
-    /** An interface of this server's addresses has lost its carrier, or all have one again. */
-    record CarrierChanged(boolean isMissing) implements Event {}
+    /**
+     * An interface of this server's addresses has lost its carrier, or all have one again.
+     *
+     * @param isCutOff whether the way to the other servers has no carrier, either
+     */
+    record CarrierChanged(boolean isMissing, boolean isCutOff) implements Event {}
 
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}

@@ -57,6 +57,11 @@ public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> def
         return defects.stream().anyMatch(it -> it.kind() == Kind.NO_CARRIER || it.kind() == Kind.NO_INTERFACE);
     }
 
+    /** Returns whether this host can neither serve a system, nor hear the other servers, for lack of a carrier. */
+    public boolean isUnplugged() {
+        return cutOff && isCarrierMissing();
+    }
+
     /** Returns the systems with that kind of defect, each with its first reason. */
     Map<String, String> reasons(Kind kind) {
         Map<String, String> reasons = new TreeMap<>();

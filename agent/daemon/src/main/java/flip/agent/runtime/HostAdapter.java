@@ -52,7 +52,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private final HostFitness fitness = new HostFitness();
 
     /** What the node was told last. Only on the event loop. */
-    private boolean isCarrierMissing;
+    private Event.CarrierChanged carrier = new Event.CarrierChanged(false, false);
 
     /** Held addresses that were not here at the last scan. Only on the event loop. */
     private ImmutableSet<DatumName> gone = ImmutableSet.of();
@@ -134,9 +134,10 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private void judge(HostFacts facts) {
         Moment now = clock.now();
         fitness.scanned(now, facts).forEach((system, it) -> input.submit(new Event.Checked(system, it)));
-        if (facts.isCarrierMissing() != isCarrierMissing) {
-            isCarrierMissing = facts.isCarrierMissing();
-            input.submit(new Event.CarrierChanged(isCarrierMissing));
+        Event.CarrierChanged found = new Event.CarrierChanged(facts.isCarrierMissing(), facts.isUnplugged());
+        if (!found.equals(carrier)) {
+            carrier = found;
+            input.submit(found);
         }
         if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
             monitor.scanWithin(fitness.rescanAt().since(now));

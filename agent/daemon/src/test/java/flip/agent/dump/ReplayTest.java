@@ -253,7 +253,7 @@ class ReplayTest {
                 new Event.WitnessAnswered(new WitnessAnswer.Absent(5)),
                 new Event.WitnessAnswered(new WitnessAnswer.Invalid(6, text)),
                 new Event.WitnessAnswered(new WitnessAnswer.Written(7)),
-                new Event.CarrierChanged(true),
+                new Event.CarrierChanged(true, false),
                 new Event.DriverReady(text),
                 new Event.DriverEnded(text),
                 new Event.WillTakenBack(text),
