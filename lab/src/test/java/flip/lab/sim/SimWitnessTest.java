@@ -126,23 +126,35 @@ class SimWitnessTest {
         assertThat(owners(pair)).containsExactly(other);
     }
 
+    /** The two suspend each other only if their probes coincide. So b starts at each phase of the probes of a. */
     @Test
     void ofTwoWinnersThatSuspendEachOtherOneGoesOn() {
-        SimFixture pair = pairWithGateway();
-        pair.part("a", "b", true);
-        pair.cluster().witness().arpPasses(false);
-        List.of("a", "b").forEach(it -> pair.host(it).crash());
-        List.of("a", "b").forEach(it -> pair.host(it).start());
-        pair.until(() -> owners(pair).size() == 2);
-        pair.run(2000);
+        int races = 0;
+        for (int skewMillis = 0; skewMillis < 450; skewMillis += 15) {
+            SimFixture pair = pairWithGateway();
+            pair.part("a", "b", true);
+            pair.cluster().witness().arpPasses(false);
+            List.of("a", "b").forEach(it -> pair.host(it).crash());
+            pair.host("a").start();
+            pair.run(skewMillis);
+            pair.host("b").start();
+            pair.until(() -> owners(pair).size() == 2);
+            pair.run(2000);
 
-        pair.cluster().witness().arpPasses(true);
-        pair.run(2000);
+            pair.cluster().witness().arpPasses(true);
+            pair.run(2000);
 
-        assertThat(pair.lines())
-                .filteredOn(it -> it.contains("stops deciding alone"))
-                .hasSize(2);
-        assertThat(owners(pair)).containsExactly("a");
+            assertThat(owners(pair)).as("%d ms apart", skewMillis).hasSize(1);
+            long suspensions = pair.lines().stream()
+                    .filter(it -> it.contains("stops deciding alone"))
+                    .count();
+            if (suspensions > 1) {
+                races++;
+                assertThat(suspensions).isEqualTo(2);
+                assertThat(owners(pair)).containsExactly("a");
+            }
+        }
+        assertThat(races).isPositive();
     }
 
     @Test
