@@ -212,9 +212,9 @@ class HealthTest {
                 {'file': '%s', 'exists': false, 'interval': 200}]}
                 """.formatted(trouble));
         fixture.agents().startAll();
-        // The server whose check fails last may have got both addresses. Between avoided servers, only an order moves
-        // one.
-        List.of("flip", "flip1").forEach(it -> fixture.awaitProblem("flip2", it + " is avoided for ip"));
+        // The server that is up first may have got both addresses. Between such servers, only an order moves one.
+        fixture.awaitStatus(
+                "flip2", status -> HOSTS.stream().map(status::stateOf).allMatch("up"::equals));
         fixture.ask("flip2", "failback");
         fixture.awaitAllUp();
 

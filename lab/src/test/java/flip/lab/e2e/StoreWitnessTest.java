@@ -91,7 +91,7 @@ class StoreWitnessTest {
         awaitReady();
         stop("a");
         awaitOwner("b");
-        fixture.ask("b", "drain", "b", "--force", "--reason", "made alone");
+        fixture.ask("b", "move", "ip", FIRST, "b", "--reason", "made alone");
         stop("b");
         Path record;
         try (DirectoryStream<Path> records = Files.newDirectoryStream(claims, "*[0-9]-handoff")) {
