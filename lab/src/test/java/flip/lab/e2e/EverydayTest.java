@@ -143,7 +143,7 @@ class EverydayTest {
         deaf.run(
                 "nft",
                 "add table ip deaf { chain in { type filter hook input priority 0;"
-                        + " udp dport 2200 ip length > 150 drop; tcp dport 2200 drop; }; }");
+                        + " udp dport 2200 ip length > 160 drop; tcp dport 2200 drop; }; }");
 
         Command.Result result =
                 Command.attempt("", ClusterExtension.TIMEOUT, fixture.command("flip", "data", "remove", "ip", FIRST));
