@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses a folder that both servers have mounted as witness: witness_dir NAME VALUE | get NAME | put NAME LENGTH
+# Uses a folder that both servers have mounted as witness.
 #
-# docs/guides/witness.md, "Write your own program", explains the three forms. /etc/flip/witness_dir.conf has:
+# Its three forms are in docs/guides/witness.md, "Write your own program". /etc/flip/witness_dir.conf has:
 #
 #   directory=/mnt/flip/share/claims
 #

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses a bucket as witness: witness_s3 NAME VALUE | get NAME | put NAME LENGTH
+# Uses a bucket as witness.
 #
-# docs/guides/witness.md, "Write your own program", explains the three forms.
+# Its three forms are in docs/guides/witness.md, "Write your own program".
 # The store must obey `If-None-Match: *` in a PUT. This needs curl 7.75 or later. /etc/flip/witness_s3.conf has:
 #
 #   url=https://BUCKET.s3.eu-central-1.amazonaws.com

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses an account on any third host as witness: witness_ssh NAME VALUE | get NAME | put NAME LENGTH
+# Uses an account on any third host as witness.
 #
-# docs/guides/witness.md, "Write your own program", explains the three forms.
+# Its three forms are in docs/guides/witness.md, "Write your own program".
 # The account runs lib/witness_claim.sh as a forced command. /etc/flip/witness_ssh.conf is an ssh_config:
 #
 #   HostName nas.example.com

@@ -3,7 +3,7 @@ package flip.systems.catalog;
 import java.time.Duration;
 
 /**
- * What a document knows of permits that are longer than its {@code max_ttl} (docs/internals/elections.md).
+ * A document's record of permits that are longer than its {@code max_ttl} (docs/internals/elections.md).
  *
  * @param maxTtl higher {@code max_ttl} of an earlier document, whose permits may still be valid; zero if there is none
  * @param clusterId id of the last cluster whose coordinator has seen all longer permits end; 0 for none. A recovered
