@@ -1,10 +1,8 @@
 package flip.membership;
 
 import com.google.common.collect.ImmutableList;
-import com.google.common.math.LongMath;
 import flip.membership.protocol.Handoff;
 import flip.membership.protocol.Timing;
-import java.math.RoundingMode;
 import java.time.Duration;
 
 /** Question to the witness. A {@link WitnessAnswer} with the same id should follow soon after the timeout. */
@@ -31,7 +29,7 @@ public sealed interface WitnessRequest {
 
         /** The {@code ping_timeout} for claims that take so long. They then need a third of it, and may take half. */
         public static Duration pingTimeoutFor(Duration took) {
-            return Duration.ofMillis(LongMath.divide(3 * took.toMillis(), 100, RoundingMode.CEILING) * 100);
+            return Duration.ofMillis((3 * took.toMillis() + 99) / 100 * 100);
         }
     }
 
