@@ -17,10 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.naming.Context;
+import javax.naming.NamingException;
+import javax.naming.directory.DirContext;
+import javax.naming.directory.InitialDirContext;
 
 /**
  * Checks that the name of the store is still resolved when the other server fails, because a claim comes just then.
@@ -68,7 +73,7 @@ record StoreNameCheck(Path root, int dnsPort) {
         boolean isResolved = servers.stream()
                 .filter(it -> !shared.contains(it))
                 .map(it -> new InetSocketAddress(it, dnsPort))
-                .anyMatch(server -> fullNames.stream().anyMatch(it -> NameServers.resolves(server, it)));
+                .anyMatch(server -> fullNames.stream().anyMatch(it -> resolves(server, it)));
         String others = String.join(" and ", dependent);
         return List.of(
                 isResolved
@@ -78,6 +83,29 @@ record StoreNameCheck(Path root, int dnsPort) {
                                 "%s is not resolved without %s, which can fail with the other server. There is no failover then"
                                         .formatted(name.get(), others),
                                 "add a name server outside the pair, or write the name into /etc/hosts"));
+    }
+
+    /** Asks one chosen name server. Java's usual resolver does not tell which one has answered. */
+    private static boolean resolves(InetSocketAddress server, String name) {
+        Properties options = new Properties();
+        options.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
+        options.put(
+                Context.PROVIDER_URL,
+                "dns://%s:%d".formatted(InetAddresses.toUriString(server.getAddress()), server.getPort()));
+        options.put("com.sun.jndi.dns.timeout.initial", "2000");
+        options.put("com.sun.jndi.dns.timeout.retries", "1");
+        try {
+            DirContext dns = new InitialDirContext(options);
+            try {
+                // For two types at once, JNDI would ask for ANY, which many servers refuse (RFC 8482).
+                return dns.getAttributes(name, new String[] {"A"}).size() > 0
+                        || dns.getAttributes(name, new String[] {"AAAA"}).size() > 0;
+            } finally {
+                dns.close();
+            }
+        } catch (NamingException unknownNameOrNoAnswer) {
+            return false;
+        }
     }
 
     private Optional<String> storeName(Settings settings) {

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,10 @@ class StoreNameCheckTest {
         """;
 
     private static final String KNOWN_NAME = "\3nas\7example\0";
+
+    /** A pointer to the name in the query, type A, class IN, a time to live, and four bytes (RFC 1035, 4.1.3). */
+    private static final byte[] RECORD =
+            HexFormat.of().parseHex("c00c" + "0001" + "0001" + "0000003c" + "0004c000020a");
 
     private final Path root;
     private final DatagramSocket nameServer =
@@ -102,7 +107,7 @@ class StoreNameCheckTest {
         Files.writeString(path, text + "\n");
     }
 
-    /** Sends each query back with the header of an answer, until the socket is closed. */
+    /** Sends each query back as an answer, until the socket is closed. */
     private void answer() {
         try {
             while (!nameServer.isClosed()) {
@@ -110,8 +115,13 @@ class StoreNameCheckTest {
                 DatagramPacket packet = new DatagramPacket(bytes, bytes.length);
                 nameServer.receive(packet);
                 boolean isKnown = new String(bytes, ISO_8859_1).startsWith(KNOWN_NAME, 12);
+                bytes[2] |= (byte) 0x80; // It is a response.
                 bytes[3] = (byte) (isKnown ? 0 : 3); // The error code.
                 bytes[7] = (byte) (isKnown ? 1 : 0); // The number of answers.
+                if (isKnown) {
+                    System.arraycopy(RECORD, 0, bytes, packet.getLength(), RECORD.length);
+                    packet.setLength(packet.getLength() + RECORD.length);
+                }
                 nameServer.send(packet);
             }
         } catch (IOException e) {
