@@ -1,5 +1,6 @@
 package flip.agent.cli;
 
+import com.google.common.collect.Lists;
 import com.google.gson.Gson;
 import flip.agent.api.RecoveryReport;
 import flip.agent.cli.common.AdminClient;
@@ -86,7 +87,7 @@ final class RecoverCommand implements Callable<Integer> {
         warnings(before).forEach(messages()::println);
         messages().flush();
         if (!yes && !isConfirmed()) {
-            throw new CliException(ExitCode.FAILED, "nothing has changed");
+            throw new CliException(ExitCode.FAILED, "the answer is not `yes`, so nothing has changed");
         }
         AdminClient.Response said = client.post(PATH, new Gson().toJson(Map.of("lost", lost, "above", above)));
         if (!said.isTaken()) {
@@ -103,14 +104,14 @@ final class RecoverCommand implements Callable<Integer> {
     private List<String> warnings(RecoveryReport before) {
         String risk = "flip cannot check that %s %s off. If %s, an address or job can have two owners."
                 .formatted(ProblemText.list(lost), isOne() ? "is" : "are", isOne() ? "it runs" : "one of them runs");
+        List<String> lines = Lists.newArrayList(risk, "Changes that were made without the remaining servers are lost.");
         if (above > 0) {
-            return List.of(risk, "FLIP_EPOCH will go on above " + above + ".");
+            lines.add("FLIP_EPOCH will go on above " + above + ".");
+        } else if (before.usesTokens()) {
+            lines.add(
+                    "Fencing tokens go on above this host's clock. If that is wrong, or after an earlier --above, add --above EPOCH.");
         }
-        return before.usesTokens()
-                ? List.of(
-                        risk,
-                        "Fencing tokens go on above this host's clock. If that is wrong, or after an earlier --above, add --above EPOCH.")
-                : List.of(risk);
+        return lines;
     }
 
     private boolean isOne() {

@@ -86,6 +86,7 @@ class RecoverCommandTest {
         assertThat(ended.out().lines())
                 .containsExactly(
                         "flip cannot check that b and c are off. If one of them runs, an address or job can have two owners.",
+                        "Changes that were made without the remaining servers are lost.",
                         "the others are asked",
                         "every voter is there; the cluster is formed soon",
                         "a new cluster is formed without b, c",
