@@ -42,6 +42,12 @@ class WitnessTrialTest {
     }
 
     @Test
+    void oneSlowLoginMayUseTheTimeOfTheOthers() throws IOException {
+        assertThat(failure("cd \"${0%/*}\"; [ $1 != get ] || exec cat $2; [ -e $1 ] || sleep 5.1; " + CLAIM))
+                .isEmpty();
+    }
+
+    @Test
     void aProgramThatCannotReadDoesNot() throws IOException {
         assertThat(failure(CLAIM).orElseThrow()).contains("`get NAME`");
     }

@@ -36,7 +36,7 @@ class StoreCheckTest {
 
         assertThat(finding.level()).isEqualTo(Level.OK);
         assertThat(finding.found()).containsPattern("answers in \\d+ ms");
-        assertThat(folder).isDirectoryContaining("glob:**/flip-doctor-*");
+        assertThat(folder).isDirectoryContaining("glob:**/flip-trial-*");
     }
 
     @Test
