@@ -15,10 +15,13 @@ import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pair with a store as its witness: the rows of the table in docs/internals/design.md, "A witness". */
@@ -287,6 +290,28 @@ final class WitnessTest {
         cluster.runFor(Duration.ofMinutes(2));
 
         assertThat(store.requests() - before).isBetween(14, 15);
+    }
+
+    /** {@code ufw limit} refuses the sixth connection in 30 s, and counts those that it refuses. */
+    @ParameterizedTest
+    @CsvSource({"0, 3", "1, 3", "5, 240"})
+    void aChainOfRecordsIsReadDespiteTheLimitOfAFirewall(int restarts, int seconds) {
+        stop("a");
+        for (int i = 0; i < restarts; i++) {
+            stop("b");
+            assertServesAlone("b");
+        }
+        stop("b");
+        Deque<Moment> logins = new ArrayDeque<>();
+        store.refuse(request -> {
+            logins.add(cluster.now());
+            logins.removeIf(it -> cluster.now().since(it).toSeconds() >= 30);
+            return logins.size() >= 6;
+        });
+
+        cluster.start("a").runFor(Duration.ofSeconds(seconds));
+
+        assertThat(cluster.isLeased("a")).isTrue();
     }
 
     @Test
