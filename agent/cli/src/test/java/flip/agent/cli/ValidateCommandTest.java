@@ -18,7 +18,8 @@ class ValidateCommandTest {
                  "servers": {"a": {"ip": "127.0.0.1", "port": 2200, "systems": ["web"]}},
                  "cluster": {"system": {"web": {"alive": "/bin/true now", "down": "ip_donw", "data": ["10.0.0.50"],
                    "config": {"interface": "lo"},
-                   "health": [{"command": "nosuch"}, {"interface": "nosuch0"}, {"plugin": "nosuch"}]}}}}
+                   "health": [{"command": "nosuch"}, {"command": "/usr/bin/env /no/check"},
+                              {"interface": "nosuch0"}, {"plugin": "nosuch"}]}}}}
                 """);
         StringWriter said = new StringWriter();
 
@@ -34,6 +35,7 @@ class ValidateCommandTest {
                         "there is no script /bin/true now",
                         "ip_donw",
                         "health[0].command",
+"there is no script /no/check",
                         "no interface nosuch0",
                         "put its jar into plugins_dir");
     }

@@ -1,5 +1,16 @@
 package flip.agent.config;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Collection;
+import java.net.InetAddress;
+import java.net.Inet4Address;
+import flip.systems.catalog.SystemSpec;
+import flip.membership.protocol.ServerId;
+import com.google.common.net.InetAddresses;
+import com.google.common.collect.ImmutableSet;
 import flip.agent.os.IpAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -19,6 +30,42 @@ public final class HostAddress {
             return NetworkInterface.getByInetAddress(literal.get().inetAddress()) != null;
         } catch (SocketException e) {
             return false; // Without a list of interfaces, an operator has to name the server.
+        }
+    }
+
+    /** Tells why a datum cannot be held on an interface of this host. Empty if it can, or if there is no such interface. */
+    public static Optional<String> whyNotUsable(String datum, String place) {
+        return IpAddress.ofDatum(datum)
+                .map(IpAddress::inetAddress)
+                .filter(broadcastAddresses(place)::contains)
+                .map(it -> isBroadcast(it, place));
+    }
+
+    /** The same for each address of these systems that this server may get. */
+    public static ImmutableSet<String> whyNotUsable(Collection<SystemSpec> systems, ServerId self) {
+        Map<String, Set<InetAddress>> byPlace = new HashMap<>();
+        return WatchedAddresses.of(systems.stream().filter(WatchedAddresses::isBuiltIn).toList(), self).stream()
+                .filter(WatchedAddresses.Watched::ours)
+                .filter(it -> byPlace.computeIfAbsent(it.place(), HostAddress::broadcastAddresses).contains(it.address()))
+                .map(it -> isBroadcast(it.address(), it.place()))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private static String isBroadcast(InetAddress address, String place) {
+        return "%s is the broadcast address of the network on %s: write another one".formatted(address.getHostAddress(), place);
+    }
+
+    /** Linux takes the last address of each IPv4 network for that, unless the network has only two (RFC 3021). */
+    private static Set<InetAddress> broadcastAddresses(String place) {
+        try {
+            return Optional.ofNullable(NetworkInterface.getByName(place)).stream()
+                    .flatMap(it -> it.getInterfaceAddresses().stream())
+                    .filter(it -> it.getAddress() instanceof Inet4Address && it.getNetworkPrefixLength() < Integer.SIZE - 1)
+                    .map(it -> InetAddresses.coerceToInteger(it.getAddress()) | (-1 >>> it.getNetworkPrefixLength()))
+                    .map(InetAddresses::fromInteger)
+                    .collect(Collectors.toSet());
+        } catch (SocketException e) {
+            return Set.of(); // Without a list of interfaces, nothing speaks against an address.
         }
     }
 }

@@ -1,5 +1,8 @@
 package flip.agent.config;
 
+import flip.agent.config.json.SourcePosition;
+import flip.systems.catalog.Program;
+import java.util.ArrayList;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problem;
@@ -33,11 +36,26 @@ public final class HostRequirements {
      */
     public static List<Problem> of(Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
             throws IOException {
-        return inspect(
+        Optional<ServerId> self = Optional.of(serversHere(settings)).filter(it -> it.size() == 1).map(it -> it.get(0));
+        List<Problem> found = new ArrayList<>(inspect(
                 file,
                 settings,
-                (root, problems) -> WitnessReader.program(root).ifPresent(it -> checkProgram(it, whyNot, problems)),
-                (system, problems) -> check(system, whyNot, problems));
+                (root, problems) -> WitnessReader.program(root).ifPresent(it -> checkProgram(it, self, whyNot, problems)),
+                (system, problems) -> check(system, self, whyNot, problems)));
+        Problems ofAddresses = new Problems(file.toString(), "", false);
+        // A server may have its own interface, so the file is read again for this one.
+        self.map(it -> HostAddress.whyNotUsable(
+                        new AgreedSpecReader(it).read(settings.clusterSpec().configuration().text()).systems().values(), it))
+                .ifPresent(reasons -> reasons.forEach(why -> ofAddresses.error(SourcePosition.WHOLE, why, "")));
+        found.addAll(ofAddresses.all());
+        return found;
+    }
+
+    private static List<ServerId> serversHere(Settings settings) {
+        return settings.clusterSpec().configuration().roster().servers().stream()
+                .filter(server -> server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
+                .map(Server::id)
+                .toList();
     }
 
     /** Like {@link #of}, but only for the key "user". */
@@ -52,10 +70,7 @@ public final class HostRequirements {
             BiConsumer<Json.ObjectNode, Problems> systemChecks)
             throws IOException {
         Problems problems = new Problems(file.toString(), Files.readString(file).replace("\ufeff", ""), false);
-        List<ServerId> here = settings.clusterSpec().configuration().roster().servers().stream()
-                .filter(server -> server.hosts().stream().anyMatch(HostAddress::isOfThisHost))
-                .map(Server::id)
-                .toList();
+        List<ServerId> here = serversHere(settings);
         Optional<Json.ObjectNode> root = JsonParser.parse(problems).flatMap(it -> it.as(Json.ObjectNode.class));
         root.ifPresent(it -> fileChecks.accept(it, problems));
         for (SystemSpec spec : settings.clusterSpec().systems().values()) {
@@ -70,12 +85,12 @@ public final class HostRequirements {
     }
 
     private static void check(
-            Json.ObjectNode system, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+            Json.ObjectNode system, Optional<ServerId> self, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
         for (String key : List.of("driver", "alive", "down")) {
             system.find(key).ifPresent(value -> checkName(value, Kind.COMMAND, whyNot, problems));
         }
         for (Json value : SupervisionReader.programs(system)) {
-            checkProgram(value, whyNot, problems);
+            checkProgram(value, self, whyNot, problems);
         }
         for (Json value : SupervisionReader.checkValues(system, "ca_file")) {
             String path = value.scalar().orElse("");
@@ -100,8 +115,10 @@ public final class HostRequirements {
                 .ifPresent(why -> problems.error(value.position(), why, ""));
     }
 
-    private static void checkProgram(Json value, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
-        whyNot.apply(Kind.COMMAND, SupervisionReader.program(value).name())
+    private static void checkProgram(Json value, Optional<ServerId> self, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+        Program program = SupervisionReader.program(value);
+        whyNot.apply(Kind.COMMAND, program.name())
+                .or(() -> WrappedProgram.whyNotStartable(program.words(), self))
                 .ifPresent(why -> problems.error(value.position(), why, ""));
     }
 }

@@ -175,7 +175,11 @@ final class ServersReader {
     private ImmutableList<String> systems(JsonFields fields) {
         ImmutableList.Builder<String> carried = ImmutableList.builder();
         TreeSet<String> seen = new TreeSet<>();
-        for (Json item : fields.items("systems", "Write [\"ip\"].")) {
+        // The documentation of nanopack/flip has both spellings.
+        if (fields.has("system") && fields.has("systems")) {
+            fields.refuse("system", "\"system\" is another name of \"systems\"", "Keep only one of them.");
+        }
+        for (Json item : fields.items(fields.has("system") ? "system" : "systems", "Write [\"ip\"].")) {
             if (!(item instanceof Json.TextNode name)) {
                 problems.error(item.position(), "a system's name must be a string, not " + item.kind(), "");
             } else if (!systems.contains(name.value())) {

@@ -1,5 +1,7 @@
 package flip.agent.cli.doctor;
 
+import flip.agent.config.HostAddress;
+import flip.membership.protocol.ServerId;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.config.AgreedSpecReader;
@@ -24,6 +26,7 @@ final class SystemsCheck {
     private final ScriptResolver folders;
     private final List<String> unlisted;
     private final ScriptsDirs dirs;
+    private final ServerId self;
     private final Optional<StatusReport> agent;
 
     SystemsCheck(List<SystemSpec> systems, Settings settings, Optional<StatusReport> agent) {
@@ -36,6 +39,7 @@ final class SystemsCheck {
         this.folders = programs.folders();
         this.unlisted = programs.leftOver();
         this.agent = agent;
+        this.self = settings.self();
         this.dirs = settings.scriptsDirs();
     }
 
@@ -44,9 +48,10 @@ final class SystemsCheck {
         Set<String> resourceAgents = new TreeSet<>();
         for (SystemSpec spec : systems) {
             resourceAgents.addAll(spec.toolNames());
-            ProgramAllowlist.missing(spec, dirs)
+            ProgramAllowlist.missing(spec, dirs, self)
                     .forEach(why -> findings.add(Finding.fail("system " + spec.name(), why, "")));
         }
+        HostAddress.whyNotUsable(systems, self).forEach(why -> findings.add(Finding.fail("address", why, "")));
         resourceAgents.stream().map(this::resourceAgent).forEach(findings::add);
 
         unlisted.forEach(found -> findings.add(Finding.fail("programs", found, "list it")));
