@@ -111,9 +111,8 @@ final class Agent {
         this.agentShutdown = new AgentShutdown(settings.self(), settings.clusterSpec());
         this.clusterSpecs = new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
         this.config = config;
-        this.programs =
-                ProgramAllowlist.of(settings.scriptsDirs(), settings.specOfFile(), settings.dataDir(), clusterSpecs);
-        this.hooks = new ProgramRunner(programs.folders(), settings, config);
+        this.programs = ProgramAllowlist.of(settings, config, clusterSpecs);
+        this.hooks = new ProgramRunner(programs, settings);
         this.notifyHooks = new NotifyHooks(settings.self(), hooks);
         NodeGateway link = new NodeGateway();
         this.keys = new ClusterKeys(settings, link);

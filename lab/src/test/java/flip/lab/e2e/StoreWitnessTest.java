@@ -63,6 +63,7 @@ class StoreWitnessTest {
         PAIR.forEach(this::start);
         awaitReady();
         assertThat(fixture.ask("a", "plan", "--down", "a")).doesNotContain("no quorum");
+        assertThat(fixture.refused("a", "data", "add", "192.168.0.255")).contains("broadcast address");
         assertThat(fixture.refused("a", "server", "add", "c", "10.90.0.99")).contains("exactly two voters");
         fixture.crash("a");
         awaitOwner("b");
@@ -139,6 +140,39 @@ class StoreWitnessTest {
         awaitReady();
 
         assertThat(fixture.lab().timeline().since(settled)).isEmpty();
+    }
+
+    /** Only a higher version makes a start propose the file. Until then, none of these keys may have an effect. */
+    @Test
+    void aFileThatWasEditedButNeverAppliedChangesNothingAtARestart() throws IOException {
+        ClusterFile file = fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
+        Path journal = fixture.agents().folder().resolve("journal");
+        String note = fixture.script("note", "#!/bin/sh\necho $1 >>" + journal + "\n[ $1 != job ] || exec sleep 600\n", "rwx------");
+        file.json().getAsJsonObject("witness").addProperty("program", "/usr/bin/env A=1 " + Repository.root().resolve("scripts/witness_dir.sh"));
+        file.with("ip", "{health: [{command: '%1$s health'}], notify: '%1$s notify', run: '%1$s job'}".formatted(note));
+        share();
+        PAIR.forEach(this::start);
+        awaitReady();
+        awaitOwner("a");
+        PAIR.forEach(this::stop);
+        Files.delete(journal);
+
+        JsonObject edited = JsonParser.parseString("""
+                {profile: fast, managed_by_file: true, witness: {program: '/bin/false edited'}, gossip_interval: 20,
+                 ping_per_interval: 1, ping_timeout: 60, guard: 10, mature: '1 h', max_ttl: '100 s',
+                 servers: {a: {ip: '192.0.2.1', port: 9, systems: [other], priority: 9, weight: 2},
+                           b: {ip: '192.0.2.2', port: 9, systems: [other], priority: 1}},
+                 cluster: {config: {interface: lo}, system: {other: {alive: ip_up, down: ip_down, data: ['192.0.2.50'],
+                           health: [{command: '/bin/false edited'}]}}}}
+                """).getAsJsonObject();
+        edited.asMap().forEach(file.json()::add);
+        PAIR.forEach(this::start);
+
+        awaitReady();
+        awaitOwner("a");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(journal).content().contains("health", "notify", "job"));
+        fixture.crash("a");
+        awaitOwner("b");
     }
 
     private static ClusterFile pair(Hosts hosts) {

@@ -56,7 +56,9 @@ final class ClusterConfigText {
             if (keys.isEmpty() || keys.get().contains(member.key())) {
                 String below = path + "/" + (keys.isEmpty() ? "*" : member.key());
                 Json kept = known(member.value(), below);
-                members.add(new Json.Member(member.key(), member.position(), kept));
+                // Both spellings get one digest.
+                String key = below.equals("/servers/*/system") ? "systems" : member.key();
+                members.add(new Json.Member(key, member.position(), kept));
             }
         }
         return new Json.ObjectNode(object.position(), members.build());

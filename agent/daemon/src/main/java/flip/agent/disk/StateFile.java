@@ -177,7 +177,7 @@ public final class StateFile implements AutoCloseable {
         }
     }
 
-    /** Notes, beside the state, the absolute paths of the programs that this host offers. Any thread may call this. */
+    /** Notes, beside the state, the programs that this host offers, a line each. Any thread may call this. */
     public synchronized void storePrograms(Set<String> paths) throws DataDirException {
         programs = Optional.of(ImmutableSet.copyOf(paths));
         Path note = dataDir.file(PROGRAMS_NAME);

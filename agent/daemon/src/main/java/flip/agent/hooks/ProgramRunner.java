@@ -1,5 +1,9 @@
 package flip.agent.hooks;
 
+import flip.agent.telemetry.Events;
+import flip.agent.api.EventCode;
+import flip.agent.config.AgreedSpecReader;
+import flip.agent.script.ProgramAllowlist;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
@@ -30,54 +34,30 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/**
- * Runs the programs of checks, hooks and the witness, apart from {@code alive} and {@code down}. Thread-safe.
- *
- * <p>A program with arguments runs only if the file of this host has exactly these words. Otherwise whoever has the key
- * could make any program do anything.
- */
+/** Runs the programs of checks, hooks and the witness, apart from {@code alive} and {@code down}. Thread-safe. */
 public final class ProgramRunner implements AutoCloseable {
     /** Checks whose children are killed together. A search for each would cost too much. */
     private static final int SWEEP_BATCH_SIZE = 10;
 
     private final BlockingQueue<Long> endedChecks = new LinkedBlockingQueue<>();
-    private final ScriptResolver offered;
+    private final ProgramAllowlist allowlist;
     private final ScriptResolver all;
-    private final ServerId self;
-    private final Path file;
-    private long fileChangedMillis;
     private final Path workingDirectory;
-    private final Set<Program> inOwnFile = ConcurrentHashMap.newKeySet();
     private final AtomicLong runs = new AtomicLong();
 
     /** Made for the first run, because most agents need none. */
     private Optional<ScriptRunner> runner = Optional.empty();
 
-    /**
-     * Makes a runner.
-     *
-     * @param file the configuration. It is read again for unknown words, because another server may have been reloaded
-     *     first
-     */
-    public ProgramRunner(ScriptResolver offered, Settings settings, Path file) {
-        this.file = file;
-        this.offered = offered;
+    /** Makes a runner that starts only what the allowlist offers. */
+    public ProgramRunner(ProgramAllowlist allowlist, Settings settings) {
+        this.allowlist = allowlist;
         all = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
-        self = settings.self();
         workingDirectory = settings.dataDir();
-        inOwnFile.addAll(settings.programsInFile());
     }
 
-    private void readFileIfChanged() {
-        synchronized (inOwnFile) {
-            long changed = file.toFile().lastModified();
-            if (changed != fileChangedMillis
-                    && ConfigurationFile.read(file, new LocalIdSource.Named(self.value()), false)
-                            instanceof ReadResult.Accepted read) {
-                inOwnFile.addAll(read.settings().programsInFile());
-            }
-            fileChangedMillis = changed;
-        }
+    /** Makes a runner for the programs of a file, apart from any agent. */
+    public static ProgramRunner ofFile(Settings settings, Path file) {
+        return new ProgramRunner(ProgramAllowlist.of(settings, file, new AgreedSpecReader(settings.self())), settings);
     }
 
     /** Looks for the file of a program. This may wait for a disk. */
@@ -86,17 +66,8 @@ public final class ProgramRunner implements AutoCloseable {
     }
 
     private Optional<String> whyNotOffered(Program program) {
-        if (program.arguments().isEmpty()) {
-            return offered.whyNotOffered(program.name());
-        }
-        if (!inOwnFile.contains(program)) {
-            readFileIfChanged();
-        }
-        return inOwnFile.contains(program)
-                ? Optional.empty()
-                : Optional.of("the file of this host does not have "
-                        + program.name()
-                        + " with these arguments: copy the file here");
+        return allowlist.whyNotOffered(program, e -> Events.of(EventCode.FILE_FAILED)
+                .publish("{} cannot be noted, so keep it in the file until a reload succeeds: {}", program.name(), e.getMessage()));
     }
 
     /**

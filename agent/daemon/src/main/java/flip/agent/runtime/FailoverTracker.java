@@ -1,5 +1,6 @@
 package flip.agent.runtime;
 
+import flip.agent.config.TimingReader;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -128,6 +129,11 @@ final class FailoverTracker {
     /** Latest moment at which the witness has named a winner. */
     private Moment witnessDecidedAt = Moment.NEVER;
 
+    /** Length and end of the last pause of this process that may have cost it its lease. */
+    private Duration stall = Duration.ZERO;
+
+    private Moment stallEndedAt = Moment.NEVER;
+
     /** Latest moment at which the others may have gone on without this server. */
     private Moment absentAt = Moment.NEVER;
 
@@ -169,6 +175,8 @@ final class FailoverTracker {
                 reportReleases();
             } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.WITNESS_DECIDED) {
                 witnessDecidedAt = now;
+            } else if (notice instanceof Notice.Told told && told.code() == Notice.Code.PROCESS_PAUSED) {
+                notePause(now, Duration.ofMillis(Long.parseLong(told.fields().getOrDefault("paused_ms", "0"))));
             }
         }
         trackLease(now, time);
@@ -234,6 +242,30 @@ final class FailoverTracker {
                 && plan.view().isUp(id, member.incarnation());
     }
 
+    private void notePause(Moment now, Duration length) {
+        if (length.compareTo(plan.timing().pingTimeout().dividedBy(2)) >= 0) {
+            stall = length;
+            stallEndedAt = now;
+        }
+    }
+
+    /** Names a pause that this server has just had, and the timings that would outlast it. */
+    private Optional<String> stallAdvice(Moment now) {
+        if (now.isAfter(stallEndedAt.plus(plan.timing().longestBinding()).plus(STALL_TIMEOUT))) {
+            return Optional.empty();
+        }
+        Timing vm = TimingReader.VM;
+        boolean isVmEnough = plan.timing().pingTimeout().compareTo(vm.pingTimeout()) < 0
+                && stall.plus(vm.gossipInterval().multipliedBy(2)).compareTo(vm.pingTimeout()) <= 0;
+        return Optional.of("%s had paused for %d ms. %s"
+                .formatted(
+                        self,
+                        stall.toMillis(),
+                        isVmEnough
+                                ? "With \"profile\": \"vm\" in place of other timings, such a pause moves nothing."
+                                : "Only a longer ping_timeout outlasts such a pause."));
+    }
+
     /** No timing spares the junior of a pair its wait for the gateway. */
     private String witnessAdvice() {
         return plan.clusterSpec().configuration().witness() instanceof Witness.Store
@@ -286,6 +318,7 @@ final class FailoverTracker {
                 outage.obstacle = witnessDecidedAt.isAfter(ended.at())
                         ? "The lease ended while this server waited for the witness." + witnessAdvice()
                         : "Look for a lost quorum, a stalled host, or a driver that ended: `flip events` tells.";
+                stallAdvice(now).ifPresent(it -> outage.obstacle = it);
                 open.put(spec.name(), outage);
             }
         }
@@ -330,6 +363,9 @@ final class FailoverTracker {
                     newTimeline(now, time));
             failover.begin(now, before.view());
             failover.retarget(now, assigned.to());
+            if (cause.isFailure() && assigned.from().contains(self)) {
+                stallAdvice(now).ifPresent(it -> failover.obstacle = it);
+            }
             open.put(system, failover);
         }
     }

@@ -1,5 +1,15 @@
 package flip.agent.script;
 
+import flip.agent.config.WrappedProgram;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import flip.membership.protocol.ServerId;
+import flip.agent.config.ReadResult;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ConfigurationFile;
+import com.google.gson.JsonArray;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
@@ -27,8 +37,13 @@ import java.util.TreeSet;
 
 /**
  * Programs that this host runs for the cluster. The agreed configuration only chooses among them, because everybody
- * with the key can change that. A program of an earlier file stays offered while the state needs it: its data may have
- * to be released. Thread-safe.
+ * with the key can change that. Thread-safe.
+ *
+ * <p>A program with arguments is offered only as a whole command line, which the file of this host must have had.
+ * Otherwise whoever has the key could make any program do anything.
+ *
+ * <p>What an earlier file has offered stays offered while the state needs it. It may still be in force, or its data may
+ * have to be released. A note in data_dir carries that over a restart.
  */
 public final class ProgramAllowlist {
     /**
@@ -40,28 +55,66 @@ public final class ProgramAllowlist {
      */
     private record Offer(ScriptsDirs dirs, ImmutableSortedSet<String> paths, List<String> leftOver) {}
 
+    /** The configuration file of a server. */
+    private record OwnFile(Path path, ServerId self) {}
+
     private final Path dataDir;
+    private final Optional<OwnFile> ownFile;
+
+    /** Offered programs with arguments. Only a restart removes one, because a change to it may be under way. */
+    private final Set<Program> commandLines = ConcurrentHashMap.newKeySet();
+
+    private long fileChangedMillis;
     private volatile Offer offer;
     private Optional<StateFile> note = Optional.empty();
 
-    private ProgramAllowlist(Path dataDir, Offer offer) {
+    private ProgramAllowlist(
+            ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader, Optional<OwnFile> ownFile) {
         this.dataDir = dataDir;
-        this.offer = offer;
+        this.ownFile = ownFile;
+        Set<Program> needed = stillNeeded(dataDir, reader);
+        offer = offer(dirs, file, needed);
+        addCommandLines(needed);
     }
 
     /**
-     * Finds what the file of this host lists or names.
+     * Finds the scripts and drivers that the file of this host lists or names.
      *
      * @param file systems of that file; empty if it is refused
      */
     public static ProgramAllowlist of(
             ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader) {
-        return new ProgramAllowlist(dataDir, offer(dirs, file, dataDir, reader));
+        return new ProgramAllowlist(dirs, file, dataDir, reader, Optional.empty());
     }
 
-    private static Offer offer(ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader) {
+    /**
+     * Finds all that the file of this host offers, also its command lines.
+     *
+     * @param file source of the settings. It is read again for an unknown command line, because {@code flip apply} may
+     *     have run on another server
+     */
+    public static ProgramAllowlist of(Settings settings, Path file, ClusterSpecReader reader) {
+        ProgramAllowlist allowlist = new ProgramAllowlist(
+                settings.scriptsDirs(),
+                settings.specOfFile(),
+                settings.dataDir(),
+                reader,
+                Optional.of(new OwnFile(file, settings.self())));
+        allowlist.addCommandLines(settings.programsInFile());
+        return allowlist;
+    }
+
+    private void addCommandLines(Set<Program> programs) {
+        programs.stream().filter(ProgramAllowlist::hasArguments).forEach(commandLines::add);
+    }
+
+    private static boolean hasArguments(Program program) {
+        return program.words().size() > 1;
+    }
+
+    private static Offer offer(ScriptsDirs dirs, Optional<ClusterSpec> file, Set<Program> needed) {
         Set<String> named = file.map(ProgramAllowlist::pathsIn).orElse(Set.of());
-        Set<String> paths = stillNeeded(dataDir, reader);
+        Set<String> paths = pathsIn(needed.stream());
         List<String> leftOver = paths.stream()
                 .filter(it -> file.isPresent() && !dirs.offers(it) && !named.contains(it))
                 .toList();
@@ -86,20 +139,70 @@ public final class ProgramAllowlist {
                 offer.dirs().folders(),
                 offer.dirs().owners(),
                 read.scriptsDirs().programs());
-        Offer next = offer(dirs, read.specOfFile(), dataDir, new AgreedSpecReader(read.self()));
+        Offer next = offer(dirs, read.specOfFile(), stillNeeded(dataDir, new AgreedSpecReader(read.self())));
+        addCommandLines(read.programsInFile());
         if (note.isPresent()) {
             note.get().storePrograms(toLines(next));
         }
         offer = next;
     }
 
-    /** Lines for the note in data_dir: the paths, and each folder of scripts_dir with a final slash. */
-    private static Set<String> toLines(Offer offer) {
+    /** Lines for the note in data_dir: the programs, and each folder of scripts_dir with a final slash. */
+    private Set<String> toLines(Offer offer) {
         Set<String> lines = new LinkedHashSet<>(offer.paths());
+        commandLines.stream().map(ProgramAllowlist::toLine).sorted().forEach(lines::add);
         if (offer.dirs().owners().isEmpty()) {
             offer.dirs().folders().forEach(folder -> lines.add(folder + "/"));
         }
         return lines;
+    }
+
+    /** A command line is a JSON array, which no path begins like. */
+    private static String toLine(Program program) {
+        if (!hasArguments(program)) {
+            return program.name();
+        }
+        JsonArray words = new JsonArray();
+        program.words().forEach(words::add);
+        return words.toString();
+    }
+
+    /**
+     * Tells why this host would not run a check, job, hook or witness. An unknown command line makes this wait for the
+     * disk.
+     *
+     * @param noteFailed takes the error if a new command line cannot be noted. It is offered all the same
+     */
+    public Optional<String> whyNotOffered(Program program, Consumer<DataDirException> noteFailed) {
+        if (!hasArguments(program)) {
+            return folders().whyNotOffered(program.name());
+        }
+        if (!commandLines.contains(program)) {
+            try {
+                readFileIfChanged();
+            } catch (DataDirException e) {
+                noteFailed.accept(e);
+            }
+        }
+        return commandLines.contains(program)
+                ? Optional.empty()
+                : Optional.of("the file of this host does not have " + program.name() + " with these arguments: copy the file here");
+    }
+
+    private synchronized void readFileIfChanged() throws DataDirException {
+        long before = fileChangedMillis;
+        fileChangedMillis = ownFile.map(it -> it.path().toFile().lastModified()).orElse(before);
+        if (fileChangedMillis == before) {
+            return;
+        }
+        OwnFile file = ownFile.orElseThrow();
+        if (ConfigurationFile.read(file.path(), new LocalIdSource.Named(file.self().value()), false)
+                instanceof ReadResult.Accepted read) {
+            addCommandLines(read.settings().programsInFile());
+            if (note.isPresent()) {
+                note.get().storePrograms(toLines(offer));
+            }
+        }
     }
 
     /** The {@code programs} of the file, as of the last reload. */
@@ -128,38 +231,48 @@ public final class ProgramAllowlist {
         }
     }
 
-    private static Set<String> stillNeeded(Path dataDir, ClusterSpecReader reader) {
-        Set<String> needed = new TreeSet<>();
+    /** Programs of the state that the note has, too. So the cluster cannot add one. */
+    private static Set<Program> stillNeeded(Path dataDir, ClusterSpecReader reader) {
         try {
-            if (StateFile.isPrivate(dataDir) && StateFile.peek(dataDir) instanceof StateFileContent.Payload payload) {
-                PersistentState state = Wire.decodeState(payload.bytes());
-                Set<String> texts = new TreeSet<>(List.of(state.configurationText()));
-                state.possibleHoldings().parts().forEach(part -> texts.add(part.configurationText()));
-                texts.remove("");
-                texts.forEach(text -> needed.addAll(pathsIn(reader.read(text))));
-                needed.retainAll(StateFile.peekPrograms(dataDir).orElse(Set.of()));
+            if (!StateFile.isPrivate(dataDir) || !(StateFile.peek(dataDir) instanceof StateFileContent.Payload payload)) {
+                return Set.of();
             }
+            PersistentState state = Wire.decodeState(payload.bytes());
+            Set<String> texts = new TreeSet<>(List.of(state.configurationText()));
+            state.possibleHoldings().parts().forEach(part -> texts.add(part.configurationText()));
+            texts.remove("");
+            Set<String> noted = StateFile.peekPrograms(dataDir).orElse(Set.of());
+            return texts.stream()
+                    .flatMap(text -> programsIn(reader.read(text)))
+                    .filter(it -> noted.contains(toLine(it)))
+                    .collect(Collectors.toSet());
         } catch (DataDirException | WireException | IllegalArgumentException e) {
-            needed.clear(); // The code that acts on the state reports the error.
+            return Set.of(); // The code that acts on the state reports the error.
         }
-        return needed;
     }
 
-    /** Absolute paths among the scripts, the drivers and the witness of a configuration. */
-    public static Set<String> pathsIn(ClusterSpec clusterSpec) {
-        Set<String> paths = new TreeSet<>();
+    private static Stream<Program> programsIn(ClusterSpec clusterSpec) {
+        List<Program> programs = new ArrayList<>();
         for (SystemSpec spec : clusterSpec.systems().values()) {
-            paths.addAll(spec.toolNames());
-            spec.supervision().programs().stream()
-                    .filter(it -> it.arguments().isEmpty())
-                    .forEach(it -> paths.add(it.name()));
+            spec.toolNames().forEach(name -> programs.add(new Program(ImmutableList.of(name))));
+            programs.addAll(spec.supervision().programs());
         }
-        if (clusterSpec.configuration().witness() instanceof Witness.Store store
-                && store.program().size() == 1) {
-            paths.addAll(store.program());
+        if (clusterSpec.configuration().witness() instanceof Witness.Store store) {
+            programs.add(new Program(store.program()));
         }
-        paths.removeIf(name -> !name.startsWith("/") || name.endsWith("/"));
-        return paths;
+        return programs.stream();
+    }
+
+    /** Absolute paths among the programs of a configuration that have no arguments. */
+    public static Set<String> pathsIn(ClusterSpec clusterSpec) {
+        return pathsIn(programsIn(clusterSpec));
+    }
+
+    private static Set<String> pathsIn(Stream<Program> programs) {
+        return programs.filter(it -> !hasArguments(it))
+                .map(Program::name)
+                .filter(name -> name.startsWith("/") && !name.endsWith("/"))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Sentences about programs that only an earlier file names. */
@@ -172,13 +285,14 @@ public final class ProgramAllowlist {
     }
 
     /** Tells why programs of the checks, job and hooks of a system cannot be started here. */
-    public static List<String> missing(SystemSpec spec, ScriptsDirs dirs) {
+    public static List<String> missing(SystemSpec spec, ScriptsDirs dirs, ServerId self) {
         ScriptResolver folders = new ScriptResolver(dirs.folders(), dirs::trusts);
         List<String> reasons = new ArrayList<>();
         for (Program program : spec.supervision().programs()) {
             if (folders.find(program.name()) instanceof ScriptResolver.Found.Missing nothing) {
                 reasons.add(nothing.reason());
             }
+            WrappedProgram.whyNotStartable(program.words(), Optional.of(self)).ifPresent(reasons::add);
         }
         return reasons;
     }

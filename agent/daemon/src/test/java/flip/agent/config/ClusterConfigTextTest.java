@@ -46,6 +46,15 @@ class ClusterConfigTextTest {
     }
 
     @Test
+    void aServerMaySpellItsSystemsAsTheAncestorDocumentsIt() {
+        String singular = Fixtures.documented().replaceFirst("\"systems\"", "\"system\"");
+
+        assertThat(text(singular)).isEqualTo(text(Fixtures.documented()));
+        assertThat(Fixtures.problems(singular.replaceFirst("\"port\"", "\"systems\": [], \"port\"")))
+                .contains("Keep only one");
+    }
+
+    @Test
     void theDocumentedFileHasThisText() {
         assertThat(Document.filePart(text(Fixtures.documented())))
                 .isEqualTo("{\"cluster\":{\"config\":{},\"system\":{\"ip\":{\"alive\":\"ip_up\","

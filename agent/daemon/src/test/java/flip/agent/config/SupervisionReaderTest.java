@@ -118,11 +118,8 @@ class SupervisionReaderTest {
     void theClusterCanBringNeitherArgumentsNorPrograms(@TempDir Path folder) throws IOException {
         Path later = Files.writeString(folder.resolve("flip.json"), file("'check': '/bin/sleep 7'"));
         Settings own = Fixtures.accepted(file("'retries': 1"), new LocalIdSource.Anyone());
-        ScriptResolver folders = ProgramAllowlist.of(
-                        own.scriptsDirs(), own.specOfFile(), folder, new AgreedSpecReader(own.self()))
-                .folders();
 
-        try (ProgramRunner runner = new ProgramRunner(folders, own, later)) {
+        try (ProgramRunner runner = ProgramRunner.ofFile(own, later)) {
             assertThat(List.of("/bin/sleep 5", "/bin/sleep 6", "/bin/sleep 7", "/bin/sleep", "/bin/sh"))
                     .filteredOn(it -> runner.find(new Program(ImmutableList.copyOf(it.split(" ", -1))))
                             instanceof ScriptResolver.Found.Script)
@@ -139,7 +136,7 @@ class SupervisionReaderTest {
         SystemSpec spec = own.clusterSpec().systems().values().asList().get(0);
         List<String> children = new ArrayList<>();
 
-        try (ProgramRunner runner = new ProgramRunner(new ScriptResolver(List.of()), own, folder)) {
+        try (ProgramRunner runner = ProgramRunner.ofFile(own, folder)) {
             for (int tries = 0; tries < 10; tries++) {
                 runner.run(
                                 spec.supervision().check(),

@@ -62,7 +62,7 @@ class HealthChecksTest {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Settings settings = configure("", "");
         ProgramRunner programs =
-                new ProgramRunner(new ScriptResolver(List.of(folder)), settings, folder.resolve("flip.json"));
+                ProgramRunner.ofFile(settings, folder.resolve("flip.json"));
         context = new HookContext(
                 settings.self(),
                 Runnable::run,

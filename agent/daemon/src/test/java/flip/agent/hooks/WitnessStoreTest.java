@@ -57,7 +57,7 @@ class WitnessStoreTest {
         Settings settings = ((ReadResult.Accepted)
                         ConfigurationFile.read(text, file, new LocalIdSource.Anyone(), false))
                 .settings();
-        programs = new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file);
+        programs = ProgramRunner.ofFile(settings, file);
     }
 
     @AfterEach

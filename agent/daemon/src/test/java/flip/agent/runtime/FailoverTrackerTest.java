@@ -31,6 +31,16 @@ class FailoverTrackerTest {
     private final TrackedCluster.Server standby = cluster.server("b");
     private final TrackedCluster.Server arbiter = cluster.server("c");
 
+    @ParameterizedTest
+    @CsvSource({"1100, profile", "2000, profile", "4000, a longer ping_timeout"})
+    void aServerThatHasPausedNamesTheTimingsThatWouldDo(int millis, String advice) {
+        owner.pausedUntil = cluster.now().plus(Duration.ofMillis(millis));
+
+        cluster.runFor(20);
+
+        assertThat(owner.failovers.firstEntry().getValue().advice()).contains("a had paused for", advice);
+    }
+
     @Test
     void theGapAfterACutIsNeverTooShort() {
         Moment cut = cutOffOwner();

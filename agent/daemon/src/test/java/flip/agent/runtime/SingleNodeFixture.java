@@ -86,7 +86,7 @@ public final class SingleNodeFixture {
 
     /** The command executor of an agent that began with these settings. */
     public CommandExecutor commandExecutor(Settings settings) {
-        ProgramRunner programs = new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file());
+        ProgramRunner programs = ProgramRunner.ofFile(settings, file());
         CommandExecutor commandExecutor = new CommandExecutor(
                 file(),
                 new HostValidator(
@@ -128,7 +128,7 @@ public final class SingleNodeFixture {
                 AddressWatch watch = new AddressWatch(new ScriptResolver(List.of(folder)), folder, drivers)) {
             elections.assumeNoEarlierPermits();
             Plugins plugins = Plugins.load(settings.pluginsDir());
-            ProgramRunner programs = new ProgramRunner(scripts, settings, file());
+            ProgramRunner programs = ProgramRunner.ofFile(settings, file());
             NodeServices nodeServices = new NodeServices(
                     clusterSpecs(settings),
                     new ScriptAdapter(runner, folder),

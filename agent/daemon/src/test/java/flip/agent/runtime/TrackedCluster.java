@@ -145,6 +145,7 @@ final class TrackedCluster {
         final List<DatumName> released = new ArrayList<>();
         boolean losesReports;
         boolean isCutOff;
+        Moment pausedUntil = Moment.NEVER;
         Duration aliveTime = SCRIPT_TIME;
         Duration downTime = SCRIPT_TIME;
         Duration writeTime = Duration.ZERO;
@@ -172,6 +173,12 @@ final class TrackedCluster {
         }
 
         void step(Event event) {
+            if (now.isBefore(pausedUntil)) {
+                if (!(event instanceof Event.Ticked)) {
+                    after(pausedUntil.since(now), () -> step(event));
+                }
+                return;
+            }
             node.step(now, event, this);
             tracker.update(now, Instant.EPOCH.plusNanos(now.nanos()), notices);
             notices.clear();

@@ -65,7 +65,7 @@ class WitnessTrialTest {
         Settings settings = ((ReadResult.Accepted)
                         ConfigurationFile.read(FILE, file, new LocalIdSource.Named("a"), false))
                 .settings();
-        try (ProgramRunner programs = new ProgramRunner(new ScriptResolver(List.of(folder)), settings, file)) {
+        try (ProgramRunner programs = ProgramRunner.ofFile(settings, file)) {
             WitnessTrial trial = new WitnessTrial(programs, settings.self());
             Optional<String> ofPreview = trial.failure(settings.clusterSpec());
             assertThat(trial.failure(settings.clusterSpec()).isPresent()).isEqualTo(ofPreview.isPresent());

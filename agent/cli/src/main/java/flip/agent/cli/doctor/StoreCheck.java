@@ -29,8 +29,7 @@ final class StoreCheck {
                 || !settings.server().voter()) {
             return List.of();
         }
-        ScriptResolver scripts = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
-        try (ProgramRunner programs = new ProgramRunner(scripts, settings, file)) {
+        try (ProgramRunner programs = ProgramRunner.ofFile(settings, file)) {
             return List.of(run(
                     new StoreTrial(programs, store, TIMEOUT),
                     store.program().get(0),

@@ -117,6 +117,12 @@ public final class InitCommand implements Callable<Integer> {
     @Option(names = "--witness", paramLabel = "KIND", description = WitnessOption.DESCRIPTION)
     private String witness = "";
 
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description = "The timings: lan, fast, vm or wan. With vm, a backup may pause a server for 2 s, and a failover takes 3.4 s.")
+    private String profile = "";
+
     @Option(names = "--no-arbiter", description = "All servers hold addresses, the last one, too.")
     private boolean allHold;
 
@@ -362,7 +368,8 @@ public final class InitCommand implements Callable<Integer> {
                 ImmutableList.copyOf(addresses),
                 device,
                 checkUrl,
-                isEarly ? Witness.NONE : votes.witness());
+                isEarly ? Witness.NONE : votes.witness(),
+ profile);
         String json = cluster.toJson(SharedSecrets.random());
         for (Problem problem : ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true)
                 .problems()) {
@@ -383,6 +390,10 @@ public final class InitCommand implements Callable<Integer> {
         for (String address : addresses) {
             if (IpAddress.ofDatum(address).filter(IpAddress::isLoopback).isPresent()) {
                 throw refused(address + " cannot move between servers: name one of their network");
+            }
+            Optional<String> fault = HostAddress.whyNotUsable(address, device);
+            if (fault.isPresent()) {
+                throw refused(fault.get());
             }
         }
         return cluster;

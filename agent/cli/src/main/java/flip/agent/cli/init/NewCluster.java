@@ -26,6 +26,7 @@ import java.util.List;
  * @param networkInterface that the addresses are put on
  * @param checkUrl of an {@code http} health check; empty for none
  * @param witness third vote of two servers
+ * @param profile name of the timings; empty for the usual ones
  */
 public record NewCluster(
         ImmutableMap<String, String> servers,
@@ -34,11 +35,12 @@ public record NewCluster(
         ImmutableList<String> addresses,
         String networkInterface,
         String checkUrl,
-        Witness witness) {
+        Witness witness,
+        String profile) {
     private static final String ADMIN = "\n  \"admin\": {\"http\": {\"ip\": \"%s\", \"port\": %s}},"
             .formatted(HttpSettings.DEFAULT_IP, HttpSettings.DEFAULT_PORT);
 
-    /** Makes a cluster without a witness. */
+    /** Makes a cluster without a witness, and with the usual timings. */
     public NewCluster(
             ImmutableMap<String, String> servers,
             boolean isArbiterLast,
@@ -46,7 +48,7 @@ public record NewCluster(
             ImmutableList<String> addresses,
             String networkInterface,
             String checkUrl) {
-        this(servers, isArbiterLast, port, addresses, networkInterface, checkUrl, Witness.NONE);
+        this(servers, isArbiterLast, port, addresses, networkInterface, checkUrl, Witness.NONE, "");
     }
 
     /** Tells whether the port for HTTP is free. Servers on loopback share a host, and would compete for it. */
@@ -116,7 +118,7 @@ public record NewCluster(
                """.formatted(
                         quoted(key),
                         servesHttp() ? ADMIN : "",
-                        witnessKeys(),
+                        witnessKeys() + timingKeys(),
                         servers.keySet().stream().map(this::server).collect(joining(",\n")),
                         addresses.isEmpty() ? "" : systems());
     }
@@ -128,10 +130,16 @@ public record NewCluster(
         String members = WitnessOption.toJson(witness).entrySet().stream()
                 .map(it -> quoted(it.getKey()) + ": " + it.getValue())
                 .collect(joining(", "));
-        String timing = witness instanceof Witness.Store
+        return "\n  \"witness\": {" + members + "},";
+    }
+
+    private String timingKeys() {
+        if (!profile.isEmpty()) {
+            return "\n  \"profile\": " + quoted(profile) + ",";
+        }
+        return witness instanceof Witness.Store
                 ? "\n  \"ping_timeout\": " + WitnessOption.STORE_PING_TIMEOUT_MILLIS + ","
                 : "";
-        return "\n  \"witness\": {" + members + "}," + timing;
     }
 
     private String systems() {

@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  * word that nobody has read.
  */
 final class KeepalivedFile {
+    private static final long MIN_INTERVAL_MILLIS = 10;
+    private static final long MIN_TIMEOUT_MILLIS = 150;
+    private static final long MIN_GUARD_MILLIS = 50;
+
     private final List<Path> paths;
     private final HostFiles files;
     private final Translation to;
@@ -188,9 +192,10 @@ final class KeepalivedFile {
                         it -> it.last("advert_int").flatMap(this::advertMillis).orElse(1000L))
                 .min()
                 .orElseThrow();
-        long timeout = advert + Math.max(150, advert / 2);
-        to.put("gossip_interval", advert);
-        to.put("ping_timeout", timeout);
+        // keepalived gives up on a master after three adverts (RFC 5798, 6.1). advert_int 1 gives the profile vm.
+        to.put("gossip_interval", Math.max(MIN_INTERVAL_MILLIS, advert / 2));
+        to.put("ping_timeout", Math.max(MIN_TIMEOUT_MILLIS, 3 * advert));
+        to.put("guard", Math.max(MIN_GUARD_MILLIS, 3 * advert / 8));
     }
 
     private Optional<Long> advertMillis(Directive line) {

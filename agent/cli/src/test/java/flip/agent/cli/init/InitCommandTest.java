@@ -71,6 +71,15 @@ class InitCommandTest {
     }
 
     @Test
+    void aProfileIsTheOnlyTimingInTheFile() throws IOException {
+        assertThat(init(PAIR + " --witness ssh --profile slow" + REST).failure()).contains("profile", "vm");
+
+        assertThat(init(PAIR + " --witness ssh --profile vm" + REST).code()).isZero();
+
+        assertThat(written()).contains("\"profile\": \"vm\"").doesNotContain("ping_timeout");
+    }
+
+    @Test
     void aRefusedClusterLeavesNoFolder() {
         Ended ended = init("a=10.0.0.1" + REST + " -o " + folder.resolve("new/flip.json"));
 

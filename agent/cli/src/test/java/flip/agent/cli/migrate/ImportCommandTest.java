@@ -78,7 +78,7 @@ class ImportCommandTest {
 
         assertThat(said("keepalived", ROUTER, "--witness", "s3")).contains("is written", "witness_s3.conf");
         assertThat(Files.readString(result()).replace("\"", ""))
-                .contains("program: witness_s3", "gossip_interval: 500", "ping_timeout: 1500");
+                .contains("program: witness_s3", "gossip_interval: 500", "ping_timeout: 3000");
     }
 
     @Test

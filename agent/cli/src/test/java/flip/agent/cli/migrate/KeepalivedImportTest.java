@@ -163,7 +163,7 @@ class KeepalivedImportTest {
         "priority 150(main), 'prefer:[h2,h1]', counts as 100",
         "priority 150;, 'prefer:[h2,h1]', counts as 100",
         "priority 256, 'prefer:[h2,h1]', counts as 100",
-        "advert_int 2s, 'gossip_interval:1000,', counts as 1"
+        "advert_int 2s, 'gossip_interval:500,ping_timeout:3000,guard:375,', counts as 1"
     })
     void aValueThatKeepalivedIgnoresGetsItsDefault(String line, String json, String note) throws IOException {
         Result result = run(base(line), "--priority=h2=101");

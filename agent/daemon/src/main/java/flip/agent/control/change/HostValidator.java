@@ -72,6 +72,10 @@ public record HostValidator(
                     "names the interface %s, which %s does not have, and is refused: nothing changes. For that server alone, write another one in `servers.%s.config`"
                             .formatted(String.join(", ", interfaces), self(), self()));
         }
+        Set<String> unusable = Sets.difference(unusableAddresses(next), unusableAddresses(before));
+        if (!unusable.isEmpty()) {
+            return Optional.of("is refused by " + self() + ", and nothing changes: " + String.join("; ", unusable));
+        }
         Set<String> paths = ProgramAllowlist.pathsIn(next);
         paths.removeAll(ProgramAllowlist.pathsIn(before));
         paths.removeIf(allowlist::offers);
@@ -135,6 +139,10 @@ public record HostValidator(
                         .filter(it -> !it.inetAddress().isLoopbackAddress())
                         .isPresent()
                 && !HostAddress.isOfThisHost(host);
+    }
+
+    private ImmutableSet<String> unusableAddresses(ClusterSpec of) {
+        return HostAddress.whyNotUsable(of.systems().values(), self());
     }
 
     private ImmutableSet<String> unknownInterfaces(ClusterSpec of) {

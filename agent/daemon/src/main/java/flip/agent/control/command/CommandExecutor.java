@@ -310,7 +310,11 @@ public final class CommandExecutor {
             if (!change.isEmpty() && !request.dryRun()) {
                 proposals.propose(agreed, handover.document());
             }
-            return respond(agreed, change, handover, earlier, List.of());
+            List<String> restartNeeded = command instanceof Apply ? ownFile.restartNeeded(host.settings()) : List.of();
+            if (change.isEmpty() && !restartNeeded.isEmpty()) {
+                change = change.described("only the cluster's part of the file is in force", "", "");
+            }
+            return respond(agreed, change, handover, earlier, restartNeeded);
         }
 
         /**

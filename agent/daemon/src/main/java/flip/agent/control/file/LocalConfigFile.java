@@ -1,5 +1,6 @@
 package flip.agent.control.file;
 
+import flip.agent.config.RestartKeys;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.AgreedSpecReader;
@@ -80,6 +81,15 @@ public final class LocalConfigFile {
         } catch (ConfigurationFile.UnreadableFileException | IllegalArgumentException broken) {
             return false;
         }
+    }
+
+    /** Keys of this server that the file has changed, and that only a restart takes. None if it has errors. */
+    public List<String> restartNeeded(Settings running) {
+        return Files.isRegularFile(path)
+                        && ConfigurationFile.read(path, new LocalIdSource.Named(self.value()), false)
+                                instanceof ReadResult.Accepted accepted
+                ? RestartKeys.changed(running, accepted.settings())
+                : List.of();
     }
 
     /** Reads the file. */

@@ -1,5 +1,6 @@
 package flip.agent.control.command;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -37,8 +38,10 @@ class ApplyTest {
     private static final String GATEWAY = "{'gateway': '10.0.0.254', 'accept_two_owners': true}";
 
     private final InstantCluster cluster;
+    private final Path folder;
 
     ApplyTest(@TempDir Path folder) {
+        this.folder = folder;
         cluster = new InstantCluster(folder);
         cluster.hasPrograms = true;
         cluster.document = DocumentDraft.first(new AgreedSpecReader(new ServerId("a")).read(FILE.replace('\'', '"')));
@@ -82,6 +85,18 @@ class ApplyTest {
                  'cluster': {'system': {
                    'ip': {'driver': 'ip_driver', 'data': ['10.0.0.50'], 'config': {'interface': 'eth0'}}}}}
                 """.formatted(witness).replace('\'', '"');
+    }
+
+    @Test
+    void keysOfThisServerThatNeedARestartAreNamed() throws IOException {
+        Files.writeString(
+                folder.resolve("flip.json"),
+                InstantCluster.FILE.formatted(folder).replace("\"servers\"", "\"admin\": {\"http\": {}}, \"servers\""));
+
+        CommandResponse answer = apply(FILE, false);
+
+        assertThat(answer.restartNeeded()).containsExactly("admin.http");
+        assertThat(answer.message()).contains("only the cluster's part");
     }
 
     @Test
