@@ -212,11 +212,11 @@ class HealthTest {
                 {'file': '%s', 'exists': false, 'interval': 200}]}
                 """.formatted(trouble));
         fixture.agents().startAll();
-        // The server that is up first may have got both addresses. Between such servers, only an order moves one.
+        // The server that is up first may get both addresses. Nothing moves between servers whose checks have no result.
         fixture.awaitStatus(
                 "flip2", status -> HOSTS.stream().map(status::stateOf).allMatch("up"::equals));
-        fixture.ask("flip2", "failback");
-        fixture.awaitAllUp();
+        fixture.awaitTimeline(timeline -> !timeline.holders(ClusterExtension.FIRST).isEmpty()
+                && !timeline.holders(ClusterExtension.SECOND).isEmpty());
 
         fixture.assertNothingMovesFor(Duration.ofSeconds(3));
         Files.createFile(trouble);
