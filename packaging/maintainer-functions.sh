@@ -49,9 +49,11 @@ set_up() {
         systemd-sysusers flip.conf
         ! has_systemd || systemd-tmpfiles --create flip.conf
     fi
-    # Makes the class archive, so that the first start is fast, too. It also says if Java is too old.
-    FLIP_ARCHIVE=${FLIP_ARCHIVE:-now} /usr/bin/flip --version || echo "flip is installed, but does not run yet." >&2
     reload_units
+    # First, because the other servers lack this one's vote meanwhile.
+    start_agent_if_stopped
+    # Makes the class archive, so that the next start is fast. It also says if Java is too old.
+    FLIP_ARCHIVE=${FLIP_ARCHIVE:-now} /usr/bin/flip --version || echo "flip is installed, but does not run yet." >&2
 }
 
 # A table that still guards an address stays: it keeps this host from answering for that address.

@@ -50,7 +50,6 @@ fi
 @FUNCTIONS@
 # Only now are the files of the old version gone.
 set_up
-start_agent_if_stopped
 
 %files
 %dir /etc/flip
