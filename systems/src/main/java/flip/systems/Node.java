@@ -202,6 +202,7 @@ public final class Node {
         } else if (event instanceof Event.LeaderReturned) {
             comeUpEarly(now, world);
         } else if (event instanceof Event.ClockJumped) {
+            reconciler.clockJumped(now);
             effects.addAll(membership.clockJumped(now));
         } else if (event instanceof Event.ConfigRead file) {
             read(file.text(), world).ifPresent(membership::fileRead);

@@ -1,5 +1,6 @@
 package flip.systems.catalog;
 
+import java.util.Map;
 import com.google.common.collect.ImmutableSortedMap;
 
 /**
@@ -30,6 +31,11 @@ public record Datum(
 
     /** Returns whether the config of this datum has {@code kernel_lease}, on the server that has read it. */
     public boolean hasKernelLease() {
+        return hasKernelLease(environment);
+    }
+
+    /** The same for the variables of a datum, or of one of its runs. */
+    public static boolean hasKernelLease(Map<String, String> environment) {
         return "true".equals(environment.get("FLIP_CONFIG_kernel_lease"));
     }
 }

@@ -93,6 +93,9 @@ public sealed interface Event {
      */
     record CarrierChanged(boolean isMissing, boolean isCutOff) implements Event {}
 
+    /** These are now the systems whose addresses wait until their interface has its own address again. */
+    record InterfacesAwaited(ImmutableSortedSet<String> systems) implements Event {}
+
     /** A round of link probes is over. An interface that is not listed is not probed any more. */
     record LinksProbed(ImmutableList<LinkProbe> results) implements Event {}
 

@@ -1,5 +1,6 @@
 package flip.systems.reconciler;
 
+import flip.membership.protocol.Fitness;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
@@ -59,6 +60,9 @@ final class Acquirer {
 
     /** Acquired steps whose effect is gone. */
     private final Set<Holding> removed = new TreeSet<>(Holding.ORDER);
+
+    /** Systems that acquire nothing until their interface is configured again. */
+    private Set<String> awaitingInterface = Set.of();
 
     /** A step of a datum, with the settings for its {@code alive}. */
     private record NextStep(ConfiguredDatum datum, int position) {
@@ -156,6 +160,10 @@ final class Acquirer {
         desiredState.plan().systemNames().forEach(system -> startReady(system, terms));
     }
 
+    void awaitInterfaces(Set<String> systems) {
+        awaitingInterface = systems;
+    }
+
     void requestRepair(Holding holding) {
         removed.add(holding);
     }
@@ -177,6 +185,11 @@ final class Acquirer {
         ConfiguredDatum datum = holding.configuredDatum();
         if (!living || !snapshot.isLeased(now) || desiredState.isPaused()) {
             holdings.release(now, holding);
+        } else if (awaitingInterface.contains(datum.name().system())) {
+            // A quick reconfiguration ends no connection. After a slow one, the datum must not count as held.
+            if (healthReporter.fitness(datum.name().system()).health().fitness() != Fitness.FALLING) {
+                holdings.release(now, holding);
+            }
         } else if (snapshot.mayHold(now, self)
                 && !desiredState.isPlanMissing()
                 && desiredState.isGivenHere(datum.name())
@@ -288,6 +301,7 @@ final class Acquirer {
                 && next(placed)
                         .filter(it -> lastWill.allows(it.resourceAgent()))
                         .isPresent()
+                && !awaitingInterface.contains(placed.spec().name())
                 && fences.allow(placed.spec())
                 && !Leadership.lacksLock(placed.spec(), desiredState.plan().view(), self)
                 && hasRole(placed.spec())

@@ -26,7 +26,7 @@ public final class GroupStateTracker {
     /**
      * Time without a lease after which a standby is unfit. A successor may lack its lease while it asks a witness, and
      * must not be halted for that. An owner that loses its data with its lease is unfit at once, unless it has yet to
-     * ask the gateway.
+     * ask the gateway, or its clock has just jumped.
      */
     public static final Duration CUT_OFF_DELAY = Duration.ofSeconds(10);
 
@@ -45,6 +45,9 @@ public final class GroupStateTracker {
 
     private boolean wasMember;
     private boolean awaitsGateway;
+
+    /** End of the time in which a lease that a jump of the clock has ended is expected back. */
+    private Moment regrantDue = Moment.NEVER;
 
     private static final class Tracked {
         private PlacedGroup placed;
@@ -112,6 +115,11 @@ public final class GroupStateTracker {
         return isNews;
     }
 
+    /** Notes that the lease has ended only because the time of day jumped. It mostly returns after one round trip. */
+    void clockJumped(Moment now) {
+        regrantDue = now.plus(desiredState.plan().timing().pingTimeout().dividedBy(2));
+    }
+
     /**
      * Reports each state that has changed. Returns when that is due again.
      *
@@ -139,7 +147,8 @@ public final class GroupStateTracker {
                 next(now, tracked, isMember).ifPresent(state -> report(tracked, state));
             }
         }
-        return groups.isEmpty() || !cutOffAt.isAfter(now) ? Moment.FOREVER : cutOffAt;
+        Moment due = regrantDue.isAfter(now) ? Moment.earlier(regrantDue, cutOffAt) : cutOffAt;
+        return groups.isEmpty() || !due.isAfter(now) ? Moment.FOREVER : due;
     }
 
     /** Returns the present state; empty if the last one stands. */
@@ -154,7 +163,7 @@ public final class GroupStateTracker {
             // New settings, or a failed check of a datum, release it and acquire it again.
             boolean returns = isMember && !isExcluded && tracked.placed.owners().contains(desiredState.self());
             // The junior of a pair asks the gateway only after its lease has ended.
-            boolean mayReturn = awaitsGateway && cutOffAt.isAfter(now);
+            boolean mayReturn = (awaitsGateway || (!isMember && regrantDue.isAfter(now))) && cutOffAt.isAfter(now);
             if (returns || mayReturn || isHeld(tracked)) {
                 return Optional.empty();
             }

@@ -186,6 +186,11 @@ public final class Reconciler {
         }
     }
 
+    /** Notes that the lease has ended because the time of day jumped ahead. */
+    public void clockJumped(Moment now) {
+        states.clockJumped(now);
+    }
+
     /** Releases everything, and ends this incarnation (R7). */
     public void releaseAll(long incarnation) {
         releasingAll = true;
@@ -228,6 +233,9 @@ public final class Reconciler {
             trigger.change();
         } else if (event instanceof Event.Probed probed
                 && health(probed.system()).probed(now, probed.check(), probed.failure())) {
+            trigger.change();
+        } else if (event instanceof Event.InterfacesAwaited awaited) {
+            acquirer.awaitInterfaces(awaited.systems());
             trigger.change();
         } else if (event instanceof Event.LocksChanged locks) {
             healthReporter.locksChanged(locks.paths());

@@ -58,6 +58,11 @@ final class Driver implements ResidentProgram {
     /** End of the lease that was renewed last. */
     private long leaseEndNanos = System.nanoTime();
 
+    /** End of the last lease that the present process has confirmed, by its answer to a later question. */
+    private long confirmedLeaseEndNanos = System.nanoTime();
+
+    private boolean offersKernelLease;
+
     /** Whether the present process can release a datum and keep its connections. */
     private boolean offersSuspend;
 
@@ -204,13 +209,19 @@ final class Driver implements ResidentProgram {
         outputClosed = false;
         leases.begin();
         will.begins(words);
-        offersSuspend = List.of(words.split(" ", -1)).contains(SUSPEND);
+        List<String> offers = List.of(words.split(" ", -1));
+        offersSuspend = offers.contains(SUSPEND);
+        offersKernelLease = offers.contains("kernel_lease=nftables");
         askForClock(ReplyDeadline.prompt(replyTimeout, false, nowNanos), nowNanos);
     }
 
     private void askForClock(ReplyDeadline limit, long nowNanos) {
         nextClockNanos = Optional.empty();
-        DriverRequest request = DriverRequest.of("clock", this::clockTold);
+        long renewedUntil = ready ? leaseEndNanos : nowNanos;
+        DriverRequest request = DriverRequest.of("clock", answer -> {
+            confirmedLeaseEndNanos = renewedUntil;
+            clockTold(answer);
+        });
         requests.limit(request, limit);
         sendLine(requests.send(request, nowNanos));
     }
@@ -276,7 +287,7 @@ final class Driver implements ResidentProgram {
 
     @Override
     public List<Directive> due(long nowNanos, String trouble) {
-        Optional<Directive> replace = requests.overdue(nowNanos, trouble);
+        Optional<Directive> replace = requests.overdue(nowNanos, trouble, () -> spareUntil(nowNanos));
         replace.ifPresent(orders::add);
         if (nextClockNanos.filter(at -> nowNanos - at >= 0).isPresent()) {
             // A driver that hangs is killed, because its data must be released before the lease
@@ -292,6 +303,14 @@ final class Driver implements ResidentProgram {
         List<Directive> due = List.copyOf(orders);
         orders.clear();
         return due;
+    }
+
+    /**
+     * A kill moves the addresses. Under a kernel lease they are served until that ends, and are silent afterwards. So
+     * a process that only stalls gets that time.
+     */
+    private long spareUntil(long nowNanos) {
+        return ready && offersKernelLease && fallback.isAllUnderKernelLease() ? confirmedLeaseEndNanos : nowNanos;
     }
 
     private void send(DriverRequest request, long nowNanos) {

@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import java.util.function.LongSupplier;
 import com.google.common.collect.Lists;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.script.ScriptRunner;
@@ -128,8 +129,10 @@ final class DriverRequests {
     /**
      * Fails the requests that have waited too long, with that reason. Returns what to do with a driver that owes an
      * answer for too long.
+     *
+     * @param spareUntil tells until when a silent process need not be killed, because the kernel guards its data
      */
-    Optional<Directive> overdue(long nowNanos, String trouble) {
+    Optional<Directive> overdue(long nowNanos, String trouble, LongSupplier spareUntil) {
         if (nowNanos - dueNanos < 0) {
             return Optional.empty();
         }
@@ -144,6 +147,11 @@ final class DriverRequests {
         for (DriverRequest request : sent.values()) {
             over.addAll(over(request, isRunBefore, nowNanos));
             isRunBefore |= request.isRun();
+        }
+        if (over.stream().anyMatch(ReplyDeadline::isAtOnce)) {
+            long until = spareUntil.getAsLong();
+            over.removeIf(limit -> limit.isAtOnce() && limit.postpone(until, nowNanos));
+            sent.values().forEach(request -> request.limits().forEach(this::lookFor));
         }
         return over.stream().max(Comparator.comparing(ReplyDeadline::isAtOnce)).map(ReplyDeadline::replace);
     }

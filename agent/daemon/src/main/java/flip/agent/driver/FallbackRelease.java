@@ -1,5 +1,6 @@
 package flip.agent.driver;
 
+import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
@@ -86,6 +87,12 @@ final class FallbackRelease {
     void forgetResults() {
         tried.clear();
         released.clear();
+    }
+
+    /** Returns whether the process may hold something, and all of that has {@code kernel_lease}. */
+    boolean isAllUnderKernelLease() {
+        return !maybeHeld.isEmpty()
+                && maybeHeld.values().stream().allMatch(it -> Datum.hasKernelLease(it.environment()));
     }
 
     /** Returns whether this run can be carried out without a process. */

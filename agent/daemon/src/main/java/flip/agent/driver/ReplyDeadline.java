@@ -16,6 +16,7 @@ final class ReplyDeadline {
     private final boolean atOnce;
     private long lookNanos;
     private int misses;
+    private boolean isPostponed;
 
     private ReplyDeadline(Duration length, int looks, boolean atOnce, long nowNanos) {
         this.length = length;
@@ -55,6 +56,16 @@ final class ReplyDeadline {
         lookNanos = nowNanos + pauseNanos();
         misses += looks > 1 && isRunBefore ? 0 : 1; // A run before has a limit of its own.
         return misses >= looks;
+    }
+
+    /** Moves the end of a limit that is over. That works only once, so no renewal can keep a hung process alive. */
+    boolean postpone(long untilNanos, long nowNanos) {
+        if (isPostponed || untilNanos - nowNanos <= 0) {
+            return false;
+        }
+        isPostponed = true;
+        lookNanos = untilNanos;
+        return true;
     }
 
     Directive replace() {

@@ -209,6 +209,12 @@ public final class HostMonitor implements AutoCloseable {
         }
     }
 
+    /** Scans now. The future completes after the listener has got the result, or when the scan has failed. */
+    public CompletableFuture<Void> scanNow() {
+        stayAlert();
+        return CompletableFuture.runAsync(this::scan, executor);
+    }
+
     /** Scans in about a second, because something has failed or changed here. An earlier scan does not count. */
     public synchronized void scanSoon() {
         if (settledNanos.isEmpty()) {

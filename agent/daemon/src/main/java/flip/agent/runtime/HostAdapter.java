@@ -1,5 +1,9 @@
 package flip.agent.runtime;
 
+import java.util.concurrent.TimeUnit;
+import flip.agent.os.Threads;
+import com.google.common.collect.ImmutableSortedSet;
+import flip.systems.health.InterfaceWait;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import flip.agent.api.Problem;
@@ -41,6 +45,9 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private static final String PUT_BACK =
             " belongs to another server, but another program puts it on this host again and again";
 
+    /** Longest time for which a removed address waits for the scan of its interface. */
+    private static final Duration SCAN_TIMEOUT = Duration.ofMillis(500);
+
     private final Node node;
     private final NodeInput input;
     private final AgentClock clock;
@@ -53,6 +60,16 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     /** What the node was told last. Only on the event loop. */
     private Event.CarrierChanged carrier = new Event.CarrierChanged(false, false);
+
+    private final InterfaceWait interfaceWait = new InterfaceWait();
+
+    /** Systems that wait for their interface, as the node was told last. Only on the event loop. */
+    private ImmutableSortedSet<String> awaited = ImmutableSortedSet.of();
+
+    /** Removals that wait for the next scan. Only on the event loop. */
+    private final List<Event.Removed> removals = new ArrayList<>();
+
+    private boolean isScanning;
 
     /** Held addresses that were not here at the last scan. Only on the event loop. */
     private ImmutableSet<DatumName> gone = ImmutableSet.of();
@@ -139,9 +156,46 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
             carrier = found;
             input.submit(found);
         }
-        if (fitness.rescanAt().isBefore(Moment.FOREVER)) {
-            monitor.scanWithin(fitness.rescanAt().since(now));
+        ImmutableSortedSet<String> before = awaited;
+        awaited = interfaceWait.scanned(now, facts);
+        if (!awaited.equals(before)) {
+            input.submit(new Event.InterfacesAwaited(awaited));
         }
+        Moment rescanAt = Moment.earlier(fitness.rescanAt(), interfaceWait.rescanAt());
+        if (rescanAt.isBefore(Moment.FOREVER)) {
+            monitor.scanWithin(rescanAt.since(now));
+        }
+    }
+
+    /**
+     * Passes the news of a driver or the watch to the node. A removed address first causes a scan, because its
+     * interface may have lost its own address, too. Any thread may call this.
+     */
+    void submit(Event event) {
+        if (event instanceof Event.Removed removal) {
+            input.execute(() -> {
+                removals.add(removal);
+                scanForRemovals();
+            });
+        } else {
+            input.submit(event);
+        }
+    }
+
+    private void scanForRemovals() {
+        if (isScanning || removals.isEmpty()) {
+            return;
+        }
+        isScanning = true;
+        List<Event.Removed> batch = List.copyOf(removals);
+        removals.clear();
+        Threads.reportIfFails(monitor.scanNow()
+                .completeOnTimeout(null, SCAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((done, fault) -> input.execute(() -> {
+                    batch.forEach(input::submit);
+                    isScanning = false;
+                    scanForRemovals();
+                })));
     }
 
     /** Reports the addresses of other servers that are here. */
@@ -160,7 +214,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
                 absent.stream().filter(node::isOutdated).collect(ImmutableSet.toImmutableSet());
         monitor.setOutdated(outdated);
         ImmutableSet<DatumName> before = gone;
-        gone = Sets.difference(absent, outdated).stream().filter(isHeld).collect(ImmutableSet.toImmutableSet());
+        gone = Sets.difference(absent, outdated).stream().filter(isHeld).filter(it -> !awaited.contains(it.system())).collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
             input.submit(new Event.Removed(name.system(), name.datum()));

@@ -123,8 +123,8 @@ public final class NodeLoop {
         controlMessages = services.controlMessages(self, this::clusterSpec, this::transmit);
 
         DriverAdapter drivers = new DriverAdapter(
-                services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, input::submit);
-        WatchAdapter watch = new WatchAdapter(services.watch(), settings, clock, node::leaseUntil, input::submit);
+                services.drivers(), settings, clock, node::leaseUntil, node::isSuspended, this::submitNews);
+        WatchAdapter watch = new WatchAdapter(services.watch(), settings, clock, node::leaseUntil, this::submitNews);
         RunDispatcher runs = new RunDispatcher(node, input, services, drivers, watch, lease);
         LinkProber links = new LinkProber(settings, input, endpoint, loop);
         slowReleases = new SlowReleases(settings.dataDir());
@@ -350,6 +350,11 @@ public final class NodeLoop {
         }
         wake();
         return true;
+    }
+
+    /** Takes an event of a driver or the watch, on any thread. */
+    private void submitNews(Event event) {
+        host.submit(event);
     }
 
     private void reported(Event.Report report) {

@@ -258,6 +258,7 @@ class ReplayTest {
                 new Event.DriverEnded(text),
                 new Event.WillTakenBack(text),
                 new Event.ClockJumped(),
+                new Event.InterfacesAwaited(ImmutableSortedSet.of("a system")),
                 new Event.ConfigRead(text),
                 new Event.Recover(ImmutableSortedSet.of(new ServerId("b+%41"), new ServerId("d")), 7),
                 new Event.Leave());

@@ -40,7 +40,7 @@ import java.util.Set;
  * <p>An address counts as held from before the kernel is asked to add it, because the answer may be lost. Only a list
  * of the kernel without the address ends that. Its kernel lease covers all of this time (I3).
  *
- * <p>An IPv4 address whose kernel lease has ended may be <em>suspended</em>: it is removed, but keeps its TCP
+ * <p>An IPv4 address under a kernel lease may be <em>suspended</em>: it is removed, but keeps its TCP
  * connections. The kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost
  * nothing.
  *
@@ -314,7 +314,10 @@ public final class Holdings implements AutoCloseable {
         return release(requests, false);
     }
 
-    /** Like {@link #release}, but an address whose kernel lease has ended keeps its connections. */
+    /**
+     * Like {@link #release}, but an address under a kernel lease keeps its connections. That lease need not have ended:
+     * the agent's own one ends earlier when the time of day jumps.
+     */
     List<Reply> suspend(List<Request> requests) {
         return release(requests, true);
     }
@@ -405,7 +408,7 @@ public final class Holdings implements AutoCloseable {
             }
             // Somebody may flush the packet filter. An IPv6 socket would then send from an address that is gone.
             boolean staysSilent = address.key().address() instanceof Inet4Address && filter.isGuarded(address.key());
-            if (maySuspend && !leased.contains(address.key()) && staysSilent) {
+            if (maySuspend && staysSilent) {
                 suspended.put(address);
                 suspensionEnds.putIfAbsent(address.key(), now.plus(MAX_SUSPENSION));
             } else {
