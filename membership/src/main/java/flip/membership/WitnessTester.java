@@ -49,6 +49,9 @@ final class WitnessTester {
     /** Whether the open request, or else the last one, is the read. */
     private boolean isReading;
 
+    /** Reads in a row that have failed right after a claim that worked. */
+    private int failedReads;
+
     /** Tests in a row that took half a lease or more, and the longest of them. */
     private int slowTests;
 
@@ -94,7 +97,7 @@ final class WitnessTester {
         boolean hasPassed = failures == 0 && (state() == State.READY || readByPeer.isEmpty());
         boolean isSlowInDoubt = slowTests > 0 && slowTests < MAX_SLOW_TESTS;
         // Such a test costs two logins, and only an operator can mend the program.
-        boolean cannotRead = isReading && failures > MAX_FAILURES;
+        boolean cannotRead = isReading && failedReads > MAX_FAILURES;
         Duration pause = (hasPassed && !isSlowInDoubt) || cannotRead ? PERIOD : StoreBackoff.MAX_DELAY;
         return Moment.later(answeredAt.plus(pause), backoff.notBefore());
     }
@@ -121,10 +124,12 @@ final class WitnessTester {
         Optional<ServerId> winner = winner(answer);
         if (winner.isEmpty()) {
             failures++;
+            failedReads += isReading ? 1 : 0;
             reason = (isReading ? "the form `get NAME` fails: " : "") + WitnessClient.failure(answer);
             backoff.failed(now);
         } else if (isReading) {
             readable = self.witness();
+            failedReads = 0;
             failures = 0;
         } else {
             claimed(now, winner, effects);

@@ -341,6 +341,21 @@ final class WitnessTest {
         assertHeals();
     }
 
+    /** Seed 900050: the status was degraded for a minute after the store had come back. */
+    @Test
+    void oneFailedReadAfterFailedClaimsIsTriedAgainSoon() {
+        store.cut("b");
+        cluster.crash("b").start("b").runFor(Duration.ofMinutes(1));
+        store.mend();
+        store.refuse(WitnessRequest.Get.class::isInstance);
+        cluster.runUntil(() -> witness("b").reason().contains("get NAME"));
+
+        store.mend();
+
+        cluster.runFor(Duration.ofSeconds(1));
+        assertHeals();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 21})
     void aServerThatRestartsGivesNoVoteToAPeerThatCannotWrite(int secondsBefore) {
