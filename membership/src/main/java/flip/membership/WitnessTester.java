@@ -124,7 +124,7 @@ final class WitnessTester {
         Optional<ServerId> winner = winner(answer);
         if (winner.isEmpty()) {
             failures++;
-            failedReads += isReading ? 1 : 0;
+            failedReads = isReading ? failedReads + 1 : 0;
             reason = (isReading ? "the form `get NAME` fails: " : "") + WitnessClient.failure(answer);
             backoff.failed(now);
         } else if (isReading) {
