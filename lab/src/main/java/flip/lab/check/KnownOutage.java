@@ -47,18 +47,6 @@ public enum KnownOutage {
             Kind.FAULT,
             "A server hears only one voter, and only another one hears it",
             "It gets no lease, and is not voted down either"),
-    OWNER_PAUSES(
-            Kind.FAULT,
-            "The owner pauses for up to 2 s",
-            "The imported timings end its lease sooner than keepalived gives up on it"),
-    NETWORK_PAUSES(
-            Kind.FAULT,
-            "The network is silent for up to 3.6 s",
-            "The imported timings end each lease sooner than keepalived gives up on a master"),
-    CLOCK_STEPS_FORWARD(
-            Kind.FAULT,
-            "The owner's time of day steps forward",
-            "The owner resets its connections, although it could keep them until it has a lease again"),
     ARBITER_STALLS(
             Kind.FAULT,
             "A server is lost while the arbiter stalls again and again, each time for over a second",

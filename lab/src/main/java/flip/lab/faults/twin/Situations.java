@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /** Finds when the situation of each known outage held in a step. It reads the faults, and nothing that flip said. */
 final class Situations {
     /** Time from the loss of a server until the other one has asked the witness, with the imported timings. */
-    private static final Duration CLAIM_TIME = Duration.ofSeconds(2);
+    private static final Duration CLAIM_TIME = Duration.ofMillis(3500);
 
     /** Time after a fault in which a script runs or a client notices. */
     private static final Duration AFTERMATH = Duration.ofSeconds(3);
@@ -41,6 +41,9 @@ final class Situations {
     private static final Duration AGENT_START_TIME = Duration.ofSeconds(3);
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+
+    /** Rest of a lease just before its renewal, with the imported timings. */
+    private static final Duration SHORTEST_LEASE = Duration.ofMillis(2500);
 
     /** Longest silence that keepalived may sit out: three adverts and the skew of a priority of 100 (RFC 5798, 6.1). */
     private static final Duration MAX_NETWORK_PAUSE = Duration.ofMillis(3610);
@@ -68,22 +71,15 @@ final class Situations {
 
     /** Returns the times in which connections may break, and FAULT may run. */
     Map<KnownOutage, RangeSet<Duration>> ofDisruptions() {
-        Stream<Fault> pauses = step.faults(PAUSE).filter(this::hitsOwner);
-        Stream<Fault> silences =
-                step.faults(SILENT_SWITCH).filter(it -> it.size().compareTo(MAX_NETWORK_PAUSE) <= 0);
-        Stream<Fault> clockSteps =
-                step.faults(CLOCK_STEP).filter(it -> hitsOwner(it) && it.size().toMillis() > 0);
+        // No server reaches a quorum then. keepalived may sit out a little more than a lease, by the phase of its
+        // adverts.
+        Stream<Fault> silences = step.faults(SILENT_SWITCH)
+                .filter(it -> Range.closed(SHORTEST_LEASE, MAX_NETWORK_PAUSE).contains(it.size()));
         return ImmutableMap.of(
                 KnownOutage.NO_QUORUM,
-                extend(noQuorum(), AFTERMATH),
+                extend(noQuorum(), AFTERMATH).union(extend(during(silences), FAILBACK_TIME)),
                 KnownOutage.LATE_THIRD_VOTE,
-                extend(lateVote(), AFTERMATH),
-                KnownOutage.CLOCK_STEPS_FORWARD,
-                extend(during(clockSteps), AFTERMATH),
-                KnownOutage.OWNER_PAUSES,
-                extend(during(pauses), FAILBACK_TIME),
-                KnownOutage.NETWORK_PAUSES,
-                extend(during(silences), FAILBACK_TIME));
+                extend(lateVote(), AFTERMATH));
     }
 
     /** Returns when a server had neither its peer nor the third vote. */
@@ -134,10 +130,6 @@ final class Situations {
     /** Returns the faults that part the servers without a warning, until the repair. */
     private Stream<Fault> losses() {
         return step.faults(CRASH, CABLE, SILENT_PORT, BLOCKED_HEARTBEATS);
-    }
-
-    private boolean hitsOwner(Fault fault) {
-        return step.layout().masters().containsValue(fault.server());
     }
 
     private ImmutableRangeSet<Duration> during(Stream<Fault> faults) {

@@ -19,9 +19,7 @@ class ExcuseTest {
             STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb2 1 0          | FAULT.lb1=3           | LATE_THIRD_VOTE
             STORE   | BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 3 0       | none=3-32 won=lb1     | WINNER_LOST
             STORE   | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-32 off.lb2=0-5 | WINNER_LOST
-            ARBITER | PAUSE lb1 0 2                                    | lost=2.1              | OWNER_PAUSES
-            ARBITER | SILENT_SWITCH lb1 0 1.5                          | FAULT.lb1=1           | NETWORK_PAUSES
-            STORE   | CLOCK_STEP lb1 0 1                               | lost=0.5              | CLOCK_STEPS_FORWARD
+            ARBITER | SILENT_SWITCH lb1 0 3                            | FAULT.lb1=3           | NO_QUORUM
             ARBITER | SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0        | none=2-31             | ARBITER_STALLS
             """)
     void aFindingInAKnownSituationHasItsName(ThirdVote vote, String faults, String flip, KnownOutage name) {
@@ -43,6 +41,9 @@ class ExcuseTest {
             STORE   | BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb2 3 0       | none=3-30 won=lb1
             STORE   | PAUSE lb2 0 0.5 + CRASH lb1 2 0                  | none=2-30
             ARBITER | PAUSE lb1 0 2                                    | none=0-11
+            ARBITER | PAUSE lb1 0 2                                    | lost=2.1
+            ARBITER | SILENT_SWITCH lb1 0 2                            | FAULT.lb1=1
+            STORE   | CLOCK_STEP lb1 0 1                               | lost=0.5
             ARBITER | PAUSE lb2 0 2                                    | lost=2
             ARBITER | PAUSE lb1 5 2                                    | lost=1 lost=7
             STORE   | CLOCK_STEP lb1 0 -1                              | lost=0.5

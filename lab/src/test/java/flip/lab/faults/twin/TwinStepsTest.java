@@ -34,9 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TwinStepsTest {
     private static final ImmutableMap<KnownOutage, Step> STORED_CASES = ImmutableMap.of(
             KnownOutage.WINNER_LOST, Steps.step(WEIGHTED, STORE, "BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 4 0"),
-            KnownOutage.OWNER_PAUSES, Steps.step(WEIGHTED, ARBITER, "PAUSE lb1 0 2"),
-            KnownOutage.NETWORK_PAUSES, Steps.step(NOPREEMPT, ARBITER, "SILENT_SWITCH lb1 0 1.8"),
-            KnownOutage.CLOCK_STEPS_FORWARD, Steps.step(WEIGHTED, STORE, "CLOCK_STEP lb1 0 2"),
             KnownOutage.ARBITER_STALLS, Steps.step(WEIGHTED, ARBITER, "SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0"));
 
     @Test
@@ -66,6 +63,16 @@ class TwinStepsTest {
 
         assertThat(outcome.keepalived().ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB1);
         assertThat(outcome.flip().ownersBeforeRepair()).containsEntry(FIRST_ADDRESS, LB1);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "ARBITER, PAUSE lb1 0 2", "STORE, PAUSE lb1 0 2", "GATEWAY, PAUSE lb1 0 2",
+        "ARBITER, SILENT_SWITCH lb1 0 1.8", "STORE, CLOCK_STEP lb1 0 2", "GATEWAY, CLOCK_STEP lb1 0 0.5"
+    })
+    void aPauseOrAStepOfTheClockCostsNoConnection(ThirdVote vote, String fault) throws IOException {
+        assertThat(Judge.findings(run(Steps.step(WEIGHTED, vote, fault)))).isEmpty();
     }
 
     static Set<KnownOutage> coveredOutages() {

@@ -53,7 +53,7 @@ class TwinTest {
     @Test
     void aKnownFindingIsCountedAndPasses() {
         report.add(
-                Steps.outcome(STORE, "PAUSE lb1 0 2", "none=0-2", "none=0-2.5 lost=2 FAULT.lb1=2"),
+                Steps.outcome(STORE, "SILENT_SWITCH lb1 0 3", "none=0-2", "none=0-2.5 lost=2 FAULT.lb1=2"),
                 "again",
                 Path.of("logs"));
 
@@ -62,7 +62,7 @@ class TwinTest {
                 .contains(
                         "no answer  2.5 s, two owners  0.0 s, lost connections 1, scripts 1: lb1 web1 FAULT",
                         "repeat: again",
-                        "steps with the known fault OWNER_PAUSES: 1.");
+                        "steps with the price NO_QUORUM: 1.");
     }
 
     @Test
