@@ -37,7 +37,7 @@ stop_agent systemctl stop
 @FUNCTIONS@
 if [ "$1" -eq 0 ]; then
     stop_agent systemctl stop
-    ! command -v systemctl >/dev/null || systemctl --no-reload --quiet disable flip.service
+    ! command -v systemctl >/dev/null || systemctl --no-reload --quiet disable flip.service flip-reboot.timer
 fi
 
 %postun
@@ -57,6 +57,8 @@ set_up
 /usr/bin/flip
 /usr/lib/flip
 /usr/lib/systemd/system/flip.service
+/usr/lib/systemd/system/flip-reboot.service
+/usr/lib/systemd/system/flip-reboot.timer
 /usr/lib/sysusers.d/flip.conf
 /usr/lib/tmpfiles.d/flip.conf
 /usr/share/bash-completion/completions/flip

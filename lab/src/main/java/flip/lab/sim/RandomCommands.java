@@ -66,7 +66,7 @@ final class RandomCommands {
         Constraint.Metadata note = new Constraint.Metadata("operator", atMillis, untilMillis, "");
         return draft.add(
                 switch (kind) {
-                    case DRAIN -> new Constraint(kind, server, "", "", note);
+                    case DRAIN, REBOOT -> new Constraint(kind, server, "", "", note);
                     case BAN -> new Constraint(kind, server, system.name(), any(List.of(group, "")), note);
                     case MOVE, DRAIN_STEP, DRILL -> new Constraint(kind, server, system.name(), group, note);
                     case PAUSE -> new Constraint(kind, "", "", "", note);

@@ -202,6 +202,8 @@ class PackagesTest {
         guide("guides/upgrade.md").follow("Upgrade the " + format);
 
         assertAllRun(NEXT_VERSION);
+        web1.run("! grep -F .jsa /proc/$(" + AGENT
+                + ")/maps | grep -F /var/cache/flip"); // It has not waited for its class archive.
         assertThat(web1.run("cat /etc/flip/flip.json")).isEqualTo(file);
         for (SystemdHost host : servers) {
             assertThat(host.run("cat /run/stops"))

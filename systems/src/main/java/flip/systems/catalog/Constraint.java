@@ -33,7 +33,9 @@ public record Constraint(Kind kind, String server, String system, String group, 
         /** A ban by which a rolling drain has moved one group. The drain ends it. */
         DRAIN_STEP,
         /** A short move that tests a stand-in. It overrides an operator's move, and leaves that in force. */
-        DRILL
+        DRILL,
+        /** The server's turn to reboot. It is a drain that gives way when no other server works. */
+        REBOOT
     }
 
     /**
@@ -44,9 +46,15 @@ public record Constraint(Kind kind, String server, String system, String group, 
      * @param untilMillis time of day at which it ends; 0 for none
      * @param reason one line; may be empty
      * @param initiator agent that runs the drain or drill of which the order is a step
+     * @param bootId boot of its server in which a {@link Kind#REBOOT} was given; empty for other orders
      */
     public record Metadata(
-            String author, long atMillis, long untilMillis, String reason, Optional<Initiator> initiator) {
+            String author,
+            long atMillis,
+            long untilMillis,
+            String reason,
+            Optional<Initiator> initiator,
+            String bootId) {
         /** Most characters of author and reason. */
         public static final int MAX_LENGTH = 200;
 
@@ -55,8 +63,21 @@ public record Constraint(Kind kind, String server, String system, String group, 
             this(author, atMillis, untilMillis, reason, Optional.empty());
         }
 
+        /** Makes the metadata of an order that outlasts a boot. */
+        public Metadata(String author, long atMillis, long untilMillis, String reason, Optional<Initiator> initiator) {
+            this(author, atMillis, untilMillis, reason, initiator, "");
+        }
+
+        /** Returns the metadata of a {@link Kind#REBOOT} that is given in that boot. */
+        public Metadata inBoot(String id) {
+            return new Metadata(author, atMillis, 0, reason, Optional.empty(), id);
+        }
+
         public Metadata {
-            if (!isLine(author) || !isLine(reason) || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
+            if (!isLine(author)
+                    || !isLine(reason)
+                    || !isLine(bootId)
+                    || Math.max(author.length(), reason.length()) > MAX_LENGTH) {
                 throw new RefusedChangeException(
                         "an author or a reason is one line of at most " + MAX_LENGTH + " characters");
             }
@@ -83,7 +104,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
         }
         boolean hasServer = kind != Kind.PAUSE && kind != Kind.FAILBACK;
         boolean fits = switch (kind) {
-            case DRAIN, PAUSE -> system.isEmpty() && group.isEmpty();
+            case DRAIN, PAUSE, REBOOT -> system.isEmpty() && group.isEmpty();
             case BAN -> !system.isEmpty();
             case MOVE, DRAIN_STEP, DRILL -> !system.isEmpty() && !group.isEmpty();
             case FAILBACK -> group.isEmpty() || !system.isEmpty();
@@ -107,9 +128,14 @@ public record Constraint(Kind kind, String server, String system, String group, 
         return kind == Kind.MOVE || kind == Kind.DRILL;
     }
 
+    /** Returns whether the order empties its server. */
+    public boolean isWholeDrain() {
+        return kind == Kind.DRAIN || kind == Kind.REBOOT;
+    }
+
     /** Returns whether the order is a drain of that server, or a step of one. */
     public boolean drains(String id) {
-        return (kind == Kind.DRAIN || kind == Kind.DRAIN_STEP) && server.equals(id);
+        return (isWholeDrain() || kind == Kind.DRAIN_STEP) && server.equals(id);
     }
 
     /** Returns whether both are about the same thing, so that the later one replaces the other. */
@@ -136,6 +162,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
                 .orElse(system);
         return switch (kind) {
             case DRAIN -> server + " is drained";
+            case REBOOT -> server + " is drained for a reboot";
             case BAN -> server + " is drained of " + what;
             case MOVE -> what + " is moved to " + server;
             case PAUSE -> "flip is paused";

@@ -1,7 +1,7 @@
 package flip.systems.catalog;
 
-import java.util.Map;
 import com.google.common.collect.ImmutableSortedMap;
+import java.util.Map;
 
 /**
  * Something that a server can hold, such as an address or a job.

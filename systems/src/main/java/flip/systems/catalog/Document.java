@@ -27,7 +27,7 @@ import java.util.function.BiFunction;
  * lost      CHANGE
  * key       ID
  * permits   FORMER_MAX_TTL_MILLIS  CLUSTER_ID
- * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [INITIATOR  INCARNATION]
+ * order     KIND  SERVER  SYSTEM  GROUP  AUTHOR  AT  UNTIL  REASON  [INITIATOR  INCARNATION | BOOT_ID]
  * homes     SYSTEM  SERVERS  SERVERS ...
  * </pre>
  *
@@ -126,7 +126,7 @@ public final class Document {
                     note.reason()
                             + note.initiator()
                                     .map(by -> "\t" + by.server() + "\t" + by.incarnation())
-                                    .orElse(""));
+                                    .orElse(note.bootId().isEmpty() ? "" : "\t" + note.bootId()));
         }
         for (SystemSpec spec : systems.values()) {
             text.append("homes\t").append(spec.name());
@@ -203,10 +203,11 @@ public final class Document {
                         number(field(line, 6), 10),
                         number(field(line, 7), 10),
                         field(line, 8),
-                        line.size() > 9
+                        line.size() > 10
                                 ? Optional.of(new Constraint.Initiator(
                                         new ServerId(field(line, 9)), number(field(line, 10), 10)))
-                                : Optional.empty()));
+                                : Optional.empty(),
+                        line.size() == 10 ? field(line, 9) : ""));
     }
 
     private static List<ServerId> servers(SystemSpec spec, String digits) {

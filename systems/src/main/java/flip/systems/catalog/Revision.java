@@ -2,6 +2,8 @@ package flip.systems.catalog;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import flip.membership.protocol.ServerId;
+import java.util.Optional;
 
 /**
  * Part of the agreed document that no file has, apart from the homes of the groups.
@@ -41,6 +43,18 @@ public record Revision(
 
     public boolean isPaused() {
         return !constraints.isEmpty() && constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+    }
+
+    /** The turn to reboot, if a server has it. */
+    public Optional<Constraint> reboot() {
+        return constraints.stream()
+                .filter(it -> it.kind() == Constraint.Kind.REBOOT)
+                .findFirst();
+    }
+
+    /** The same, if that server has it. */
+    public Optional<Constraint> rebootOf(ServerId server) {
+        return reboot().filter(it -> it.server().equals(server.value()));
     }
 
     /** Returns whether an operator has ordered a failback of the whole system since that revision. */

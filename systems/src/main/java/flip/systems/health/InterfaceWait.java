@@ -43,7 +43,8 @@ public final class InterfaceWait {
         ends.replaceAll((system, end) ->
                 withoutCarrier.contains(system) ? Moment.FOREVER : Moment.earlier(end, now.plus(TIMEOUT)));
         ends.values().removeIf(end -> !end.isAfter(now));
-        boolean isAnyConnected = !Maps.filterKeys(ends, it -> !withoutCarrier.contains(it)).isEmpty();
+        boolean isAnyConnected =
+                !Maps.filterKeys(ends, it -> !withoutCarrier.contains(it)).isEmpty();
         rescanAt = isAnyConnected ? now.plus(SCAN_INTERVAL) : Moment.FOREVER;
         return ImmutableSortedSet.copyOf(ends.keySet());
     }

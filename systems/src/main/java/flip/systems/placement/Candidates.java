@@ -11,6 +11,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
@@ -105,11 +106,29 @@ public final class Candidates {
         return Objects.requireNonNull(health.get(server));
     }
 
-    /** Servers that can hold the group. Exclusions that leave nobody do not count. Orders always do. */
+    /**
+     * Servers that can hold the group. Exclusions that leave nobody do not count. Orders do, unless
+     * {@link #isLastResort} says otherwise.
+     */
     ImmutableSet<ServerId> able(DataGroup group) {
         return group.constraints().isEmpty() && !excludedGroups.contains(group.name())
                 ? usuallyAble
-                : withoutExcluded(only(allowed, it -> !isBlocked(it, group)), group.name());
+                : withoutExcluded(only(allowed, it -> !isBlocked(it, group) || isLastResort(it, group)), group.name());
+    }
+
+    /** A drain for a reboot keeps no group off the last server that works. */
+    private boolean isLastResort(ServerId server, DataGroup group) {
+        boolean onlyReboots = group.constraints().stream()
+                .filter(it -> !it.isMove() && it.server().equals(server.value()))
+                .allMatch(it -> it.kind() == Constraint.Kind.REBOOT);
+        if (!onlyReboots) {
+            return false;
+        }
+        Set<ServerId> others =
+                only(allowed, it -> !isBlocked(it, group) && !view.isExcluded(it, spec.name(), group.name()));
+        return others.isEmpty()
+                || (!health(server).isOutOfService()
+                        && others.stream().allMatch(it -> health(it).isOutOfService()));
     }
 
     /** Returns whether an owner may stay although it reports no role yet. It may until a primary or leader is known. */
@@ -166,6 +185,17 @@ public final class Candidates {
 
     private static ImmutableSet<ServerId> only(Collection<ServerId> servers, Predicate<ServerId> test) {
         return servers.stream().filter(test).collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** Returns whether other servers work in the place of one. Only then does its turn to reboot end its leaders. */
+    static boolean hasStandIns(ClusterSpec document, View view, ServerId server) {
+        Predicate<ServerId> isOther = it -> !it.equals(server) && view.isAvailable(it);
+        return view.serverStates().keySet().stream().anyMatch(isOther)
+                && document.systems().values().stream()
+                        .filter(spec -> spec.servers().contains(server))
+                        .allMatch(spec -> spec.servers().stream()
+                                .anyMatch(isOther.and(
+                                        it -> !view.health(it, spec.name()).isOutOfService())));
     }
 
     /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */

@@ -96,12 +96,19 @@ public final class DocumentDraft {
             throw new RefusedChangeException(why);
         });
         constraints.removeIf(constraint::replaces);
+        for (Constraint other : constraints) {
+            if (constraint.kind() == Constraint.Kind.REBOOT && other.kind() == Constraint.Kind.REBOOT) {
+                throw new RefusedChangeException(
+                        "%1$s has its turn to reboot, until it is back and works. `flip undrain %1$s` ends that"
+                                .formatted(other.server()));
+            }
+        }
         // The failback of one group has acted, and must not use up the room for orders.
         constraints.removeIf(
                 it -> it.kind() == Constraint.Kind.FAILBACK && !it.group().isEmpty());
         constraints.add(constraint);
         given.add(constraint);
-        if ((constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.DRILL)
+        if ((constraint.isWholeDrain() || constraint.kind() == Constraint.Kind.DRILL)
                 && inForce.revision().isPaused()) {
             throw new RefusedChangeException("flip is paused, so nothing would move: first run `flip resume`");
         }
@@ -277,8 +284,25 @@ public final class DocumentDraft {
                         + " now, because it is "
                         + Obstacles.of(spec, viewUnder(next), to, group).orElse("not known to be fit"));
             }
-        } else if (constraint.kind() == Constraint.Kind.DRAIN || constraint.kind() == Constraint.Kind.BAN) {
+        } else if (constraint.isWholeDrain() || constraint.kind() == Constraint.Kind.BAN) {
             requireSuccessors(next);
+        }
+        if (constraint.kind() == Constraint.Kind.REBOOT) {
+            requireEmpty(new ServerId(constraint.server()), next);
+        }
+    }
+
+    /** Refuses a turn to reboot that would leave something on its server, as the last one that works. */
+    private void requireEmpty(ServerId server, ClusterSpec next) {
+        View later = viewUnder(next);
+        for (SystemSpec spec : next.systems().values()) {
+            Placement.of(spec, later).forEach((group, owners) -> {
+                if (owners.contains(server)) {
+                    throw new RefusedChangeException(
+                            "no other server is ready to take %s from %s; `flip why ADDRESS` says why"
+                                    .formatted(spec.label(group), server));
+                }
+            });
         }
     }
 
@@ -342,6 +366,6 @@ public final class DocumentDraft {
     }
 
     private boolean isDrained(ServerId server) {
-        return constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.DRAIN && it.drains(server.value()));
+        return constraints.stream().anyMatch(it -> it.isWholeDrain() && it.drains(server.value()));
     }
 }

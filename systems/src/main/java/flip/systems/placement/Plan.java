@@ -50,8 +50,9 @@ public final class Plan {
         systems = clusterSpec.systems();
         revision = clusterSpec.revision();
         drained = revision.constraints().stream()
-                .anyMatch(
-                        it -> it.kind() == Constraint.Kind.DRAIN && it.server().equals(self.value()));
+                        .anyMatch(it -> it.kind() == Constraint.Kind.DRAIN
+                                && it.server().equals(self.value()))
+                || (revision.rebootOf(self).isPresent() && Candidates.hasStandIns(clusterSpec, view, self));
         followedPaths = systems.values().stream()
                 .flatMap(it -> it.supervision().follow().stream())
                 .collect(ImmutableSet.toImmutableSet());

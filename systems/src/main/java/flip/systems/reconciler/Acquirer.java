@@ -1,10 +1,10 @@
 package flip.systems.reconciler;
 
-import flip.membership.protocol.Fitness;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;

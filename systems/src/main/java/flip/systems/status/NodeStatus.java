@@ -86,6 +86,21 @@ public record NodeStatus(
                 .keySet());
     }
 
+    /**
+     * Voters that could take part in an agreement now. Of a pair, none counts until the two share the vote again (W5).
+     */
+    public ImmutableSet<ServerId> workingVoters() {
+        boolean isDecided = witness.filter(
+                        it -> it.winner().isPresent() || !it.yielded().isEmpty())
+                .isPresent();
+        return servers.entrySet().stream()
+                .filter(it -> !isDecided && it.getValue().voter() && view.isAvailable(it.getKey()))
+                .filter(it -> it.getKey().equals(self) || it.getValue().reached())
+                .filter(it -> !it.getValue().problems().contains(Header.Problem.DISK))
+                .map(Map.Entry::getKey)
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
     /** Systems with a datum that is held here with another tool or config than the one in force. */
     public ImmutableSet<String> outdatedSystems() {
         return systems.entrySet().stream()

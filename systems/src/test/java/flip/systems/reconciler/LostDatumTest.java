@@ -10,7 +10,9 @@ import static flip.systems.Given.view;
 import static flip.systems.reconciler.ReconcilerTest.holding;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Notice;
+import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Server;
 import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
@@ -36,6 +38,21 @@ class LostDatumTest {
     private static List<String> removes(ReconcilerFixture stage, String datum) {
         stage.reconciler.reported(stage.now(), new Event.Removed("ip", datum));
         return stage.reconcile();
+    }
+
+    @Test
+    void aRemovedDatumWaitsForItsInterfaceAndIsReleasedIfThatTakesLong() {
+        ReconcilerFixture stage = holding(CATALOG);
+        stage.reconciler.reported(stage.now(), new Event.Checked("ip", Fitness.FALLING, "no address"));
+        stage.reconciler.reported(stage.now(), new Event.InterfacesAwaited(ImmutableSortedSet.of("ip")));
+        assertThat(removes(stage, "1")).noneMatch(it -> it.matches("(alive|down) 1"));
+
+        stage.reconciler.reported(stage.now(), new Event.Checked("ip", Fitness.FIT, ""));
+        assertThat(stage.reconcile()).contains("down 1");
+        assertThat(stage.releases("1")).isEmpty();
+
+        stage.reconciler.reported(stage.now(), new Event.InterfacesAwaited(ImmutableSortedSet.of()));
+        assertThat(stage.reconcile()).containsExactly("alive 1");
     }
 
     @Test

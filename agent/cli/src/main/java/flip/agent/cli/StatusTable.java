@@ -40,6 +40,11 @@ final class StatusTable {
         this.verdictColumns = columns;
     }
 
+    /** The text that a pipe gets. */
+    static String plainText(StatusReport report) {
+        return String.join("\n", new StatusTable(new TextColors(false), Terminal.UNBOUNDED).lines(report)) + "\n";
+    }
+
     /** The verdict with its reasons, the data, and the servers. */
     List<String> lines(StatusReport report) {
         List<String> lines = new ArrayList<>();
@@ -279,7 +284,7 @@ final class StatusTable {
             return textColors.warning("unreachable");
         }
         boolean isDrained = report.orders().stream()
-                .anyMatch(it -> it.kind().equals("drain") && it.server().equals(id));
+                .anyMatch(it -> it.isWholeDrain() && it.server().equals(id));
         return isDrained ? textColors.faint("drained") : textColors.good("up");
     }
 

@@ -17,12 +17,17 @@ public sealed interface AdminCommand {
         List<String> without();
     }
 
-    /** Empties a server, or keeps only a system or a datum away from it. */
+    /**
+     * Empties a server, or keeps only a system or a datum away from it.
+     *
+     * @param forReboot whether it asks for the turn of this agent's own server to reboot
+     */
     record Drain(
             String server,
             String system,
             String datum,
             boolean atOnce,
+            boolean forReboot,
             @SerializedName("for") String duration,
             String reason)
             implements Order {

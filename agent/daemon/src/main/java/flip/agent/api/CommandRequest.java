@@ -48,6 +48,7 @@ public record CommandRequest(AdminCommand command, String remark, Optional<Long>
                             it.optional("system"),
                             it.optional("datum"),
                             it.flag("at_once"),
+                            it.flag("for_reboot"),
                             it.optional("for"),
                             it.optional("reason"))),
             new Syntax<>(

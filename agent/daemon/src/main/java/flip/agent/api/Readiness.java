@@ -63,9 +63,7 @@ public final class Readiness {
         if (order.kind().equals("pause")) {
             return Optional.of("flip is paused, so no server takes anything");
         }
-        return order.kind().equals("drain") && order.server().equals(id)
-                ? Optional.of(id + " is drained")
-                : Optional.empty();
+        return order.isWholeDrain() && order.server().equals(id) ? Optional.of(id + " is drained") : Optional.empty();
     }
 
     private static Stream<String> checks(String id, ServerReport self) {

@@ -188,7 +188,7 @@ public record StatusReport(
     /**
      * An order of an operator. Names that do not apply are empty. Times are as in RFC 3339.
      *
-     * @param kind drain, ban, move, pause, drain_step or drill
+     * @param kind drain, ban, move, pause, drain_step, drill or reboot
      * @param until null if it lasts until it is undone
      */
     public record OrderReport(
@@ -199,7 +199,12 @@ public record StatusReport(
             String author,
             String reason,
             String since,
-            @Nullable String until) {}
+            @Nullable String until) {
+        /** Returns whether the order empties its server. */
+        public boolean isWholeDrain() {
+            return kind.equals("drain") || kind.equals("reboot");
+        }
+    }
 
     /**
      * One system.

@@ -46,7 +46,7 @@ enum Metric {
     ORDERS(
             Scope.CLUSTER,
             Type.GAUGE,
-            "Orders of operators that are in force: drain, ban (a drain of one system or address), move or pause.",
+            "Orders of operators that are in force: drain, ban (a drain of one system or address), move, pause, or reboot (a drain for one).",
             "kind"),
     CONFIG_VERSION(Scope.CLUSTER, Type.GAUGE, "Version of the configuration in force."),
     CONFIG_DRIFT(Scope.SERVER, Type.GAUGE, "1 if the file of this server differs from the configuration in force."),

@@ -141,7 +141,7 @@ final class StatusMetrics {
 
     private void configuration() {
         out.add(Metric.CONFIG_VERSION, status.configurationVersion());
-        for (String kind : List.of("drain", "ban", "move", "pause")) {
+        for (String kind : List.of("drain", "ban", "move", "pause", "reboot")) {
             out.add(Metric.ORDERS, count(status.orders(), it -> it.kind().equals(kind)), kind);
         }
     }

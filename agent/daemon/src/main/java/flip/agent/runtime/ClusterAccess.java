@@ -83,6 +83,9 @@ public interface ClusterAccess {
     /** Servers that hold data with other settings than those in force. */
     Set<ServerId> outdated();
 
+    /** Voters that could take part in an agreement now. */
+    Set<ServerId> workingVoters();
+
     /** Tries new checks of a configuration on this host, and returns those that fail. Blocks for 10 s at most. */
     List<Message.FailedCheck> tryChecks(ClusterSpec next, List<NewCheck> checks);
 

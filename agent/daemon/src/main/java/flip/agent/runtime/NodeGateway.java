@@ -173,6 +173,11 @@ public final class NodeGateway implements ClusterAccess {
     }
 
     @Override
+    public Set<ServerId> workingVoters() {
+        return query(present -> present.node().status().workingVoters());
+    }
+
+    @Override
     public List<Message.FailedCheck> tryChecks(ClusterSpec next, List<NewCheck> checks) {
         try {
             return HealthChecks.tryOnce(running().hookContext(next), checks);

@@ -24,7 +24,7 @@ export function clusterOf(status) {
       ...status.servers[id],
       id,
       isSelf: id === status.server,
-      isDrained: status.orders.some((order) => order.kind === "drain" && order.server === id),
+      isDrained: status.orders.some((order) => ["drain", "reboot"].includes(order.kind) && order.server === id),
       hasProblem: status.problems.some((problem) => problem.fields.server === id),
       awaited: data.filter((datum) => datum.intended.includes(id) && !datum.held.includes(id)),
       data: data.filter((datum) => datum.held.includes(id)),

@@ -13,6 +13,7 @@ const PAUSE_WARNING = "During a pause nothing fails over, whatever breaks.";
 const KINDS = {
   drain: ({ server }) => [`${server} is drained`, { command: "undrain", server }],
   drain_step: ({ server }) => [`${server} is being drained`, { command: "undrain", server }],
+  reboot: ({ server }) => [`${server} is drained for a reboot`, { command: "undrain", server }],
   failback: ({ system }) => [`${system || "Everything"} fails back`],
   drill: ({ server, group }) => [`${group} is on ${server} for a drill`],
   pause: () => ["flip is paused", { command: "resume" }],

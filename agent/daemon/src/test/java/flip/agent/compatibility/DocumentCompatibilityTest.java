@@ -91,7 +91,7 @@ class DocumentCompatibilityTest {
                                 note.reason(),
                                 note.initiator()
                                         .map(by -> by.server() + " " + by.incarnation())
-                                        .orElse("")));
+                                        .orElse(note.bootId())));
             }
 
             assertThat(document.configuration().text()).isEqualTo(release.text(DOCUMENT));

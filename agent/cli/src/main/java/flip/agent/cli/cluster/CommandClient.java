@@ -1,5 +1,6 @@
 package flip.agent.cli.cluster;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import flip.agent.api.AdminCommand;
 import flip.agent.api.ApiJson;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Spec;
         })
 final class CommandClient {
     private static final Duration POLL_PERIOD = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
@@ -68,27 +70,64 @@ final class CommandClient {
         return print(send(command, Optional.of(preview.revision()), false));
     }
 
+    /** Like {@link #run}, but repeats a command that is refused or incomplete, until the time is over. */
+    int runWhenPossible(AdminCommand command, Duration timeout) throws CliException {
+        Stopwatch watch = Stopwatch.createStarted();
+        String shown = "";
+        while (true) {
+            AdminClient.Response last = follow(post(command, Optional.empty(), false));
+            if (last.isOk() && read(last).complete()) {
+                return print(read(last));
+            }
+            String why = last.isConflict() || last.isUnknown()
+                    ? last.errorMessage()
+                    : read(last).message();
+            if (watch.elapsed().compareTo(timeout) >= 0) {
+                throw new CliException(ExitCode.FAILED, "gave up after " + timeout.toMinutes() + " minutes: " + why);
+            }
+            if (!why.equals(shown)) {
+                shown = why;
+                err().println(Terminal.wrapped("waiting: " + why, Terminal.columns()));
+                err().flush();
+            }
+            Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
+        }
+    }
+
     CommandResponse preview(AdminCommand command) throws CliException {
         return send(command, Optional.empty(), true);
     }
 
     /** Sends a command, and returns its final answer. Progress goes to the standard error. */
     CommandResponse send(AdminCommand command, Optional<Long> revision, boolean isPreview) throws CliException {
+        return read(follow(post(command, revision, isPreview)));
+    }
+
+    private AdminClient.Response post(AdminCommand command, Optional<Long> revision, boolean isPreview)
+            throws CliException {
         out().flush(); // A preview comes before the progress.
         String user = Optional.ofNullable(System.getenv("SUDO_USER")).orElse(System.getProperty("user.name"));
-        CommandResponse answer =
-                read(client.post("/v1/orders", new CommandRequest(command, user, revision, isPreview).toJson()));
+        return client.post("/v1/orders", new CommandRequest(command, user, revision, isPreview).toJson());
+    }
+
+    /** Returns the last answer of a command that may go on after its first one. */
+    private AdminClient.Response follow(AdminClient.Response first) throws CliException {
+        AdminClient.Response latest = first;
         String shown = "";
-        while (!answer.operation().isEmpty()) {
+        while (latest.isOk()) {
+            CommandResponse answer = read(latest);
+            if (answer.operation().isEmpty()) {
+                break;
+            }
             if (!json && !answer.message().equals(shown)) {
                 shown = answer.message();
                 err().println(Terminal.wrapped(shown, Terminal.columns()));
                 err().flush();
             }
             Uninterruptibles.sleepUninterruptibly(POLL_PERIOD);
-            answer = read(poll(answer.operation()));
+            latest = poll(answer.operation());
         }
-        return answer;
+        return latest;
     }
 
     private AdminClient.Response poll(String operation) throws CliException {

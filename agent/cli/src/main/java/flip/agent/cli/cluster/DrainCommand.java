@@ -2,6 +2,8 @@ package flip.agent.cli.cluster;
 
 import flip.agent.api.AdminCommand;
 import flip.agent.cli.common.CliException;
+import flip.agent.cli.common.ExitCode;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,9 +20,19 @@ import picocli.CommandLine.Parameters;
             "With a system or an address, only that is kept away from the server.",
             "The agent goes on after Ctrl-C. `flip undrain` stops it."
         },
-        footer = {"  flip drain web1 --reason 'new kernel'", "  flip drain web1 10.0.0.50 --for 2h"})
+        footer = {
+            "  flip drain web1 --reason 'new kernel'",
+            "  flip drain web1 10.0.0.50 --for 2h",
+            "  flip drain --for-reboot && systemctl reboot"
+        })
 final class DrainCommand implements Callable<Integer> {
-    @Parameters(index = "0", paramLabel = "ID", description = "The server.")
+    private static final Duration REBOOT_TIMEOUT = Duration.ofHours(1);
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "The server. Only --for-reboot needs none.")
     private String server = "";
 
     @Parameters(
@@ -43,11 +55,23 @@ final class DrainCommand implements Callable<Integer> {
     @Option(names = "--at-once", description = "Move all addresses together, as always with more than 32.")
     private boolean atOnce;
 
+    @Option(
+            names = "--for-reboot",
+            description =
+                    "Wait up to an hour for this server's turn to reboot: until the cluster can spare it, and no other one has its turn."
+                            + " The drain ends when the server is back and works, or after 10 minutes without a reboot.")
+    private boolean forReboot;
+
     @Mixin
     private CommandClient client = new CommandClient();
 
     @Override
     public Integer call() throws CliException {
-        return client.run(new AdminCommand.Drain(server, system, datum, atOnce, note.length, note.reason));
+        if (server.isEmpty() && !forReboot) {
+            throw new CliException(ExitCode.USAGE, "name the server, as in `flip drain web1`");
+        }
+        String id = server.isEmpty() ? client.agent().status().server() : server;
+        AdminCommand drain = new AdminCommand.Drain(id, system, datum, atOnce, forReboot, note.length, note.reason);
+        return forReboot && !client.isDryRun() ? client.runWhenPossible(drain, REBOOT_TIMEOUT) : client.run(drain);
     }
 }

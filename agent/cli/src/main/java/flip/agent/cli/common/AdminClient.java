@@ -108,6 +108,11 @@ public final class AdminClient {
             return status == 202;
         }
 
+        /** Returns whether the request was right, but the state of the cluster does not allow it. */
+        public boolean isConflict() {
+            return status == 409;
+        }
+
         /** Returns whether the agent cannot tell what has happened: it lost its quorum on the way, or has failed. */
         public boolean isUnknown() {
             return status >= 500;

@@ -1,11 +1,15 @@
 package flip.agent.control.change;
 
+import com.google.common.collect.Comparators;
 import flip.agent.api.CommandException;
 import flip.agent.config.ConfigDifferences;
+import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
+import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Constraint;
 import flip.systems.command.ConstraintTimers;
+import flip.systems.command.RebootDrain;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
 import java.util.List;
@@ -13,15 +17,25 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Proposes the end of orders whose time is over. {@link ConstraintTimers} decides when. Not thread-safe. */
+/**
+ * Proposes the end of orders whose time is over. {@link ConstraintTimers} and {@link RebootDrain} decide when. Not
+ * thread-safe.
+ */
 public final class OrderExpiry {
     private static final Logger log = LoggerFactory.getLogger("flip.orders");
 
+    /** Pause between two checks of this server's turn to reboot. */
+    private static final Duration REBOOT_POLL_PERIOD = Duration.ofSeconds(1);
+
     private final ServerId self;
+    private final ClusterAccess cluster;
+    private final RebootDrain rebootDrain;
     private final ProposalSubmitter proposals;
     private final ConstraintTimers constraintTimers = new ConstraintTimers();
 
-    public OrderExpiry(ServerId self, ProposalSubmitter proposals) {
+    public OrderExpiry(ServerId self, ClusterAccess cluster, ProposalSubmitter proposals) {
+        this.cluster = cluster;
+        rebootDrain = new RebootDrain(self, HostBoot.id());
         this.self = self;
         this.proposals = proposals;
     }
@@ -35,7 +49,24 @@ public final class OrderExpiry {
                 System.currentTimeMillis(),
                 System.nanoTime());
         due.map(ConstraintTimers.Due::expired).filter(it -> !it.isEmpty()).ifPresent(it -> proposeRemoval(agreed, it));
-        return due.map(ConstraintTimers.Due::nextCheck);
+        Optional<Duration> pause = due.map(ConstraintTimers.Due::nextCheck);
+        if (agreed.clusterSpec().revision().rebootOf(self).isEmpty()) {
+            return pause;
+        }
+        endReboot(agreed);
+        return Optional.of(Comparators.min(pause.orElse(REBOOT_POLL_PERIOD), REBOOT_POLL_PERIOD));
+    }
+
+    private void endReboot(Agreed agreed) {
+        RebootDrain.State state = rebootDrain.check(
+                new Moment(System.nanoTime()), agreed.clusterSpec(), agreed.view(), cluster.workingVoters());
+        List<Constraint> turn =
+                agreed.clusterSpec().revision().rebootOf(self).stream().toList();
+        if (state == RebootDrain.State.REBOOTED) {
+            proposeRemoval(agreed, turn, self + " is back from its reboot");
+        } else if (state == RebootDrain.State.OVERDUE && !HostBoot.isShuttingDown()) {
+            proposeRemoval(agreed, turn, self + " has not rebooted, and is back in service");
+        }
     }
 
     private void proposeRemoval(Agreed agreed, List<Constraint> over) {
@@ -45,6 +76,10 @@ public final class OrderExpiry {
                 + ConfigDifferences.sentence(over.stream()
                         .map(it -> it.sentence(agreed.clusterSpec().systems().values()))
                         .toList());
+        proposeRemoval(agreed, over, summary);
+    }
+
+    private void proposeRemoval(Agreed agreed, List<Constraint> over, String summary) {
         try {
             proposals.requireAgreeable(agreed.clusterSpec());
             proposals.propose(

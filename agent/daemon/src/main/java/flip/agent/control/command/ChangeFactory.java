@@ -30,6 +30,7 @@ import flip.agent.config.json.Json;
 import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.agent.control.change.ConfigPlanner;
+import flip.agent.control.change.HostBoot;
 import flip.agent.control.change.HostValidator;
 import flip.agent.control.change.PlannedChange;
 import flip.agent.control.file.LocalConfigFile;
@@ -100,7 +101,7 @@ final class ChangeFactory {
     PlannedChange make() {
         AdminCommand command = request.command();
         if (command instanceof Drain it) {
-            return it.isWhole() ? drain(it) : ban(it);
+            return it.forReboot() ? drainForReboot(it) : it.isWhole() ? drain(it) : ban(it);
         } else if (command instanceof Undrain it) {
             return it.system().isEmpty() && it.datum().isEmpty() ? undrain(server(it.server())) : unban(it);
         } else if (command instanceof AdminCommand.Move it) {
@@ -344,6 +345,23 @@ final class ChangeFactory {
         return give(
                 new Constraint(Kind.DRAIN, id, "", "", note(command.duration(), command.reason())),
                 command.duration(),
+                flip("undrain", id));
+    }
+
+    private PlannedChange drainForReboot(Drain command) {
+        String id = server(command.server());
+        if (!id.equals(host.self().value())) {
+            throw new BadRequestException(
+                    SERVER, "only %s itself can ask for its reboot: run the command there".formatted(id));
+        }
+        if (!command.isWhole() || !command.duration().isEmpty()) {
+            throw new BadRequestException(
+                    "for_reboot", "a drain for a reboot is for the whole server, and ends by itself");
+        }
+        return give(
+                new Constraint(
+                        Kind.REBOOT, id, "", "", note("", command.reason()).inBoot(HostBoot.id())),
+                "",
                 flip("undrain", id));
     }
 

@@ -42,6 +42,7 @@ import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Constraint;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.Handover;
+import flip.systems.command.RebootDrain;
 import flip.systems.placement.Move;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +77,7 @@ public final class CommandExecutor {
     private final ConfigReloader configReloader;
     private final LocalConfigFile ownFile;
     private final HandoverMonitor monitor;
+    private final ClusterAccess cluster;
     private volatile Supplier<ElectionReport> elections = () -> ElectionReport.NONE;
 
     /**
@@ -92,6 +94,7 @@ public final class CommandExecutor {
         this.host = host;
         undoFiles = new UndoFiles(host.settings().dataDir());
         this.keys = keys;
+        this.cluster = cluster;
         monitor = new HandoverMonitor(cluster, arrivalTimeout);
         proposals = new ProposalSubmitter(cluster);
         validator = new ClusterValidator(host, cluster);
@@ -234,7 +237,11 @@ public final class CommandExecutor {
             if (command instanceof Drill drill) {
                 return steps.drill(drill, request.dryRun());
             }
-            if (command instanceof Drain drain && drain.isWhole() && !drain.atOnce() && !request.dryRun()) {
+            if (command instanceof Drain drain
+                    && drain.isWhole()
+                    && !drain.atOnce()
+                    && !drain.forReboot()
+                    && !request.dryRun()) {
                 return steps.drain(drain, now -> check(now, plan(now)), this::carryOut);
             }
             return carryOut(agreed, List.of());
@@ -287,6 +294,12 @@ public final class CommandExecutor {
                         + ")";
             }
             ClusterSpec next = change.draft().build(author, TextSanitizer.printable(summary));
+            if (isForReboot()) {
+                RebootDrain.whyVoteIsNeeded(host.self(), agreed.view(), cluster.workingVoters())
+                        .ifPresent(why -> {
+                            throw new RefusedChangeException(why);
+                        });
+            }
             proposals.requireAgreeable(next);
             List<Move> moves = change.draft().moves(next);
             boolean evicts =
@@ -390,6 +403,24 @@ public final class CommandExecutor {
                     .orElseGet(() -> answer.with(answer.outcome(), answer.message() + successors()));
         }
 
+        private boolean isForReboot() {
+            return command instanceof Drain drain && drain.forReboot();
+        }
+
+        /** Another server may have failed during the handover. Then the same request would be refused now. */
+        private Optional<String> whyStillNeeded() {
+            Agreed now = proposals.awaitAgreed();
+            if (now.clusterSpec().revision().rebootOf(host.self()).isEmpty()) {
+                return Optional.of("somebody has cancelled it");
+            }
+            try {
+                Handover unused = check(now, plan(now));
+                return Optional.empty();
+            } catch (RefusedChangeException e) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
+
         /** The server that the command drains as a whole. Other drains end no leader. */
         private Optional<String> drainedServer() {
             return command instanceof Drain drain && drain.isWhole() ? Optional.of(drain.server()) : Optional.empty();
@@ -475,6 +506,9 @@ public final class CommandExecutor {
             }
             if (missing.isEmpty() && promisesAll) {
                 missing = monitor.awaitAll(extra, waits);
+            }
+            if (missing.isEmpty() && isForReboot()) {
+                return whyStillNeeded();
             }
             return missing.map(it -> it + ": see `flip status`");
         }

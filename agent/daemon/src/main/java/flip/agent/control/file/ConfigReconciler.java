@@ -110,7 +110,7 @@ public final class ConfigReconciler implements AutoCloseable {
         this.cluster = cluster;
         this.proposals = proposals;
         this.keys = keys;
-        orderExpiry = new OrderExpiry(host.self(), proposals);
+        orderExpiry = new OrderExpiry(host.self(), cluster, proposals);
         latest = host.settings().clusterSpec();
         executor.setRemoveOnCancelPolicy(true);
         executor.setKeepAliveTime(1, TimeUnit.MINUTES);

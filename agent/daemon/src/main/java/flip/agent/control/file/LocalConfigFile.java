@@ -1,6 +1,5 @@
 package flip.agent.control.file;
 
-import flip.agent.config.RestartKeys;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.AgreedSpecReader;
@@ -8,6 +7,7 @@ import flip.agent.config.ConfigDifferences;
 import flip.agent.config.ConfigurationFile;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
+import flip.agent.config.RestartKeys;
 import flip.agent.config.Settings;
 import flip.agent.control.keys.ClusterKeys;
 import flip.agent.runtime.ClusterAccess.Agreed;

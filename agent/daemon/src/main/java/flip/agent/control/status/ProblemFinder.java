@@ -119,6 +119,10 @@ final class ProblemFinder {
         String sentence = ConfigReport.sentence(order, agent.systems());
         switch (order.kind()) {
             case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
+            case REBOOT ->
+                add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
+                        .withRemedy("It ends when that server is back, and works. Otherwise run `" + undo(order) + "`.")
+                        .with("server", order.server()));
             case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
                 add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
                         .withRemedy(
@@ -137,7 +141,7 @@ final class ProblemFinder {
                 .findFirst()
                 .orElse(order.group());
         Stream<String> words = switch (order.kind()) {
-            case DRAIN, DRAIN_STEP -> Stream.of("undrain", order.server());
+            case DRAIN, DRAIN_STEP, REBOOT -> Stream.of("undrain", order.server());
             case BAN -> Stream.of("undrain", order.server(), order.system(), datum);
             default -> Stream.of("failback", order.system(), datum);
         };

@@ -2,6 +2,7 @@ package flip.agent.control.command;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import flip.agent.api.ApiJson;
 import flip.agent.api.Caller;
 import flip.agent.api.CommandRequest;
@@ -193,6 +194,11 @@ final class InstantCluster implements ClusterAccess {
     @Override
     public Set<ServerId> outdated() {
         return outdated;
+    }
+
+    @Override
+    public Set<ServerId> workingVoters() {
+        return Sets.difference(now().view().voters(), silent);
     }
 
     @Override

@@ -95,6 +95,23 @@ class OrdersTest {
     }
 
     @Test
+    void aServerAsksOnlyForItsOwnRebootAndGetsItOnlyWithASpareVote() {
+        String reboot = DRAIN + ", 'for_reboot': true";
+        assertThat(catchThrowable(() -> cluster.order(reboot.replace("'a'", "'b'"))))
+                .hasMessageContaining("only b itself");
+        cluster.silent = Set.of(new ServerId("c"));
+        assertThat(catchThrowable(() -> cluster.order(reboot))).hasMessageContaining("lacks that of c");
+        cluster.silent = Set.of();
+
+        CommandResponse answer = cluster.order(reboot);
+
+        assertThat(answer.complete()).isTrue();
+        assertThat(answer.message()).startsWith("a is drained for a reboot: ");
+        cluster.order("'command': 'undrain', 'server': 'a'");
+        assertThat(orders()).isEmpty();
+    }
+
+    @Test
     void aDrainMovesOneGroupAtATimeAndLeavesOnlyItself() {
         loadA();
         List<Integer> sizes = new CopyOnWriteArrayList<>();

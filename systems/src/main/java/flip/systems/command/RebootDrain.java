@@ -1,0 +1,100 @@
+package flip.systems.command;
+
+import com.google.common.collect.Sets;
+import flip.membership.protocol.HealthCondition;
+import flip.membership.protocol.Moment;
+import flip.membership.protocol.ServerId;
+import flip.membership.protocol.View;
+import flip.systems.catalog.ClusterSpec;
+import flip.systems.catalog.Constraint;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides when a server may have its turn to reboot, and when that turn is over.
+ *
+ * <p>The turn is a {@link Constraint.Kind#REBOOT}. A document has at most one, and each document is made from the one
+ * before (I14). So two servers never get their turns at the same time. Only the server itself ends its turn: one that
+ * does not come back, or comes back broken, keeps the others from following it.
+ */
+public final class RebootDrain {
+    /** Time after which a server that has not rebooted gives its turn back. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private final ServerId self;
+    private final String bootId;
+
+    /** The order of this server that was seen last, and since when. */
+    private Optional<Constraint> known = Optional.empty();
+
+    private Moment knownSince = Moment.NEVER;
+
+    /** What a server must do about its own turn. */
+    public enum State {
+        /** It has none. */
+        NONE,
+        /** The turn goes on. */
+        WAITING,
+        /** It has rebooted, and works. The turn ends. */
+        REBOOTED,
+        /** It has not rebooted in time. The turn ends, unless the host is shutting down. */
+        OVERDUE
+    }
+
+    /**
+     * Follows the turn of one server.
+     *
+     * @param bootId differs in each boot of the host
+     */
+    public RebootDrain(ServerId self, String bootId) {
+        this.self = self;
+        this.bootId = bootId;
+    }
+
+    /**
+     * Returns why the others could not go on without the vote of a server; empty if they could.
+     *
+     * @param workingVoters voters that could take part in an agreement now
+     */
+    public static Optional<String> whyVoteIsNeeded(ServerId server, View view, Set<ServerId> workingVoters) {
+        // One of a pair goes on alone when the other one yields (W4).
+        int needed = view.hasWitness() ? 1 : view.quorum();
+        if (workingVoters.stream().filter(it -> !it.equals(server)).count() >= needed) {
+            return Optional.empty();
+        }
+        Set<ServerId> missing = Sets.filter(view.voters(), it -> !it.equals(server) && !workingVoters.contains(it));
+        return Optional.of("the cluster needs the vote of " + server
+                + (missing.isEmpty()
+                        ? ", as it has no spare one"
+                        : ", as long as it lacks that of " + missing.iterator().next()));
+    }
+
+    /** Returns the state of this server's turn under that agreement. */
+    public State check(Moment now, ClusterSpec document, View view, Set<ServerId> workingVoters) {
+        Optional<Constraint> order = document.revision().rebootOf(self);
+        if (!order.equals(known)) {
+            known = order;
+            knownSince = now;
+        }
+        if (order.isEmpty()) {
+            return State.NONE;
+        }
+        if (!view.isAvailable(self)) {
+            return State.WAITING;
+        }
+        if (order.get().note().bootId().equals(bootId)) {
+            return now.isBefore(knownSince.plus(TIMEOUT)) ? State.WAITING : State.OVERDUE;
+        }
+        boolean votes = workingVoters.contains(self)
+                || !document.configuration().roster().voters().contains(self);
+        return votes && passesChecks(document, view) ? State.REBOOTED : State.WAITING;
+    }
+
+    private boolean passesChecks(ClusterSpec document, View view) {
+        return document.systems().values().stream()
+                .filter(spec -> spec.servers().contains(self))
+                .map(spec -> view.health(self, spec.name()))
+                .allMatch((HealthCondition it) -> it.fitness().isDecided() && !it.isOutOfService());
+    }
+}
