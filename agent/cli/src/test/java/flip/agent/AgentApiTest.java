@@ -206,7 +206,7 @@ class AgentApiTest {
         Path file = Files.writeString(Files.createDirectory(folder.resolve(id)).resolve("flip.json"), config);
         ReadResult result = StartSettings.read(file, new LocalIdSource.Named(id));
         assertThat(result).as(result.report()).isInstanceOf(ReadResult.Accepted.class);
-        Agent agent = new Agent(file, ((ReadResult.Accepted) result).settings());
+        Agent agent = new Agent(file, ((ReadResult.Accepted) result).settings(), Object::toString);
         agents.put(agent, Threads.supplyAsync(agent::run));
     }
 

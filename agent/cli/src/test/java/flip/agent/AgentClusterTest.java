@@ -139,7 +139,7 @@ class AgentClusterTest {
         start("flip2");
         await().atMost(BOUND).until(() -> Files.exists(folder.resolve("flip2/flip.sock")));
 
-        int exit = new Agent(file("flip2"), settings("flip2")).run();
+        int exit = new Agent(file("flip2"), settings("flip2"), Object::toString).run();
 
         assertThat(exit).isEqualTo(Agent.CANNOT_START);
         assertThat(folder.resolve("flip2/flip.sock")).exists();
@@ -729,7 +729,7 @@ class AgentClusterTest {
         if (!Files.exists(file(id))) {
             write(id, 0, "\"192.168.0.2\", \"192.168.0.1\"");
         }
-        Agent agent = new Agent(file(id), settings(id));
+        Agent agent = new Agent(file(id), settings(id), Object::toString);
         agents.put(id, new Running(agent, CompletableFuture.supplyAsync(agent::run, thread(id))));
     }
 

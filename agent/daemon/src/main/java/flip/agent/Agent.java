@@ -2,6 +2,7 @@ package flip.agent;
 
 import flip.agent.api.EventCode;
 import flip.agent.api.Problem;
+import flip.agent.api.StatusReport;
 import flip.agent.api.Tokens;
 import flip.agent.config.AgreedSpecReader;
 import flip.agent.config.DefaultPaths;
@@ -21,6 +22,7 @@ import flip.agent.driver.DriverRegistry;
 import flip.agent.dump.PrivateFile;
 import flip.agent.dump.StepRecorder;
 import flip.agent.election.ElectionService;
+import flip.agent.hooks.AlertHook;
 import flip.agent.hooks.NotifyHooks;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.host.AddressWatch;
@@ -60,6 +62,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +97,7 @@ final class Agent {
     private final AgentShutdown agentShutdown;
     private final ProgramRunner hooks;
     private final NotifyHooks notifyHooks;
+    private final AlertHook alertHook;
     private final ClusterKeys keys;
     private final CommandExecutor commandExecutor;
     private final ConfigReloader configReloader;
@@ -106,7 +110,7 @@ final class Agent {
     private volatile Optional<AdminServer> admin = Optional.empty();
     private volatile Optional<HttpListener> http = Optional.empty();
 
-    Agent(Path config, Settings settings) {
+    Agent(Path config, Settings settings, Function<StatusReport, String> statusText) {
         this.settings = settings;
         this.agentShutdown = new AgentShutdown(settings.self(), settings.clusterSpec());
         this.clusterSpecs = new ClusterSpecCache(new AgreedSpecReader(settings.self()), settings.clusterSpec());
@@ -121,6 +125,7 @@ final class Agent {
         this.commandExecutor = new CommandExecutor(config, host, link, keys);
         this.configReloader = commandExecutor.configReloader();
         this.adminService = new DefaultAdminService(link, commandExecutor, stepRecorder);
+        this.alertHook = new AlertHook(settings, hooks, adminService, statusText);
         adminService.addProblemSource(this::localProblems);
         adminService.addProblemSource(Logging::problems);
         adminService.addProblemSource(notifyHooks::problems);
@@ -168,6 +173,7 @@ final class Agent {
                 DriverRegistry drivers = new DriverRegistry(programs.folders(), settings.dataDir());
                 AddressWatch watch = new AddressWatch(programs.folders(), settings.dataDir(), drivers);
                 hooks;
+                alertHook;
                 ConfigReconciler configReconciler = commandExecutor.configReconciler();
                 EventJournal events = new EventJournal(settings.dataDir());
                 ScriptRunner runner = new ScriptRunner(programs.folders())) {
@@ -285,6 +291,7 @@ final class Agent {
                     http = settings.http().map(it -> HttpListener.start(it, settings.dataDir(), adminService));
                     systemd.linkSocket(admin.get().socket());
                     systemd.ready(group, adminService::status);
+                    alertHook.start();
                     WarmUpCluster.begin();
                 }
                 log.info(

@@ -1,5 +1,6 @@
 package flip.agent;
 
+import flip.agent.api.StatusReport;
 import flip.agent.config.LocalIdSource;
 import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
@@ -10,6 +11,7 @@ import flip.agent.telemetry.Logging;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
 /** Entry point of the daemon: reads the settings, starts the log, and runs the agent. */
@@ -23,14 +25,15 @@ public final class AgentMain {
      * Runs an agent to its end. Nothing may be logged before the settings of the log are known.
      *
      * @param id of this server, if the command line names it
+     * @param statusText makes the text of {@code flip status}, for the hook {@code alert}
      * @return exit code for the process
      */
-    public static int run(Path config, Optional<String> id) {
+    public static int run(Path config, Optional<String> id, Function<StatusReport, String> statusText) {
         ReadResult readResult = StartSettings.read(config, LocalIdSource.of(id));
         if (readResult instanceof ReadResult.Accepted accepted) {
             Logging.startAsync(accepted.settings());
             try {
-                Agent agent = new Agent(config, accepted.settings());
+                Agent agent = new Agent(config, accepted.settings(), statusText);
                 Signals.on("TERM", agent::leave);
                 Signals.on("INT", agent::leave);
                 if (!Signals.on("HUP", agent::reload)) {

@@ -60,7 +60,7 @@ class DataDirCompatibilityTest {
         Path file = configuration(release);
         ReadResult read = StartSettings.read(file, new LocalIdSource.Named("web1"));
         assertThat(read).as(read.report()).isInstanceOf(ReadResult.Accepted.class);
-        Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings());
+        Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings(), Object::toString);
 
         CompletableFuture<Integer> running = Threads.supplyAsync(agent::run);
         try {

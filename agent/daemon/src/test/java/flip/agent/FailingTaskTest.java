@@ -34,7 +34,7 @@ class FailingTaskTest {
                  "servers": {"a": {"ip": "127.0.0.1", "port": %d}}}
                 """.formatted(FreePort.onLoopback()));
         ReadResult read = StartSettings.read(file, new LocalIdSource.Named("a"));
-        Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings());
+        Agent agent = new Agent(file, ((ReadResult.Accepted) read).settings(), Object::toString);
         CompletableFuture<Integer> running = Threads.supplyAsync(agent::run);
         try {
             await().atMost(TIMEOUT)

@@ -68,7 +68,7 @@ class LeavingAtOnceTest {
                 """.formatted(folder, FreePort.onLoopback()));
         ReadResult readResult = ConfigurationFile.read(file, new LocalIdSource.Named("flip"), true);
         assertThat(readResult).as(readResult.report()).isInstanceOf(ReadResult.Accepted.class);
-        return new Agent(file, ((ReadResult.Accepted) readResult).settings());
+        return new Agent(file, ((ReadResult.Accepted) readResult).settings(), Object::toString);
     }
 
     private void script(String name, String line) throws IOException {

@@ -212,11 +212,13 @@ class HealthTest {
                 {'file': '%s', 'exists': false, 'interval': 200}]}
                 """.formatted(trouble));
         fixture.agents().startAll();
-        // The server that is up first may get both addresses. Nothing moves between servers whose checks have no result.
+        // The server that is up first may get both addresses. Nothing moves between servers whose checks have no
+        // result.
         fixture.awaitStatus(
                 "flip2", status -> HOSTS.stream().map(status::stateOf).allMatch("up"::equals));
-        fixture.awaitTimeline(timeline -> !timeline.holders(ClusterExtension.FIRST).isEmpty()
-                && !timeline.holders(ClusterExtension.SECOND).isEmpty());
+        fixture.awaitTimeline(
+                timeline -> !timeline.holders(ClusterExtension.FIRST).isEmpty()
+                        && !timeline.holders(ClusterExtension.SECOND).isEmpty());
 
         fixture.assertNothingMovesFor(Duration.ofSeconds(3));
         Files.createFile(trouble);

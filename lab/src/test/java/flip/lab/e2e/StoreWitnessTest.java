@@ -147,8 +147,11 @@ class StoreWitnessTest {
     void aFileThatWasEditedButNeverAppliedChangesNothingAtARestart() throws IOException {
         ClusterFile file = fixture.cluster(PAIR, List.of(FIRST), hosts -> withWitness(pair(hosts)));
         Path journal = fixture.agents().folder().resolve("journal");
-        String note = fixture.script("note", "#!/bin/sh\necho $1 >>" + journal + "\n[ $1 != job ] || exec sleep 600\n", "rwx------");
-        file.json().getAsJsonObject("witness").addProperty("program", "/usr/bin/env A=1 " + Repository.root().resolve("scripts/witness_dir.sh"));
+        String note = fixture.script(
+                "note", "#!/bin/sh\necho $1 >>" + journal + "\n[ $1 != job ] || exec sleep 600\n", "rwx------");
+        file.json()
+                .getAsJsonObject("witness")
+                .addProperty("program", "/usr/bin/env A=1 " + Repository.root().resolve("scripts/witness_dir.sh"));
         file.with("ip", "{health: [{command: '%1$s health'}], notify: '%1$s notify', run: '%1$s job'}".formatted(note));
         share();
         PAIR.forEach(this::start);
@@ -170,7 +173,8 @@ class StoreWitnessTest {
 
         awaitReady();
         awaitOwner("a");
-        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(journal).content().contains("health", "notify", "job"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(journal).content().contains("health", "notify", "job"));
         fixture.crash("a");
         awaitOwner("b");
     }

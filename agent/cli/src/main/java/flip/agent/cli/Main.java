@@ -3,6 +3,7 @@ package flip.agent.cli;
 import flip.agent.AgentMain;
 import flip.agent.os.TextSanitizer;
 import flip.agent.telemetry.Logging;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,12 +20,16 @@ public final class Main {
             Optional<AgentArguments> agent = AgentArguments.parse(arguments);
             System.exit(
                     agent.isPresent()
-                            ? AgentMain.run(agent.get().config(), agent.get().id())
-                            : Commands.run(arguments, AgentMain::run));
+                            ? runAgent(agent.get().config(), agent.get().id())
+                            : Commands.run(arguments, Main::runAgent));
         } catch (RuntimeException | Error e) {
             // Other threads would keep the process alive for ever.
             System.err.print(TextSanitizer.printableTrace(e));
             System.exit(AgentMain.INTERNAL_ERROR);
         }
+    }
+
+    private static int runAgent(Path config, Optional<String> id) {
+        return AgentMain.run(config, id, report -> StatusTable.plainText(report));
     }
 }

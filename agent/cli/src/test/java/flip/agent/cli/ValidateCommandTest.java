@@ -35,7 +35,7 @@ class ValidateCommandTest {
                         "there is no script /bin/true now",
                         "ip_donw",
                         "health[0].command",
-"there is no script /no/check",
+                        "there is no script /no/check",
                         "no interface nosuch0",
                         "put its jar into plugins_dir");
     }

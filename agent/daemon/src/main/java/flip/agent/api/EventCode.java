@@ -142,6 +142,7 @@ public enum EventCode {
             "`alive`, `down` or a hook has failed.",
             "system datum verb took_ms reason"),
     SCRIPT_OUTPUT(Topic.PROGRAMS, Severity.INFO, Shown.IN_DETAILS, "A script printed a line.", "system datum"),
+    ALERT_FAILED(Topic.PROGRAMS, Severity.WARNING, "The hook `alert` has failed.", "reason"),
     DRIVER_FAILED(Topic.PROGRAMS, Severity.ERROR, "A driver has ended, hangs or cannot start.", "driver"),
     DRIVER_LOCK_FAILED(
             Topic.PROGRAMS, Severity.WARNING, "The lock file of a driver is taken, or cannot be used.", "driver"),

@@ -63,7 +63,8 @@ public record Failover(
     /** The same failover, after this server has lost sight of it. Its gap stays unknown. */
     public Failover abandoned() {
         String last = steps.isEmpty() ? startedAt : steps.get(steps.size() - 1).time();
-        return new Failover(id, system, data, count, from, to, cause, reason, startedAt, last, null, true, steps, advice);
+        return new Failover(
+                id, system, data, count, from, to, cause, reason, startedAt, last, null, true, steps, advice);
     }
 
     /** What moved and why, for people. */

@@ -27,6 +27,7 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "scripts_dir",
             "programs",
             "plugins_dir",
+            "alert",
             "bind",
             "admin",
             "elections");
@@ -50,7 +51,8 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
     static final ConfigKeys FILE = new ConfigKeys(
             "the configuration", ImmutableSortedSet.copyOf(Sets.union(OWN, SHARED)), ImmutableSortedSet.of());
 
-    static final ConfigKeys SERVER = keys("a server", "ip", "port", "systems", "system", "priority", "voter", "weight", "config");
+    static final ConfigKeys SERVER =
+            keys("a server", "ip", "port", "systems", "system", "priority", "voter", "weight", "config");
 
     static final ConfigKeys WITNESS = keys("witness", "program", "gateway", "accept_two_owners");
 

@@ -301,6 +301,7 @@ public final class ConfigurationFile {
                 new ElectionSettings(
                         own.electionSocket().orElseGet(() -> DefaultPaths.electionSocket(dataDir, self, alone)),
                         own.electionSocket().isPresent()),
+                own.alert(),
                 DocumentDraft.first(clusterSpec),
                 safety.problems(clusterSpec.configuration().roster().servers(), own.bind()),
                 ImmutableList.copyOf(errors),

@@ -1,20 +1,20 @@
 package flip.agent.config;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.Collection;
-import java.net.InetAddress;
-import java.net.Inet4Address;
-import flip.systems.catalog.SystemSpec;
-import flip.membership.protocol.ServerId;
-import com.google.common.net.InetAddresses;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.net.InetAddresses;
 import flip.agent.os.IpAddress;
+import flip.membership.protocol.ServerId;
+import flip.systems.catalog.SystemSpec;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Tells addresses of this host from those of others. */
 public final class HostAddress {
@@ -33,7 +33,9 @@ public final class HostAddress {
         }
     }
 
-    /** Tells why a datum cannot be held on an interface of this host. Empty if it can, or if there is no such interface. */
+    /**
+     * Tells why a datum cannot be held on an interface of this host. Empty if it can, or if there is no such interface.
+     */
     public static Optional<String> whyNotUsable(String datum, String place) {
         return IpAddress.ofDatum(datum)
                 .map(IpAddress::inetAddress)
@@ -44,15 +46,19 @@ public final class HostAddress {
     /** The same for each address of these systems that this server may get. */
     public static ImmutableSet<String> whyNotUsable(Collection<SystemSpec> systems, ServerId self) {
         Map<String, Set<InetAddress>> byPlace = new HashMap<>();
-        return WatchedAddresses.of(systems.stream().filter(WatchedAddresses::isBuiltIn).toList(), self).stream()
+        return WatchedAddresses.of(
+                        systems.stream().filter(WatchedAddresses::isBuiltIn).toList(), self)
+                .stream()
                 .filter(WatchedAddresses.Watched::ours)
-                .filter(it -> byPlace.computeIfAbsent(it.place(), HostAddress::broadcastAddresses).contains(it.address()))
+                .filter(it -> byPlace.computeIfAbsent(it.place(), HostAddress::broadcastAddresses)
+                        .contains(it.address()))
                 .map(it -> isBroadcast(it.address(), it.place()))
                 .collect(ImmutableSet.toImmutableSet());
     }
 
     private static String isBroadcast(InetAddress address, String place) {
-        return "%s is the broadcast address of the network on %s: write another one".formatted(address.getHostAddress(), place);
+        return "%s is the broadcast address of the network on %s: write another one"
+                .formatted(address.getHostAddress(), place);
     }
 
     /** Linux takes the last address of each IPv4 network for that, unless the network has only two (RFC 3021). */
@@ -60,7 +66,8 @@ public final class HostAddress {
         try {
             return Optional.ofNullable(NetworkInterface.getByName(place)).stream()
                     .flatMap(it -> it.getInterfaceAddresses().stream())
-                    .filter(it -> it.getAddress() instanceof Inet4Address && it.getNetworkPrefixLength() < Integer.SIZE - 1)
+                    .filter(it ->
+                            it.getAddress() instanceof Inet4Address && it.getNetworkPrefixLength() < Integer.SIZE - 1)
                     .map(it -> InetAddresses.coerceToInteger(it.getAddress()) | (-1 >>> it.getNetworkPrefixLength()))
                     .map(InetAddresses::fromInteger)
                     .collect(Collectors.toSet());

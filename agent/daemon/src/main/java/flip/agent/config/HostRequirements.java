@@ -1,24 +1,25 @@
 package flip.agent.config;
 
-import flip.agent.config.json.SourcePosition;
-import flip.systems.catalog.Program;
-import java.util.ArrayList;
 import flip.agent.config.json.Json;
 import flip.agent.config.json.JsonParser;
 import flip.agent.config.json.Problem;
 import flip.agent.config.json.Problems;
+import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.HealthCheck.Kind;
+import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Finds the steps, checks, jobs and hooks that cannot work on this host. Only commands ask: an agent starts all the
@@ -36,16 +37,22 @@ public final class HostRequirements {
      */
     public static List<Problem> of(Path file, Settings settings, BiFunction<Kind, String, Optional<String>> whyNot)
             throws IOException {
-        Optional<ServerId> self = Optional.of(serversHere(settings)).filter(it -> it.size() == 1).map(it -> it.get(0));
+        Optional<ServerId> self =
+                Optional.of(serversHere(settings)).filter(it -> it.size() == 1).map(it -> it.get(0));
         List<Problem> found = new ArrayList<>(inspect(
                 file,
                 settings,
-                (root, problems) -> WitnessReader.program(root).ifPresent(it -> checkProgram(it, self, whyNot, problems)),
+                (root, problems) -> Stream.concat(WitnessReader.program(root).stream(), root.find("alert").stream())
+                        .forEach(it -> checkProgram(it, self, whyNot, problems)),
                 (system, problems) -> check(system, self, whyNot, problems)));
         Problems ofAddresses = new Problems(file.toString(), "", false);
         // A server may have its own interface, so the file is read again for this one.
         self.map(it -> HostAddress.whyNotUsable(
-                        new AgreedSpecReader(it).read(settings.clusterSpec().configuration().text()).systems().values(), it))
+                        new AgreedSpecReader(it)
+                                .read(settings.clusterSpec().configuration().text())
+                                .systems()
+                                .values(),
+                        it))
                 .ifPresent(reasons -> reasons.forEach(why -> ofAddresses.error(SourcePosition.WHOLE, why, "")));
         found.addAll(ofAddresses.all());
         return found;
@@ -85,7 +92,10 @@ public final class HostRequirements {
     }
 
     private static void check(
-            Json.ObjectNode system, Optional<ServerId> self, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+            Json.ObjectNode system,
+            Optional<ServerId> self,
+            BiFunction<Kind, String, Optional<String>> whyNot,
+            Problems problems) {
         for (String key : List.of("driver", "alive", "down")) {
             system.find(key).ifPresent(value -> checkName(value, Kind.COMMAND, whyNot, problems));
         }
@@ -115,7 +125,8 @@ public final class HostRequirements {
                 .ifPresent(why -> problems.error(value.position(), why, ""));
     }
 
-    private static void checkProgram(Json value, Optional<ServerId> self, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
+    private static void checkProgram(
+            Json value, Optional<ServerId> self, BiFunction<Kind, String, Optional<String>> whyNot, Problems problems) {
         Program program = SupervisionReader.program(value);
         whyNot.apply(Kind.COMMAND, program.name())
                 .or(() -> WrappedProgram.whyNotStartable(program.words(), self))

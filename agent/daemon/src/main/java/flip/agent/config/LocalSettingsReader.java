@@ -8,6 +8,7 @@ import flip.agent.config.json.ProblemText;
 import flip.agent.os.FileAccess;
 import flip.agent.os.HostSyntax;
 import flip.agent.os.IpAddress;
+import flip.systems.catalog.Program;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -48,7 +49,8 @@ final class LocalSettingsReader {
             Optional<String> bind,
             Optional<Path> adminSocket,
             Optional<HttpSettings> http,
-            Optional<Path> electionSocket) {}
+            Optional<Path> electionSocket,
+            Program alert) {}
 
     Own read() {
         return read(new SecretsReader(file, path).read());
@@ -76,7 +78,8 @@ final class LocalSettingsReader {
                 file.object()
                         .find("elections")
                         .flatMap(it -> JsonFields.of(it, ConfigKeys.ELECTIONS, file.problems()))
-                        .flatMap(it -> socket(it, "elections", "election")));
+                        .flatMap(it -> socket(it, "elections", "election")),
+                SupervisionReader.program(file, "alert"));
     }
 
     private Optional<String> bind() {

@@ -27,6 +27,7 @@ import org.slf4j.event.Level;
  * @param adminSocket path of the management socket
  * @param http where to serve the API over TCP; empty for nowhere
  * @param elections where programs take part in elections
+ * @param alert hook that tells somebody of trouble; {@link Program#NONE} if there is none
  * @param clusterSpec the cluster's part, as the first document of a new cluster
  * @param warnings problems that do not stop the agent
  * @param fileErrors why the file is refused. If there are any, {@code clusterSpec} is not from the file: it is the
@@ -45,6 +46,7 @@ public record Settings(
         Path adminSocket,
         Optional<HttpSettings> http,
         ElectionSettings elections,
+        Program alert,
         ClusterSpec clusterSpec,
         ImmutableList<Problem> warnings,
         ImmutableList<Problem> fileErrors,
@@ -69,6 +71,7 @@ public record Settings(
                 adminSocket,
                 http,
                 elections,
+                alert,
                 spec,
                 warnings,
                 fileErrors,

@@ -16,15 +16,11 @@ public final class TimingReader {
 
     private static final Timing LAN = profile(250, 1000, 375);
 
-
     /** The profile for servers that a backup may pause. It is as tolerant as keepalived with {@code advert_int 1}. */
     public static final Timing VM = profile(500, 3000, 375);
 
-    private static final ImmutableMap<String, Timing> PROFILES = ImmutableMap.of(
-            "lan", LAN,
-            "fast", profile(100, 250, 60),
-            "vm", VM,
-            "wan", profile(5000, 15000, 3000));
+    private static final ImmutableMap<String, Timing> PROFILES =
+            ImmutableMap.of("lan", LAN, "fast", profile(100, 250, 60), "vm", VM, "wan", profile(5000, 15000, 3000));
 
     private TimingReader() {}
 

@@ -45,7 +45,11 @@ public final class WrappedProgram {
         }
         List<String> arguments = words.subList(1, words.size());
         if (ENV.matcher(words.get(0)).matches()) {
-            return check(arguments.stream().dropWhile(it -> it.matches("(?s)(?!PATH=)\\w+=.*")).toList(), self);
+            return check(
+                    arguments.stream()
+                            .dropWhile(it -> it.matches("(?s)(?!PATH=)\\w+=.*"))
+                            .toList(),
+                    self);
         }
         if (!SHELL.matcher(words.get(0)).matches()) {
             return Optional.empty();
@@ -88,7 +92,8 @@ public final class WrappedProgram {
         if (name.matches("\\w[\\w.+-]*")) {
             return isInPath(name)
                     ? Optional.empty()
-                    : Optional.of("there is no program " + name + " in the PATH: install it, or write its absolute path");
+                    : Optional.of(
+                            "there is no program " + name + " in the PATH: install it, or write its absolute path");
         }
         if (!name.startsWith("/")) {
             return Optional.empty();
@@ -99,7 +104,8 @@ public final class WrappedProgram {
         }
         return file.canExecute()
                 ? whyNotStartable(words, self)
-                : Optional.of("script %s is not executable: run chmod a+rx %s".formatted(name, ShellQuoting.quoted(name)));
+                : Optional.of(
+                        "script %s is not executable: run chmod a+rx %s".formatted(name, ShellQuoting.quoted(name)));
     }
 
     private static boolean isInPath(String name) {

@@ -306,8 +306,8 @@ final class Driver implements ResidentProgram {
     }
 
     /**
-     * A kill moves the addresses. Under a kernel lease they are served until that ends, and are silent afterwards. So
-     * a process that only stalls gets that time.
+     * A kill moves the addresses. Under a kernel lease they are served until that ends, and are silent afterwards. So a
+     * process that only stalls gets that time.
      */
     private long spareUntil(long nowNanos) {
         return ready && offersKernelLease && fallback.isAllUnderKernelLease() ? confirmedLeaseEndNanos : nowNanos;

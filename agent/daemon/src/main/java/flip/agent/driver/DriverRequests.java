@@ -1,6 +1,5 @@
 package flip.agent.driver;
 
-import java.util.function.LongSupplier;
 import com.google.common.collect.Lists;
 import flip.agent.driver.ResidentProgram.Directive;
 import flip.agent.script.ScriptRunner;
@@ -14,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 

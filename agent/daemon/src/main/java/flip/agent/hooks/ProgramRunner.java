@@ -1,19 +1,15 @@
 package flip.agent.hooks;
 
-import flip.agent.telemetry.Events;
 import flip.agent.api.EventCode;
 import flip.agent.config.AgreedSpecReader;
-import flip.agent.script.ProgramAllowlist;
-import flip.agent.config.ConfigurationFile;
-import flip.agent.config.LocalIdSource;
-import flip.agent.config.ReadResult;
 import flip.agent.config.Settings;
 import flip.agent.os.Threads;
+import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
 import flip.agent.script.ScriptRun;
 import flip.agent.script.ScriptRunner;
-import flip.membership.protocol.ServerId;
+import flip.agent.telemetry.Events;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.RunAs;
@@ -25,13 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs the programs of checks, hooks and the witness, apart from {@code alive} and {@code down}. Thread-safe. */
@@ -66,8 +61,13 @@ public final class ProgramRunner implements AutoCloseable {
     }
 
     private Optional<String> whyNotOffered(Program program) {
-        return allowlist.whyNotOffered(program, e -> Events.of(EventCode.FILE_FAILED)
-                .publish("{} cannot be noted, so keep it in the file until a reload succeeds: {}", program.name(), e.getMessage()));
+        return allowlist.whyNotOffered(
+                program,
+                e -> Events.of(EventCode.FILE_FAILED)
+                        .publish(
+                                "{} cannot be noted, so keep it in the file until a reload succeeds: {}",
+                                program.name(),
+                                e.getMessage()));
     }
 
     /**
@@ -95,7 +95,7 @@ public final class ProgramRunner implements AutoCloseable {
                 false,
                 ScriptRun.NO_LEASE,
                 user);
-        return submit(program, run, sink);
+        return submit(() -> whyNotOffered(program), run, sink);
     }
 
     /**
@@ -107,23 +107,35 @@ public final class ProgramRunner implements AutoCloseable {
      */
     CompletableFuture<RunOutcome> run(
             Program program, List<String> arguments, String input, Duration limit, Consumer<String> sink) {
-        ScriptRun run = new ScriptRun(
+        ScriptRun run = inRootFolder(program, arguments, Map.of(), input, limit);
+        return submit(() -> whyNotOffered(program), run, sink);
+    }
+
+    /** Runs a program of this server's own keys, in the root folder. The cluster has no say in that one. */
+    CompletableFuture<RunOutcome> runOwn(
+            Program program, Map<String, String> environment, String input, Duration limit) {
+        return submit(Optional::empty, inRootFolder(program, List.of(), environment, input, limit), line -> {});
+    }
+
+    private ScriptRun inRootFolder(
+            Program program, List<String> arguments, Map<String, String> environment, String input, Duration limit) {
+        return new ScriptRun(
                 runs.incrementAndGet(),
                 program.name(),
                 Stream.concat(program.arguments().stream(), arguments.stream()).toList(),
-                Map.of(),
+                environment,
                 Path.of("/"),
                 limit,
                 false,
                 ScriptRun.NO_LEASE,
                 Optional.empty(),
                 input);
-        return submit(program, run, sink);
     }
 
-    private CompletableFuture<RunOutcome> submit(Program program, ScriptRun run, Consumer<String> sink) {
+    private CompletableFuture<RunOutcome> submit(
+            Supplier<Optional<String>> whyNot, ScriptRun run, Consumer<String> sink) {
         CompletableFuture<RunOutcome> result = new CompletableFuture<>();
-        Threads.reportIfFails(Threads.supplyAsync(() -> whyNotOffered(program))
+        Threads.reportIfFails(Threads.supplyAsync(whyNot)
                 .thenCompose(refusal -> refusal.isPresent()
                         ? CompletableFuture.completedFuture(new RunOutcome.NotStarted(refusal.get()))
                         : start(run, sink, result))

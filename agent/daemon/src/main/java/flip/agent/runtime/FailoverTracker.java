@@ -1,6 +1,5 @@
 package flip.agent.runtime;
 
-import flip.agent.config.TimingReader;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
@@ -9,6 +8,7 @@ import com.google.common.collect.Sets;
 import flip.agent.api.Failover;
 import flip.agent.api.Failover.Cause;
 import flip.agent.api.Failover.Stage;
+import flip.agent.config.TimingReader;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
 import flip.membership.protocol.Change;

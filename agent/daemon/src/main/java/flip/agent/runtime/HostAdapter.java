@@ -1,16 +1,14 @@
 package flip.agent.runtime;
 
-import java.util.concurrent.TimeUnit;
-import flip.agent.os.Threads;
-import com.google.common.collect.ImmutableSortedSet;
-import flip.systems.health.InterfaceWait;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import flip.agent.api.Problem;
 import flip.agent.api.ProblemCode;
 import flip.agent.config.Settings;
 import flip.agent.host.AddressWatch;
 import flip.agent.host.HostMonitor;
+import flip.agent.os.Threads;
 import flip.membership.protocol.Moment;
 import flip.systems.Node;
 import flip.systems.catalog.ClusterSpec;
@@ -19,12 +17,14 @@ import flip.systems.event.Event;
 import flip.systems.event.RunOutcome;
 import flip.systems.health.HostFacts;
 import flip.systems.health.HostFitness;
+import flip.systems.health.InterfaceWait;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -214,7 +214,10 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
                 absent.stream().filter(node::isOutdated).collect(ImmutableSet.toImmutableSet());
         monitor.setOutdated(outdated);
         ImmutableSet<DatumName> before = gone;
-        gone = Sets.difference(absent, outdated).stream().filter(isHeld).filter(it -> !awaited.contains(it.system())).collect(ImmutableSet.toImmutableSet());
+        gone = Sets.difference(absent, outdated).stream()
+                .filter(isHeld)
+                .filter(it -> !awaited.contains(it.system()))
+                .collect(ImmutableSet.toImmutableSet());
         for (DatumName name : Sets.intersection(before, gone)) {
             removedNanos.put(name, System.nanoTime());
             input.submit(new Event.Removed(name.system(), name.datum()));

@@ -1,25 +1,21 @@
 package flip.agent.script;
 
-import flip.agent.config.WrappedProgram;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import flip.membership.protocol.ServerId;
-import flip.agent.config.ReadResult;
-import flip.agent.config.LocalIdSource;
-import flip.agent.config.ConfigurationFile;
-import com.google.gson.JsonArray;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.gson.JsonArray;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.ConfigurationFile;
+import flip.agent.config.LocalIdSource;
+import flip.agent.config.ReadResult;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
+import flip.agent.config.WrappedProgram;
 import flip.agent.disk.DataDirException;
 import flip.agent.disk.StateFile;
 import flip.agent.disk.StateFileContent;
 import flip.membership.protocol.PersistentState;
+import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Witness;
 import flip.membership.wire.Wire;
 import flip.membership.wire.WireException;
@@ -34,6 +30,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Programs that this host runs for the cluster. The agreed configuration only chooses among them, because everybody
@@ -69,7 +69,11 @@ public final class ProgramAllowlist {
     private Optional<StateFile> note = Optional.empty();
 
     private ProgramAllowlist(
-            ScriptsDirs dirs, Optional<ClusterSpec> file, Path dataDir, ClusterSpecReader reader, Optional<OwnFile> ownFile) {
+            ScriptsDirs dirs,
+            Optional<ClusterSpec> file,
+            Path dataDir,
+            ClusterSpecReader reader,
+            Optional<OwnFile> ownFile) {
         this.dataDir = dataDir;
         this.ownFile = ownFile;
         Set<Program> needed = stillNeeded(dataDir, reader);
@@ -186,7 +190,8 @@ public final class ProgramAllowlist {
         }
         return commandLines.contains(program)
                 ? Optional.empty()
-                : Optional.of("the file of this host does not have " + program.name() + " with these arguments: copy the file here");
+                : Optional.of("the file of this host does not have " + program.name()
+                        + " with these arguments: copy the file here");
     }
 
     private synchronized void readFileIfChanged() throws DataDirException {
@@ -196,7 +201,8 @@ public final class ProgramAllowlist {
             return;
         }
         OwnFile file = ownFile.orElseThrow();
-        if (ConfigurationFile.read(file.path(), new LocalIdSource.Named(file.self().value()), false)
+        if (ConfigurationFile.read(
+                        file.path(), new LocalIdSource.Named(file.self().value()), false)
                 instanceof ReadResult.Accepted read) {
             addCommandLines(read.settings().programsInFile());
             if (note.isPresent()) {
@@ -234,7 +240,8 @@ public final class ProgramAllowlist {
     /** Programs of the state that the note has, too. So the cluster cannot add one. */
     private static Set<Program> stillNeeded(Path dataDir, ClusterSpecReader reader) {
         try {
-            if (!StateFile.isPrivate(dataDir) || !(StateFile.peek(dataDir) instanceof StateFileContent.Payload payload)) {
+            if (!StateFile.isPrivate(dataDir)
+                    || !(StateFile.peek(dataDir) instanceof StateFileContent.Payload payload)) {
                 return Set.of();
             }
             PersistentState state = Wire.decodeState(payload.bytes());

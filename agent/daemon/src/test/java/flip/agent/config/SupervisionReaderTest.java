@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.ImmutableList;
 import flip.agent.config.json.Problem;
 import flip.agent.hooks.ProgramRunner;
-import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.systems.catalog.ConfiguredDatum;
 import flip.systems.catalog.Program;

@@ -1,6 +1,5 @@
 package flip.agent.config;
 
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,7 +34,8 @@ class WrappedProgramTest {
             /usr/bin/env~-i~/bin/true                                                #
             /usr/bin/test~-e~/no/check                                               #
             """)
-    void onlyAProgramThatSurelyCannotStartIsNamed(String line, @Nullable String reason, @TempDir Path folder) throws IOException {
+    void onlyAProgramThatSurelyCannotStartIsNamed(String line, @Nullable String reason, @TempDir Path folder)
+            throws IOException {
         Path plain = Files.writeString(folder.resolve("plain"), "exit 0\n");
         List<String> words = Splitter.on('~').splitToList(line.replace("PLAIN", plain.toString()));
 

@@ -11,7 +11,6 @@ import flip.agent.config.Settings;
 import flip.agent.hooks.HookContext;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.plugins.Plugins;
-import flip.agent.script.ScriptResolver;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.View;
 import flip.systems.command.NewCheck;
@@ -61,8 +60,7 @@ class HealthChecksTest {
                 folder.resolve("log"), "#!/bin/sh\necho \"$FLIP_SERVER/${FLIP_SYSTEM-}${FLIP_CONFIG_port-}\" >>runs\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         Settings settings = configure("", "");
-        ProgramRunner programs =
-                ProgramRunner.ofFile(settings, folder.resolve("flip.json"));
+        ProgramRunner programs = ProgramRunner.ofFile(settings, folder.resolve("flip.json"));
         context = new HookContext(
                 settings.self(),
                 Runnable::run,

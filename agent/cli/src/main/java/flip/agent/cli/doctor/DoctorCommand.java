@@ -71,6 +71,9 @@ public final class DoctorCommand implements Callable<Integer> {
             description = "Print JSON: {\"findings\": [{\"level\", \"check\", \"found\", \"remedy\"}, ...]}.")
     private boolean json;
 
+    @Option(names = "--test-alert", description = "Also send a test through the hook `alert`.")
+    private boolean testAlert;
+
     @Override
     public Integer call() throws SocketException {
         ReadResult readResult = StartSettings.read(server.config(), LocalIdSource.of(server.id()));
@@ -139,6 +142,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.addAll(StoreCheck.ofFile(server.config(), settings));
         findings.addAll(StoreNameCheck.OF_THIS_HOST.findings(settings));
         agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
+        findings.addAll(AlertCheck.findings(server.config(), settings, testAlert));
         findings.addAll(GatewayCheck.findings(settings, agent));
         if (!settings.isTrial()) {
             findings.addAll(MtuCheck.findings());

@@ -5,7 +5,6 @@ import flip.agent.api.StatusReport;
 import flip.agent.config.Settings;
 import flip.agent.hooks.ProgramRunner;
 import flip.agent.hooks.StoreTrial;
-import flip.agent.script.ScriptResolver;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Witness;

@@ -1,16 +1,16 @@
 package flip.agent.cli.doctor;
 
-import flip.agent.config.HostAddress;
-import flip.membership.protocol.ServerId;
 import flip.agent.api.StatusReport;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.config.AgreedSpecReader;
+import flip.agent.config.HostAddress;
 import flip.agent.config.ScriptsDirs;
 import flip.agent.config.Settings;
 import flip.agent.config.WatchedAddresses;
 import flip.agent.script.ProgramAllowlist;
 import flip.agent.script.ScriptResolver;
 import flip.agent.script.ScriptResolver.Found;
+import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;

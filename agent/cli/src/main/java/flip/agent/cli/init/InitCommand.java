@@ -120,7 +120,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--profile",
             paramLabel = "NAME",
-            description = "The timings: lan, fast, vm or wan. With vm, a backup may pause a server for 2 s, and a failover takes 3.4 s.")
+            description =
+                    "The timings: lan, fast, vm or wan. With vm, a backup may pause a server for 2 s, and a failover takes 3.4 s.")
     private String profile = "";
 
     @Option(names = "--no-arbiter", description = "All servers hold addresses, the last one, too.")
@@ -369,7 +370,7 @@ public final class InitCommand implements Callable<Integer> {
                 device,
                 checkUrl,
                 isEarly ? Witness.NONE : votes.witness(),
- profile);
+                profile);
         String json = cluster.toJson(SharedSecrets.random());
         for (Problem problem : ConfigurationFile.read(json, file, new LocalIdSource.Anyone(), true)
                 .problems()) {

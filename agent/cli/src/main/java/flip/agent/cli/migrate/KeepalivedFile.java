@@ -1,5 +1,6 @@
 package flip.agent.cli.migrate;
 
+import com.google.common.net.HostAndPort;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  * word that nobody has read.
  */
 final class KeepalivedFile {
+    private static final int SMTP_PORT = 25;
     private static final long MIN_INTERVAL_MILLIS = 10;
     private static final long MIN_TIMEOUT_MILLIS = 150;
     private static final long MIN_GUARD_MILLIS = 50;
@@ -64,6 +66,7 @@ final class KeepalivedFile {
             parsed.add(file);
         }
         timings(parsed);
+        mail(parsed);
         withFile.addAll(routers.subList(0, paths.size()));
         Priorities priorities = new Priorities(withFile, source, to);
         systems.forEach(it -> new VrrpSystem(priorities.order(it), to).translate());
@@ -183,6 +186,48 @@ final class KeepalivedFile {
                 .flatMap(it -> it.items("unicast_peer").stream())
                 .map(it -> VirtualAddresses.withoutPrefix(it.name()))
                 .toList();
+    }
+
+    /** keepalived sends mail only for what has {@code smtp_alert}. The first router that does so counts for all. */
+    private void mail(List<Directive> parsed) {
+        boolean isDone = false;
+        for (Directive file : parsed) {
+            // Each switch is read, so that none is reported as left out.
+            List<Directive> switches = Stream.of("global_defs", "vrrp_instance", "vrrp_sync_group")
+                    .flatMap(it -> file.all(it).stream())
+                    .flatMap(it -> Stream.concat(it.all("smtp_alert").stream(), it.all("smtp_alert_vrrp").stream()))
+                    .filter(it -> !it.word(1).orElse("on").matches("off|false|no"))
+                    .toList();
+            Optional<String> server = file.global("smtp_server")
+                    .map(it -> HostAndPort.fromParts(
+                                    it.value(), it.word(2).map(it::number).orElse(SMTP_PORT))
+                            .toString());
+            String from = file.global("notification_email_from")
+                    .map(it -> mailAddress(it.value()))
+                    .orElse("flip@localhost");
+            List<String> receivers = file.all("global_defs").stream()
+                    .flatMap(it -> it.items("notification_email").stream())
+                    .flatMap(it -> it.words().stream())
+                    .map(KeepalivedFile::mailAddress)
+                    .filter(it -> it.contains("@"))
+                    .toList();
+            if (!isDone && !switches.isEmpty() && server.isPresent() && !receivers.isEmpty()) {
+                isDone = true;
+                to.put(
+                        "alert",
+                        Stream.concat(Stream.of("alert_mail", "smtp://" + server.get(), from), receivers.stream())
+                                .toList());
+                to.note(
+                        Rank.REVIEW,
+                        "smtp_alert",
+                        "each server sends mail through curl; try it with `flip doctor --test-alert`");
+            }
+        }
+    }
+
+    /** keepalived also takes "Name &lt;address&gt;". */
+    private static String mailAddress(String written) {
+        return written.replaceFirst(".*<(.*)>.*", "$1");
     }
 
     private void timings(List<Directive> parsed) {

@@ -38,8 +38,7 @@ final class UnreadDirectives {
                     "enable_script_security",
                     Rank.REVIEW,
                     "flip does not check who may edit these scripts; let only root do so"),
-            new Advice("smtp_alert.*", Rank.CHANGED, "flip sends no mail; send it from a \"change\" script"),
-            new Advice("smtp_.*|notification_email.*", Rank.REVIEW, "send mail from a \"change\" script"),
+            new Advice("smtp_.*|no_email_faults", Rank.NOT_NEEDED, "the hook \"alert\" has no such setting"),
             new Advice(
                     "(vrrp_)?(garp|gna)_.*",
                     Rank.REVIEW,

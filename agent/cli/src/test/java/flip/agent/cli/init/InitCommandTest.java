@@ -72,7 +72,8 @@ class InitCommandTest {
 
     @Test
     void aProfileIsTheOnlyTimingInTheFile() throws IOException {
-        assertThat(init(PAIR + " --witness ssh --profile slow" + REST).failure()).contains("profile", "vm");
+        assertThat(init(PAIR + " --witness ssh --profile slow" + REST).failure())
+                .contains("profile", "vm");
 
         assertThat(init(PAIR + " --witness ssh --profile vm" + REST).code()).isZero();
 

@@ -63,6 +63,22 @@ class ImportCommandTest {
     }
 
     @Test
+    void mailIsSentWhereKeepalivedSentIt() throws IOException {
+        String globals = "global_defs {\nsmtp_server 2001:db8::9 587\nnotification_email_from lb@example.com\n"
+                + "notification_email {\nann@example.com\nbob@example.com\n}\n}";
+        String withMail = ROUTER.replace("global_defs { smtp_server 192.0.2.9 }", globals);
+
+        assertThat(said("keepalived", withMail.replace("nopreempt", "smtp_alert"), "--arbiter", "c=192.0.2.3"))
+                .contains("--test-alert");
+
+        assertThat(Files.readString(result()).replaceAll("[\\s\"]", ""))
+                .contains("alert:[alert_mail,smtp://[2001:db8::9]:587,lb@example.com,ann@example.com,bob@example.com]");
+        Files.delete(result());
+        assertThat(said("keepalived", withMail, "--arbiter", "c=192.0.2.3")).contains("is written");
+        assertThat(result()).content().doesNotContain("alert");
+    }
+
+    @Test
     void twoRoutersGetNoFileUnlessThatIsAskedFor() throws IOException {
         assertThat(said("keepalived", ROUTER)).contains("Which host can be the arbiter?");
         assertThat(result()).doesNotExist();
@@ -95,7 +111,7 @@ class ImportCommandTest {
     void eachLineIsCarriedOverOrNamed() throws IOException {
         String said = said("keepalived", ROUTER, "--arbiter", "c=192.0.2.3");
 
-        assertThat(said).contains("smtp_server (line 1): send mail", "brand_new (line 10)", "\"brd +\" is left out");
+        assertThat(said).contains("brand_new (line 10)", "\"brd +\" is left out");
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains(
                         "process: haproxy",

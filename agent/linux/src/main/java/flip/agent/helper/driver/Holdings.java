@@ -40,9 +40,8 @@ import java.util.Set;
  * <p>An address counts as held from before the kernel is asked to add it, because the answer may be lost. Only a list
  * of the kernel without the address ends that. Its kernel lease covers all of this time (I3).
  *
- * <p>An IPv4 address under a kernel lease may be <em>suspended</em>: it is removed, but keeps its TCP
- * connections. The kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost
- * nothing.
+ * <p>An IPv4 address under a kernel lease may be <em>suspended</em>: it is removed, but keeps its TCP connections. The
+ * kernel lease stays, and keeps them silent. If the address comes back soon, its clients have lost nothing.
  *
  * <p>The caller must have the driver's lock. The agent uses this class, too, when the helper has died. Not thread-safe.
  */

@@ -1,0 +1,30 @@
+#!/bin/sh
+# Sends an alert by mail.
+#
+#   "alert": "alert_mail smtp://mail.example.com flip@example.com ops@example.com"
+#
+# The arguments are the server, the sender, and the receivers. /etc/flip/alert_mail.conf may have options for curl:
+#
+#   ssl-reqd
+#   user = "flip@example.com:PASSWORD"
+set -uf
+program=alert_mail
+# shellcheck source-path=SCRIPTDIR source=lib/alert.sh
+. "$(dirname "$0")/lib/alert.sh"
+
+[ $# -ge 3 ] || fail "usage: alert_mail smtp://HOST[:PORT] FROM TO..."
+server=$1 from=$2
+shift 2
+to=$(printf '%s, ' "$@")
+for receiver; do
+	set -- "$@" --mail-rcpt "$receiver"
+	shift
+done
+[ ! -e "$conf" ] || set -- "$@" --config "$conf"
+
+{
+	printf 'From: %s\nTo: %s\nDate: %s\n' "$from" "${to%, }" "$(LC_ALL=C date -R)"
+	printf 'Message-ID: <%s.%s.flip@%s>\n' "$(date +%s)" $$ "${from#*@}"
+	printf 'Subject: %.300s\nMIME-Version: 1.0\nContent-Type: text/plain; charset=UTF-8\n\n' "$FLIP_SUBJECT"
+	cat
+} | send --url "$server" --mail-from "$from" "$@" --crlf --upload-file -
