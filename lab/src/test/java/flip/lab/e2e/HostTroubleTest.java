@@ -49,6 +49,7 @@ class HostTroubleTest {
         fixture.awaitAllUp();
         fixture.awaitAnswer(FIRST, "flip1");
         Netns owner = fixture.host("flip1").namespace();
+        String own = fixture.host("flip1").ip() + "/24";
         long since = System.nanoTime();
 
         try (ServerSocket listener = owner.call(() -> new ServerSocket(7000));
@@ -71,7 +72,6 @@ class HostTroubleTest {
             assertThat(helperPid()).isEqualTo(helper);
             assertOpen(client, server);
 
-            String own = ownAddress(owner);
             owner.run(
                     "sh",
                     "-c",
@@ -85,7 +85,6 @@ class HostTroubleTest {
         }
 
         // A slow reconfiguration, and then a helper that hangs for good.
-        String own = ownAddress(owner);
         owner.ip("-4", "address", "flush", "dev", Host.INTERFACE);
         fixture.awaitAnswer(FIRST, "flip");
         assertThat(owner.ip("-4", "address", "show", "dev", Host.INTERFACE)).doesNotContain("inet");
@@ -100,11 +99,6 @@ class HostTroubleTest {
         return Integer.parseInt(
                 Files.readString(fixture.agents().dataDir("flip1").resolve("ip_driver.lock"))
                         .strip());
-    }
-
-    private static String ownAddress(Netns host) {
-        return host.ip("-4", "-o", "address", "show", "dev", Host.INTERFACE)
-                .replaceFirst("(?s).*?inet (\\S+/24).*", "$1");
     }
 
     private static void assertOpen(Socket client, Socket server) throws IOException {

@@ -31,12 +31,12 @@ class NetworkManagerTest {
                 fixture.segment().secondNetwork(hosts.servers()).iterator();
         hosts.servers().forEach(it -> file.server(it.name()).addProperty("ip", heartbeats.next()));
         owner.bootAs(fixture.host("flip1"));
-        ownAddress = owner.run("ip -4 -o address show dev eth0 | grep -o '192.168[0-9.]*/24'");
+        ownAddress = fixture.host("flip1").ip() + "/24";
         owner.run("""
                 ip address flush dev eth0
                 printf '[main]\\nplugins=keyfile\\ndns=none\\nno-auto-default=*\\n[keyfile]\\nunmanaged-devices=*,except:interface-name:eth0\\n' \\
                     >/etc/NetworkManager/NetworkManager.conf
-                mkdir -p /run/dbus
+                mkdir -p /run/dbus; ln -s /run /var/run
                 systemd-run dbus-daemon --system --nofork --nopidfile
                 """);
         owner.awaitSuccess("test -S /run/dbus/system_bus_socket");

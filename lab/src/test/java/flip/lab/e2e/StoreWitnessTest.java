@@ -63,7 +63,7 @@ class StoreWitnessTest {
         PAIR.forEach(this::start);
         awaitReady();
         assertThat(fixture.ask("a", "plan", "--down", "a")).doesNotContain("no quorum");
-        assertThat(fixture.refused("a", "data", "add", "192.168.0.255")).contains("broadcast address");
+        assertThat(fixture.refused("a", "data", "add", Hosts.NET + "255")).contains("broadcast address");
         assertThat(fixture.refused("a", "server", "add", "c", "10.90.0.99")).contains("exactly two voters");
         fixture.crash("a");
         awaitOwner("b");

@@ -59,6 +59,14 @@ public record DataGroup(
         return Optional.empty();
     }
 
+    /** Returns whether an order keeps the group away from the server even if no other one works. */
+    public boolean isBarredFrom(ServerId server) {
+        return constraints.stream()
+                .anyMatch(it -> !it.isMove()
+                        && it.kind() != Constraint.Kind.REBOOT
+                        && it.server().equals(server.value()));
+    }
+
     /** Finds the datum with that id. */
     public Optional<Datum> find(String id) {
         int index = Collections.binarySearch(Lists.transform(data, Datum::id), id);

@@ -93,7 +93,7 @@ public sealed interface Event {
      */
     record CarrierChanged(boolean isMissing, boolean isCutOff) implements Event {}
 
-    /** These are now the systems whose addresses wait until their interface has its own address again. */
+    /** Names the systems whose addresses now wait until their interface has its own address again. */
     record InterfacesAwaited(ImmutableSortedSet<String> systems) implements Event {}
 
     /** A round of link probes is over. An interface that is not listed is not probed any more. */

@@ -19,13 +19,20 @@ public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> def
      * Something that a system needs, and that this host lacks.
      *
      * @param reason a sentence for the operator
+     * @param subject tells several defects of one system and kind apart; it may be empty
      */
-    public record Defect(String system, Kind kind, String reason) {}
+    public record Defect(String system, Kind kind, String reason, String subject) {
+        public Defect(String system, Kind kind, String reason) {
+            this(system, kind, reason, "");
+        }
+    }
 
     /** Kind of a defect. */
     public enum Kind {
         NO_INTERFACE,
         NO_CARRIER,
+        /** No interface of the system has a carrier. Each also has a {@link #NO_CARRIER}. */
+        NO_CARRIER_AT_ALL,
         /** An interface has no address of its own, and no route but those that come with flip's addresses. */
         NO_ROUTE,
         /** A route that comes with an address cannot be set. */

@@ -123,6 +123,11 @@ public final class SystemHealth {
         return routing != Routing.MISSING && host.fitness().isBetterThan(Fitness.UNFIT);
     }
 
+    /** Returns whether a later scan has confirmed that no route leads out of an interface. */
+    public boolean isRouteConfirmedMissing() {
+        return confirmedRouting == Routing.MISSING;
+    }
+
     /** Returns whether the host or a link speaks for a move, whatever the checks say. */
     boolean isHostFailing() {
         return host.fitness() == Fitness.UNFIT || link.fitness() == Fitness.UNFIT;

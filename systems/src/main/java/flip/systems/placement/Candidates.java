@@ -118,17 +118,14 @@ public final class Candidates {
 
     /** A drain for a reboot keeps no group off the last server that works. */
     private boolean isLastResort(ServerId server, DataGroup group) {
-        boolean onlyReboots = group.constraints().stream()
-                .filter(it -> !it.isMove() && it.server().equals(server.value()))
-                .allMatch(it -> it.kind() == Constraint.Kind.REBOOT);
-        if (!onlyReboots) {
+        if (group.isBarredFrom(server)) {
             return false;
         }
         Set<ServerId> others =
                 only(allowed, it -> !isBlocked(it, group) && !view.isExcluded(it, spec.name(), group.name()));
         return others.isEmpty()
                 || (!health(server).isOutOfService()
-                        && others.stream().allMatch(it -> health(it).isOutOfService()));
+                        && others.stream().noneMatch(it -> worksInPlaceOf(spec, view, it, server)));
     }
 
     /** Returns whether an owner may stay although it reports no role yet. It may until a primary or leader is known. */
@@ -194,8 +191,15 @@ public final class Candidates {
                 && document.systems().values().stream()
                         .filter(spec -> spec.servers().contains(server))
                         .allMatch(spec -> spec.servers().stream()
-                                .anyMatch(isOther.and(
-                                        it -> !view.health(it, spec.name()).isOutOfService())));
+                                .anyMatch(isOther.and(it -> worksInPlaceOf(spec, view, it, server))));
+    }
+
+    /** A missing route counts only beside a server that has it. Otherwise flip may just not see how they route. */
+    private static boolean worksInPlaceOf(SystemSpec spec, View view, ServerId standIn, ServerId server) {
+        HealthCondition health = view.health(standIn, spec.name());
+        return !health.isOutOfService()
+                && (Routing.of(health) != Routing.MISSING
+                        || Routing.of(view.health(server, spec.name())) == Routing.MISSING);
     }
 
     /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */

@@ -5,7 +5,6 @@ import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.SystemSpec;
 import java.util.Optional;
@@ -41,10 +40,8 @@ public final class Leadership {
         return spec.servers().contains(server)
                 && (!health.now().isFailed() || health.has(Flag.STARTING))
                 && spec.groups().stream()
-                        .allMatch(group -> group.blockingConstraint(server)
-                                        .filter(it -> it.kind() != Constraint.Kind.REBOOT)
-                                        .isEmpty()
-                                && !view.isExcluded(server, spec.name(), group.name()));
+                        .allMatch(group ->
+                                !group.isBarredFrom(server) && !view.isExcluded(server, spec.name(), group.name()));
     }
 
     /** Says why a group is on no server; empty if its system follows no path. */

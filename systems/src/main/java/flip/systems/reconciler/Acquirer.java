@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
-import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
@@ -187,7 +186,7 @@ final class Acquirer {
             holdings.release(now, holding);
         } else if (awaitingInterface.contains(datum.name().system())) {
             // A quick reconfiguration ends no connection. After a slow one, the datum must not count as held.
-            if (healthReporter.fitness(datum.name().system()).health().fitness() != Fitness.FALLING) {
+            if (healthReporter.fitness(datum.name().system()).health().isRouteConfirmedMissing()) {
                 holdings.release(now, holding);
             }
         } else if (snapshot.mayHold(now, self)

@@ -37,11 +37,18 @@ class RebootDrainTest {
         return Given.view(1, document, "a", "b", "c");
     }
 
+    private static View unrouted(View view, String server) {
+        return with(
+                view, server, HealthCondition.of(Fitness.FIT, "no address").with(HealthCondition.Flag.NO_ROUTE, true));
+    }
+
     private static View with(View view, String server, Fitness fitness) {
+        return with(view, server, HealthCondition.of(fitness, "a check"));
+    }
+
+    private static View with(View view, String server, HealthCondition health) {
         ServerConditions conditions = new ServerConditions(
-                ImmutableSortedMap.of("ip", HealthCondition.of(fitness, "a check")),
-                ImmutableSortedSet.of(),
-                ImmutableSortedSet.of());
+                ImmutableSortedMap.of("ip", health), ImmutableSortedSet.of(), ImmutableSortedSet.of());
         return view.with(view.exclusions(), Map.of(id(server), conditions));
     }
 
@@ -68,7 +75,8 @@ class RebootDrainTest {
 
     @Test
     void theLastServerThatWorksGetsNoTurn() {
-        for (View view : List.of(Given.view(1, FIRST, "a", "c"), with(allUp(FIRST), "b", Fitness.UNFIT))) {
+        for (View view : List.of(
+                Given.view(1, FIRST, "a", "c"), with(allUp(FIRST), "b", Fitness.UNFIT), unrouted(allUp(FIRST), "b"))) {
             assertThatThrownBy(() -> withTurn(FIRST, view, "a")).hasMessageContaining("no other server is ready");
         }
     }
@@ -79,7 +87,10 @@ class RebootDrainTest {
             assertThat(owners(view)).containsExactly(id("b"));
             assertThat(new Plan(turnOfA, view, id("a")).isDrained()).isTrue();
         }
-        for (View view : List.of(Given.view(1, turnOfA, "a", "c"), with(allUp(turnOfA), "b", Fitness.UNFIT))) {
+        for (View view : List.of(
+                Given.view(1, turnOfA, "a", "c"),
+                with(allUp(turnOfA), "b", Fitness.UNFIT),
+                unrouted(allUp(turnOfA), "b"))) {
             assertThat(owners(view)).containsExactly(id("a"));
             assertThat(new Plan(turnOfA, view, id("a")).isDrained()).isFalse();
         }

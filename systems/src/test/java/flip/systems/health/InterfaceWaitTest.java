@@ -22,6 +22,23 @@ class InterfaceWaitTest {
     }
 
     @Test
+    void aDeadCardBesideOneThatWorksIsAwaitedForThirtySecondsOnly() {
+        waits(0);
+
+        assertThat(waits(1, Kind.NO_ROUTE, Kind.NO_CARRIER)).isTrue();
+        assertThat(waits(31, Kind.NO_ROUTE, Kind.NO_CARRIER)).isFalse();
+    }
+
+    @Test
+    void aCardThatNeverHadAnAddressHidesNoOtherOne() {
+        waits(0, Kind.NO_ROUTE);
+        ImmutableList<Defect> both = ImmutableList.of(
+                new Defect("ip", Kind.NO_ROUTE, "NO_ROUTE"), new Defect("ip", Kind.NO_ROUTE, "NO_ROUTE", "eth1"));
+
+        assertThat(wait.scanned(at(1), new HostFacts(revision, false, both))).containsExactly("ip");
+    }
+
+    @Test
     void anInterfaceThatHasLostItsAddressIsAwaitedUntilThatIsBack() {
         assertThat(waits(0)).isFalse();
 
@@ -35,7 +52,8 @@ class InterfaceWaitTest {
     @Test
     void theWaitEndsAfterThirtySecondsWithACarrier() {
         waits(0);
-        assertThat(waits(1, Kind.NO_ROUTE, Kind.NO_CARRIER)).isTrue();
+        assertThat(waits(1, Kind.NO_ROUTE, Kind.NO_CARRIER, Kind.NO_CARRIER_AT_ALL))
+                .isTrue();
         assertThat(waits(100, Kind.NO_ROUTE)).isTrue();
         assertThat(waits(129, Kind.NO_ROUTE)).isTrue();
 

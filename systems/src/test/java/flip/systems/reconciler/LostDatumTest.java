@@ -21,6 +21,7 @@ import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.event.RunOutcome;
+import flip.systems.health.Routing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,11 +44,14 @@ class LostDatumTest {
     @Test
     void aRemovedDatumWaitsForItsInterfaceAndIsReleasedIfThatTakesLong() {
         ReconcilerFixture stage = holding(CATALOG);
-        stage.reconciler.reported(stage.now(), new Event.Checked("ip", Fitness.FALLING, "no address"));
+        stage.reconciler.reported(stage.now(), new Event.Checked("ip", Fitness.FALLING, "no address", Routing.MISSING));
         stage.reconciler.reported(stage.now(), new Event.InterfacesAwaited(ImmutableSortedSet.of("ip")));
         assertThat(removes(stage, "1")).noneMatch(it -> it.matches("(alive|down) 1"));
 
         stage.reconciler.reported(stage.now(), new Event.Checked("ip", Fitness.FIT, ""));
+        assertThat(stage.reconcile()).as("the address is back").noneMatch(it -> it.matches("(alive|down) 1"));
+
+        stage.reconciler.reported(stage.now(), new Event.Checked("ip", Fitness.FIT, "no address", Routing.MISSING));
         assertThat(stage.reconcile()).contains("down 1");
         assertThat(stage.releases("1")).isEmpty();
 

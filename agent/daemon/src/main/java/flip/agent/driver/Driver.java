@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,10 @@ final class Driver implements ResidentProgram {
     /** End of the last lease that the present process has confirmed, by its answer to a later question. */
     private long confirmedLeaseEndNanos = System.nanoTime();
 
+    /** The same as a time of day. After a sleep of the host, only that clock shows that the lease is over. */
+    private long confirmedLeaseEndMillis;
+
+    private long leaseEndMillis;
     private boolean offersKernelLease;
 
     /** Whether the present process can release a datum and keep its connections. */
@@ -172,6 +177,7 @@ final class Driver implements ResidentProgram {
     void renew(String system, long untilNanos, long nowNanos) {
         leases.renewed(system, untilNanos).filter(line -> ready).ifPresent(this::sendLine);
         leaseEndNanos = untilNanos;
+        leaseEndMillis = System.currentTimeMillis() + TimeUnit.NANOSECONDS.toMillis(untilNanos - nowNanos);
         nextClockNanos = nextClockNanos.map(at -> nowNanos);
     }
 
@@ -218,7 +224,9 @@ final class Driver implements ResidentProgram {
     private void askForClock(ReplyDeadline limit, long nowNanos) {
         nextClockNanos = Optional.empty();
         long renewedUntil = ready ? leaseEndNanos : nowNanos;
+        long renewedUntilMillis = leaseEndMillis;
         DriverRequest request = DriverRequest.of("clock", answer -> {
+            confirmedLeaseEndMillis = renewedUntilMillis;
             confirmedLeaseEndNanos = renewedUntil;
             clockTold(answer);
         });
@@ -310,7 +318,12 @@ final class Driver implements ResidentProgram {
      * process that only stalls gets that time.
      */
     private long spareUntil(long nowNanos) {
-        return ready && offersKernelLease && fallback.isAllUnderKernelLease() ? confirmedLeaseEndNanos : nowNanos;
+        if (!ready || !offersKernelLease || !fallback.isAllUnderKernelLease()) {
+            return nowNanos;
+        }
+        long leftByTimeOfDay =
+                TimeUnit.MILLISECONDS.toNanos(Math.max(0, confirmedLeaseEndMillis - System.currentTimeMillis()));
+        return nowNanos + Math.min(confirmedLeaseEndNanos - nowNanos, leftByTimeOfDay);
     }
 
     private void send(DriverRequest request, long nowNanos) {

@@ -57,11 +57,12 @@ final class AlertPolicy {
      */
     Optional<String> check(Moment now, StatusReport report, List<Failover> failovers, boolean maySend) {
         countMoves(report.server(), failovers);
-        if (report.health() != verdict) {
-            verdict = report.health();
+        // A verdict that alternates between degraded and critical must be told, too.
+        if (verdict == told || (report.health() == Health.HEALTHY) != (verdict == Health.HEALTHY)) {
             verdictSince = now;
             faultSince = now;
         }
+        verdict = report.health();
         if (isOnlyStopped(report)) {
             faultSince = now;
         }

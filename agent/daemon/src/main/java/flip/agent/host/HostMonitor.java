@@ -209,10 +209,12 @@ public final class HostMonitor implements AutoCloseable {
         }
     }
 
-    /** Scans now. The future completes after the listener has got the result, or when the scan has failed. */
-    public CompletableFuture<Void> scanNow() {
+    /** Scans once after a pause. The future completes when the listener has got the result, or the scan has failed. */
+    public CompletableFuture<Void> scanAfter(Duration pause) {
         stayAlert();
-        return CompletableFuture.runAsync(this::scan, executor);
+        return CompletableFuture.runAsync(this::scan, task -> {
+            Future<?> unused = executor.schedule(task, pause.toNanos(), TimeUnit.NANOSECONDS);
+        });
     }
 
     /** Scans in about a second, because something has failed or changed here. An earlier scan does not count. */

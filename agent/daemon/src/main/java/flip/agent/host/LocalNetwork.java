@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Interfaces and addresses of this host at one moment, beside those of the configuration. */
@@ -208,6 +209,7 @@ final class LocalNetwork {
         Map<String, Boolean> routes = new HashMap<>();
         ImmutableSet.Builder<Defect> defects = ImmutableSet.builder();
         defects.addAll(unsetRoutes());
+        Set<String> disconnected = new TreeSet<>(systems());
         for (Watched each : configured) {
             String system = each.name().system();
             if (!each.ours()) {
@@ -219,12 +221,19 @@ final class LocalNetwork {
             }
             if (!routes.computeIfAbsent(
                     main(each) + isIpv4(each.address()), key -> canRoute(main(each), isIpv4(each.address())))) {
-                defects.add(new Defect(system, Kind.NO_ROUTE, lack("address or route of its own on interface", each)));
+                defects.add(new Defect(
+                        system,
+                        Kind.NO_ROUTE,
+                        lack("address or route of its own on interface", each),
+                        main(each) + (isIpv4(each.address()) ? " IPv4" : " IPv6")));
             }
             if (!carriers.computeIfAbsent(main(each), Interfaces::hasCarrier)) {
                 defects.add(new Defect(system, Kind.NO_CARRIER, lack("carrier on interface", each)));
+            } else {
+                disconnected.remove(system);
             }
         }
+        disconnected.forEach(it -> defects.add(new Defect(it, Kind.NO_CARRIER_AT_ALL, "this host has no carrier")));
         return defects.build().asList();
     }
 

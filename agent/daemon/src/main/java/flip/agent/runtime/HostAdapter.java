@@ -45,6 +45,9 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
     private static final String PUT_BACK =
             " belongs to another server, but another program puts it on this host again and again";
 
+    /** A network manager removes the addresses of an interface one after the other. */
+    private static final Duration SCAN_DELAY = Duration.ofMillis(50);
+
     /** Longest time for which a removed address waits for the scan of its interface. */
     private static final Duration SCAN_TIMEOUT = Duration.ofMillis(500);
 
@@ -189,7 +192,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
         isScanning = true;
         List<Event.Removed> batch = List.copyOf(removals);
         removals.clear();
-        Threads.reportIfFails(monitor.scanNow()
+        Threads.reportIfFails(monitor.scanAfter(SCAN_DELAY)
                 .completeOnTimeout(null, SCAN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((done, fault) -> input.execute(() -> {
                     batch.forEach(input::submit);

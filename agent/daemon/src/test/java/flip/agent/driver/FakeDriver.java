@@ -78,6 +78,7 @@ public final class FakeDriver implements AutoCloseable {
     final Path folder;
     public final DriverRegistry drivers;
     final Queue<String> lost = new ConcurrentLinkedQueue<>();
+    ImmutableSortedMap<String, String> environment = ImmutableSortedMap.of();
     private final AtomicLong ids = new AtomicLong();
 
     public FakeDriver(Path folder, Duration helloLimit) throws IOException {
@@ -120,7 +121,7 @@ public final class FakeDriver implements AutoCloseable {
                 verb,
                 new ResourceAgent.Driver(NAME),
                 "{\"a\":1}",
-                ImmutableSortedMap.of(),
+                environment,
                 limit,
                 answerLimit,
                 Supervision.NONE);

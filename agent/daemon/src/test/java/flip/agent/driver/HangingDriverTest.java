@@ -6,6 +6,8 @@ import static flip.systems.catalog.Verb.DOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.ImmutableSortedMap;
 import flip.systems.event.RunOutcome;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -110,6 +112,25 @@ class HangingDriverTest {
         assertThat(fake.heard().stream().filter("down ip sticks {\"a\":1}"::equals))
                 .hasSize(2);
         assertThat(fake.lost).anyMatch(line -> line.startsWith("ip 2: "));
+    }
+
+    @Test
+    void underAKernelLeaseALateDownHasUntilTheConfirmedEndOfThatLease() throws IOException {
+        fake.with("words", "kernel_lease=nftables");
+        fake.environment = ImmutableSortedMap.of("FLIP_CONFIG_kernel_lease", "true");
+        fake.alive("ip", "sticks");
+        Duration lease = Duration.ofSeconds(3);
+        Stopwatch watch = Stopwatch.createStarted();
+        fake.lease("ip", lease);
+        fake.alive("ip", "2"); // Its answer follows that to the clock, which confirms the lease.
+
+        CompletableFuture<RunOutcome> down = fake.start(fake.asked(DOWN, "ip", "sticks", TIMEOUT, GRACE));
+        fake.awaitHeard("down ip sticks {\"a\":1}");
+        fake.lease("ip", Duration.ofHours(1));
+
+        assertThat(FakeDriver.ended(down)).isInstanceOf(RunOutcome.Succeeded.class);
+        assertThat(fake.pids()).hasSize(2);
+        assertThat(watch.elapsed()).isBetween(lease.minusMillis(10), TIMEOUT);
     }
 
     /** The request needed a lease, which has ended. */

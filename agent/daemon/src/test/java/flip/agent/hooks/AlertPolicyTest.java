@@ -30,7 +30,7 @@ class AlertPolicyTest {
     private static Failover failover(int id, String cause, String from, String to) {
         return ApiJson.read("""
                 {id: %d, system: ip, data: [x], count: 1, from: [%s], to: [%s], cause: %s, reason: why, steps: [],
-                 started_at: once, ended_at: then, gap_ms: 1, advice: none}
+                 started_at: '2027-01-01T00:00:00Z', ended_at: then, gap_ms: 1, advice: none}
                 """.formatted(id, from, to, cause), Failover.class);
     }
 
@@ -42,6 +42,13 @@ class AlertPolicyTest {
             now = now.plus(Duration.ofSeconds(1));
         }
         return subjects;
+    }
+
+    @Test
+    void aVerdictThatAlternatesBetweenTwoBadOnesIsTold() {
+        assertThat(during(20, without("down", "degraded"))).isEmpty();
+
+        assertThat(during(20, without("down", "critical"))).hasSize(1);
     }
 
     @Test

@@ -70,18 +70,19 @@ final class CommandClient {
         return print(send(command, Optional.of(preview.revision()), false));
     }
 
-    /** Like {@link #run}, but repeats a command that is refused or incomplete, until the time is over. */
+    /**
+     * Like {@link #run}, but repeats a command that is refused, until the time is over. An incomplete one may have been
+     * cancelled.
+     */
     int runWhenPossible(AdminCommand command, Duration timeout) throws CliException {
         Stopwatch watch = Stopwatch.createStarted();
         String shown = "";
         while (true) {
             AdminClient.Response last = follow(post(command, Optional.empty(), false));
-            if (last.isOk() && read(last).complete()) {
+            if (!last.isConflict() && !last.isUnknown()) {
                 return print(read(last));
             }
-            String why = last.isConflict() || last.isUnknown()
-                    ? last.errorMessage()
-                    : read(last).message();
+            String why = last.errorMessage();
             if (watch.elapsed().compareTo(timeout) >= 0) {
                 throw new CliException(ExitCode.FAILED, "gave up after " + timeout.toMinutes() + " minutes: " + why);
             }

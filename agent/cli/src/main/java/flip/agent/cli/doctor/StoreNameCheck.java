@@ -86,6 +86,7 @@ record StoreNameCheck(Path root, int dnsPort) {
     }
 
     /** Asks one chosen name server. Java's usual resolver does not tell which one has answered. */
+    @SuppressWarnings("BanJNDI") // The provider is fixed, and DNS gives only texts. No object is looked up.
     private static boolean resolves(InetSocketAddress server, String name) {
         Properties options = new Properties();
         options.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");

@@ -134,12 +134,9 @@ public record NewCluster(
     }
 
     private String timingKeys() {
-        if (!profile.isEmpty()) {
-            return "\n  \"profile\": " + quoted(profile) + ",";
-        }
-        return witness instanceof Witness.Store
-                ? "\n  \"ping_timeout\": " + WitnessOption.STORE_PING_TIMEOUT_MILLIS + ","
-                : "";
+        String named = profile.isEmpty() ? "" : "\n  \"profile\": " + quoted(profile) + ",";
+        boolean needsMoreTime = witness instanceof Witness.Store && (profile.isEmpty() || profile.equals("lan"));
+        return named + (needsMoreTime ? "\n  \"ping_timeout\": " + WitnessOption.STORE_PING_TIMEOUT_MILLIS + "," : "");
     }
 
     private String systems() {
