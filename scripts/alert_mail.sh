@@ -12,7 +12,9 @@ program=alert_mail
 # shellcheck source-path=SCRIPTDIR source=lib/alert.sh
 . "$(dirname "$0")/lib/alert.sh"
 
-[ $# -ge 3 ] || fail "usage: alert_mail smtp://HOST[:PORT] FROM TO..."
+usage="usage: alert_mail smtp://HOST[:PORT] FROM TO..., with blanks between the receivers"
+[ $# -ge 3 ] || fail "$usage"
+case $* in *,*) fail "$usage" ;; smtp://* | smtps://*) ;; *) fail "$usage" ;; esac
 server=$1 from=$2
 shift 2
 to=$(printf '%s, ' "$@")

@@ -129,6 +129,7 @@ final class Agent {
         adminService.addProblemSource(this::localProblems);
         adminService.addProblemSource(Logging::problems);
         adminService.addProblemSource(notifyHooks::problems);
+        adminService.addProblemSource(alertHook::problems);
         InternalErrors internalErrors = new InternalErrors(System::nanoTime);
         Threads.setFailureHandler(internalErrors::add);
         adminService.addProblemSource(internalErrors::problems);

@@ -134,6 +134,7 @@ class AlertTest {
         assertThat(fixture.agents().agent("flip").lines(Pattern.compile("alert has failed")))
                 .isEmpty();
         fixture.awaitLogLine(Pattern.compile("alert has failed, and is tried again"), "flip");
+        fixture.awaitStatus("flip", status -> status.warnings().toString().contains("the last alert was not sent"));
     }
 
     private static void awaitMail(Daemon server, String subject) {

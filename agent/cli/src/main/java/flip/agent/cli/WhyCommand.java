@@ -108,7 +108,13 @@ final class WhyCommand implements Callable<Integer> {
         // The failback often hides the failure that the reader looks for.
         Streams.findLast(matching.stream().filter(it -> it.cause().isFailure()))
                 .filter(it -> it.id() != last.id())
-                .ifPresent(it -> lines.add("The last failure (%s): flip why --id %d".formatted(it.reason(), it.id())));
+                .ifPresent(it -> {
+                    lines.add("The last failure (%s): flip why --id %d".formatted(it.reason(), it.id()));
+                    // Only the server that has failed may know why, for instance after a pause.
+                    if (it.from().contains(status.server()) && !it.advice().isEmpty()) {
+                        lines.add(it.advice());
+                    }
+                });
         lines.forEach(line -> out.println(Terminal.wrapped(line, COLUMNS)));
         return 0;
     }

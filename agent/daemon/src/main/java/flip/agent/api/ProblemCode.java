@@ -70,6 +70,7 @@ public enum ProblemCode {
     UNFIT(Severity.ERROR, "Repair what the check names. flip notices that by itself."),
     MULTIPLE_PRIMARIES(Severity.ERROR, "Demote all but one. If only one is a primary, correct the role check."),
     FAILBACK_WAITING(Severity.NOTICE, "Run `flip failback` to end the wait."),
+    ALERT_FAILED(Severity.WARNING, "Repair the cause, and try it with `flip doctor --test-alert`."),
     NOTIFY_FAILED(Severity.WARNING, "Repair the program, and do its work by hand. flip does not run it again."),
     RELEASE_SLOW(Severity.WARNING, "Make `down` faster, or raise `guard`."),
 

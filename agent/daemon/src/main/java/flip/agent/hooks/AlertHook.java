@@ -3,6 +3,8 @@ package flip.agent.hooks;
 import flip.agent.api.AdminService;
 import flip.agent.api.AgentUnavailableException;
 import flip.agent.api.EventCode;
+import flip.agent.api.Problem;
+import flip.agent.api.ProblemCode;
 import flip.agent.api.StatusReport;
 import flip.agent.config.Settings;
 import flip.agent.os.TextSanitizer;
@@ -42,6 +44,7 @@ public final class AlertHook implements AutoCloseable {
     private final Function<StatusReport, String> statusText;
     private final ScheduledExecutorService executor = Threads.scheduler("flip-alert");
     private volatile boolean isSending;
+    private volatile List<Problem> problems = List.of();
 
     /**
      * Makes a hook that waits for {@link #start}.
@@ -64,6 +67,11 @@ public final class AlertHook implements AutoCloseable {
         }
     }
 
+    /** The failure of the last run, if it has failed. */
+    public List<Problem> problems() {
+        return problems;
+    }
+
     private void poll(AlertPolicy policy) {
         schedule(POLL_PERIOD, () -> poll(policy)); // First, so that a bug does not end all alerts.
         try {
@@ -82,9 +90,12 @@ public final class AlertHook implements AutoCloseable {
         Threads.reportIfFails(run(programs, settings, subject, text).thenAccept(outcome -> {
             if (outcome instanceof RunOutcome.Succeeded) {
                 log.info("alert has told: {}", subject);
+                problems = List.of();
                 isSending = false;
                 return;
             }
+            problems =
+                    List.of(Problem.of(ProblemCode.ALERT_FAILED, "the last alert was not sent: " + outcome.reason()));
             boolean isLast = failures == RETRY_DELAYS.size();
             Events.of(EventCode.ALERT_FAILED)
                     .with("reason", outcome.reason())

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "Its addresses move one after the other, and only to servers that are ready. It stays empty after a restart, and even when no other server is left.",
             "Its leaders are asked to resign. The command waits until they have stopped, and says who leads now.",
             "With a system or an address, only that is kept away from the server.",
-            "The agent goes on after Ctrl-C. `flip undrain` stops it."
+            "A drain that has begun goes on after Ctrl-C. `flip undrain` stops it."
         },
         footer = {
             "  flip drain web1 --reason 'new kernel'",

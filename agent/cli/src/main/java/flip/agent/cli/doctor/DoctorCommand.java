@@ -164,6 +164,7 @@ public final class DoctorCommand implements Callable<Integer> {
     private static List<Finding> monitoring(StatusReport report) {
         // The code of a later version is null, which Set.of refuses to look for.
         Set<ProblemCode> codes = EnumSet.of(
+                ProblemCode.ALERT_FAILED,
                 ProblemCode.HTTP_UNAVAILABLE,
                 ProblemCode.CERTIFICATE_EXPIRED,
                 ProblemCode.CERTIFICATE_EXPIRING,

@@ -324,9 +324,6 @@ public final class CommandExecutor {
                 proposals.propose(agreed, handover.document());
             }
             List<String> restartNeeded = command instanceof Apply ? ownFile.restartNeeded(host.settings()) : List.of();
-            if (change.isEmpty() && !restartNeeded.isEmpty()) {
-                change = change.described("only the cluster's part of the file is in force", "", "");
-            }
             return respond(agreed, change, handover, earlier, restartNeeded);
         }
 
@@ -360,7 +357,9 @@ public final class CommandExecutor {
             List<Move> moves =
                     Stream.concat(earlier.stream(), handover.moves().stream()).toList();
             boolean proposes = !change.isEmpty() && !request.dryRun();
-            String summary = change.summary();
+            String summary = change.isEmpty() && !restartNeeded.isEmpty()
+                    ? "the cluster has its part of this file"
+                    : change.summary();
             String advice = proposes ? advice(change, next) + unchecked(agreed, change, next) : "";
             List<String> warnings = new ArrayList<>(change.warnings());
             Optional<String> silent = Optional.of(change.silent())

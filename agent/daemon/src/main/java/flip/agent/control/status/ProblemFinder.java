@@ -121,7 +121,8 @@ final class ProblemFinder {
             case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
             case REBOOT ->
                 add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
-                        .withRemedy("It ends when that server is back, and works. Otherwise run `" + undo(order) + "`.")
+                        .withRemedy("It ends when that server is back, is fit, and reaches the others. Otherwise run `"
+                                + undo(order) + "`.")
                         .with("server", order.server()));
             case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
                 add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)

@@ -96,7 +96,7 @@ class ApplyTest {
         CommandResponse answer = apply(FILE, false);
 
         assertThat(answer.restartNeeded()).containsExactly("admin.http");
-        assertThat(answer.message()).contains("only the cluster's part");
+        assertThat(answer.message()).contains("the cluster has its part");
     }
 
     @Test
