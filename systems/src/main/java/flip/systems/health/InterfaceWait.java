@@ -28,7 +28,7 @@ public final class InterfaceWait {
     /** End of the wait for each interface of a system; FOREVER while the system has no carrier. */
     private final Map<Defect, Moment> ends = new LinkedHashMap<>();
 
-    private Set<Defect> unroutable = Set.of();
+    private Set<Defect> unroutable = ImmutableSet.of();
     private OptionalLong revision = OptionalLong.empty();
     private Moment rescanAt = Moment.FOREVER;
 

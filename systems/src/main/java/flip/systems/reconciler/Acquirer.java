@@ -61,7 +61,7 @@ final class Acquirer {
     private final Set<Holding> removed = new TreeSet<>(Holding.ORDER);
 
     /** Systems that acquire nothing until their interface is configured again. */
-    private Set<String> awaitingInterface = Set.of();
+    private Set<String> awaitingInterface = ImmutableSortedSet.of();
 
     /** A step of a datum, with the settings for its {@code alive}. */
     private record NextStep(ConfiguredDatum datum, int position) {
