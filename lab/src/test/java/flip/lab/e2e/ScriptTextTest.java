@@ -18,10 +18,11 @@ class ScriptTextTest {
 
     @Test
     void theScriptsCanBeRunAndTheirLibraryCannot() throws IOException {
+        List<String> sourced = List.of("/lib/alert.sh", "/lib/ifconfig.sh", "/lib/witness.sh");
         assertThat(named(".sh"))
                 .allSatisfy(file -> assertThat(Files.isExecutable(Path.of(file)))
                         .as(file)
-                        .isEqualTo(!file.endsWith("/lib/ifconfig.sh") && !file.endsWith("/lib/witness.sh")));
+                        .isEqualTo(sourced.stream().noneMatch(file::endsWith)));
     }
 
     private static String sharedPart(String script) throws IOException {
