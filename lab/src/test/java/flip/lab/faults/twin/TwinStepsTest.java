@@ -12,6 +12,7 @@ import static flip.lab.faults.twin.ThirdVote.GATEWAY;
 import static flip.lab.faults.twin.ThirdVote.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import flip.lab.check.KnownOutage;
 import flip.lab.e2e.NeedsNamespaces;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Steps of the twin with the real programs. When a stored case of a fault fails, delete its {@link KnownOutage}. */
@@ -35,6 +37,15 @@ class TwinStepsTest {
     private static final ImmutableMap<KnownOutage, Step> STORED_CASES = ImmutableMap.of(
             KnownOutage.WINNER_LOST, Steps.step(WEIGHTED, STORE, "BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 4 0"),
             KnownOutage.ARBITER_STALLS, Steps.step(WEIGHTED, ARBITER, "SLOW_THIRD_VOTE lb1 0 1.6 + CRASH lb1 2 0"));
+
+    private static final ImmutableList<String> HARMLESS_FAULTS = ImmutableList.of(
+            "PAUSE lb1 0 2",
+            "PAUSE lb1 0 0.6",
+            "PAUSE lb1 0 1.4",
+            "PAUSE lb2 0 2",
+            "SILENT_SWITCH lb1 0 1.8",
+            "CLOCK_STEP lb1 0 0.5",
+            "CLOCK_STEP lb1 0 2");
 
     @Test
     @RunsAlone("has the imported timings")
@@ -67,12 +78,17 @@ class TwinStepsTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({
-        "ARBITER, PAUSE lb1 0 2", "STORE, PAUSE lb1 0 2", "GATEWAY, PAUSE lb1 0 2",
-        "ARBITER, SILENT_SWITCH lb1 0 1.8", "STORE, CLOCK_STEP lb1 0 2", "GATEWAY, CLOCK_STEP lb1 0 0.5"
-    })
-    void aPauseOrAStepOfTheClockCostsNoConnection(ThirdVote vote, String fault) throws IOException {
-        assertThat(Judge.findings(run(Steps.step(WEIGHTED, vote, fault)))).isEmpty();
+    @EnumSource
+    void pausesAndStepsOfTheClockCostNoConnection(ThirdVote vote) throws IOException {
+        try (StepRunner runner = StepRunner.open(WEIGHTED, vote, Repository.newScratch("twin"))) {
+            for (String fault : HARMLESS_FAULTS) {
+                Outcome outcome = runner.run(Steps.step(WEIGHTED, vote, fault));
+
+                assertThat(outcome.flip().lostConnections()).as(fault).isEmpty();
+                assertThat(Judge.findings(outcome)).as(fault).isEmpty();
+                runner.awaitHealth();
+            }
+        }
     }
 
     static Set<KnownOutage> coveredOutages() {
