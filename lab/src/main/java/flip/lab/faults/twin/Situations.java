@@ -87,11 +87,13 @@ final class Situations {
         if (step.thirdVote() == ARBITER) {
             return during(step.faults(ABSENT_THIRD_VOTE)).intersection(apart());
         }
-        // A witness is needed once after a loss, and not after a proper stop. Only the gateway is asked at each boot.
+        // A witness is needed once after a loss, and not after a proper stop.
         ImmutableRangeSet<Duration> absent = during(step.faults(ABSENT_THIRD_VOTE));
         Stream<Fault> unanswered =
                 losses().filter(it -> absent.contains(it.start().plus(CLAIM_TIME)));
-        Stream<Fault> boots = step.faults(FIRST_RETURNS, LAST_RETURNS).filter(it -> step.thirdVote() == GATEWAY);
+        // It is also needed at a boot, except by the last server to stop if the store could not take its handoff.
+        Stream<Fault> boots = step.faults(FIRST_RETURNS, LAST_RETURNS)
+                .filter(it -> step.thirdVote() == GATEWAY || it.is(FIRST_RETURNS) || !absent.contains(it.start()));
         return absent.intersection(during(Stream.concat(unanswered, boots)));
     }
 

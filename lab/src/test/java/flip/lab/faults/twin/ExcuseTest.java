@@ -16,6 +16,7 @@ class ExcuseTest {
             ARBITER | CRASH lb1 0 0 + ABSENT_THIRD_VOTE lb1 5 0        | none=6-32             | NO_QUORUM
             STORE   | ABSENT_THIRD_VOTE lb1 0 0 + CRASH lb1 5 0        | none=6-32             | NO_QUORUM
             GATEWAY | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-32             | NO_QUORUM
+            STORE   | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-32             | NO_QUORUM
             STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb2 1 0          | FAULT.lb1=3           | LATE_THIRD_VOTE
             STORE   | BLOCKED_HEARTBEATS lb1 0 0 + CRASH lb1 3 0       | none=3-32 won=lb1     | WINNER_LOST
             STORE   | REBOOT lb2 0 4 + CRASH lb1 2 0                   | none=2-32 off.lb2=0-5 | WINNER_LOST
@@ -31,7 +32,7 @@ class ExcuseTest {
             STORE   | FIRST_RETURNS lb1 0 0                            | none=1-30
             STORE   | FIRST_RETURNS lb1 0 0                            | two=1-2
             ARBITER | FIRST_RETURNS lb1 0 0                            | none=1-30
-            STORE   | LAST_RETURNS lb1 0 0 + ABSENT_THIRD_VOTE lb1 1 0 | none=1-30
+            STORE   | ABSENT_THIRD_VOTE lb1 0 0 + LAST_RETURNS lb1 1 0 | none=1-30
             STORE   | CRASH lb1 0 0 + ABSENT_THIRD_VOTE lb1 5 0        | none=6-30
             STORE   | SLOW_THIRD_VOTE lb1 0 2 + CRASH lb1 1 0          | none=1-30
             ARBITER | ABSENT_THIRD_VOTE lb1 0 0                        | none=1-30
