@@ -75,7 +75,7 @@ class HostTroubleTest {
             owner.run(
                     "sh",
                     "-c",
-                    "ip -4 address flush dev eth0; sleep 0.3; ! ip -4 address show dev eth0 | grep inet; ip address add "
+                    "ip -4 address flush dev eth0; sleep 0.3; ! ip -4 address show dev eth0 | grep inet && ip address add "
                             + own + " dev eth0");
             fixture.awaitAnswer(FIRST, "flip1");
             assertOpen(client, server);
