@@ -89,7 +89,7 @@ public final class AlertHook implements AutoCloseable {
         isSending = true;
         Threads.reportIfFails(run(programs, settings, subject, text).thenAccept(outcome -> {
             if (outcome instanceof RunOutcome.Succeeded) {
-                log.info("alert has told: {}", subject);
+                log.info("the alert was sent: {}", subject);
                 problems = List.of();
                 isSending = false;
                 return;
