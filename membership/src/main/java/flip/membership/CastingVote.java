@@ -35,7 +35,7 @@ final class CastingVote {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final LocalServer self;
-    private final LocalProblems problems;
+    private final LocalFlags flags;
     private final LocalIncarnation local;
     private final WitnessClient client;
     private final WitnessTester tester;
@@ -87,9 +87,9 @@ final class CastingVote {
     /** Moment of the last answer to a claim, with any result. */
     private Moment answeredAt = Moment.NEVER;
 
-    CastingVote(LocalServer self, LocalIncarnation local, LocalProblems problems, Moment now) {
+    CastingVote(LocalServer self, LocalIncarnation local, LocalFlags flags, Moment now) {
         this.self = self;
-        this.problems = problems;
+        this.flags = flags;
         this.local = local;
         client = new WitnessClient(self, WitnessClient.Purpose.CLAIM);
         backoff = new StoreBackoff(self);
@@ -199,7 +199,7 @@ final class CastingVote {
             return;
         }
         tryDisk(now);
-        if (outcome() == Outcome.OPEN && self.peerSays(Header.Problem.YIELDED)) {
+        if (outcome() == Outcome.OPEN && self.peerSays(Header.Flag.YIELDED)) {
             win(peer() + " has stopped", effects);
         } else if (outcome() == Outcome.OPEN && mayYield(now)) {
             setOutcome(Outcome.YIELDED);
@@ -271,7 +271,7 @@ final class CastingVote {
                     Moment.later(local.releasedAt(), handoff.answeredAt()).plus(STOP_TIMEOUT));
         }
         // A peer that stops, too, may have yielded just before.
-        boolean isNeeded = isHandingOver(now) || (isInContact(now) && peerHas(Header.Problem.STOPPING));
+        boolean isNeeded = isHandingOver(now) || (isInContact(now) && peerHas(Header.Flag.STOPPING));
         Duration slowestWrite = Comparators.max(
                 self.writeLatency().estimate(now), self.peerIdentity().writeLatency());
         // A yield follows a view, which takes several writes. A disk that hangs is not worth that wait.
@@ -304,14 +304,14 @@ final class CastingVote {
 
     /** Returns whether the peer has said itself that it cannot go on. */
     private boolean isPeerLost() {
-        return self.peerIdentity().isSilentSinceLastWill() || (isStore() && peerHas(Header.Problem.DISK));
+        return self.peerIdentity().isSilentSinceLastWill() || (isStore() && peerHas(Header.Flag.DISK));
     }
 
     private boolean mayClaim() {
         return (outcome() == Outcome.OPEN || outcome() == Outcome.SUSPENDED)
                 && !hasLost
                 && !state().isSplit()
-                && !problems.isDiskFailing()
+                && !flags.isDiskFailing()
                 && !(isUnplugged && isStore())
                 && !local.isStopping();
     }
@@ -322,10 +322,7 @@ final class CastingVote {
 
     /** W4: a win by yield goes to the store, too. A peer that forgets its yield then loses there. */
     private boolean isWinUnstored() {
-        return outcome() == Outcome.WON
-                && !isClaimStored
-                && self.peerSays(Header.Problem.YIELDED)
-                && !local.isStopping();
+        return outcome() == Outcome.WON && !isClaimStored && self.peerSays(Header.Flag.YIELDED) && !local.isStopping();
     }
 
     /** Moment at which the next request is due, if the peer stays silent. */
@@ -361,13 +358,13 @@ final class CastingVote {
      * yield is spared. The server that has yielded asks in its place, if it starts again and wins.
      */
     private boolean looksForSecondWinner() {
-        return !self.peerSays(Header.Problem.YIELDED) && (isOutranked() || mayHaveYielded);
+        return !self.peerSays(Header.Flag.YIELDED) && (isOutranked() || mayHaveYielded);
     }
 
     /** W2: the server that can serve best asks first. */
     private Duration claimDelay(boolean isGateway) {
         Duration lease = self.pingTimeout();
-        if (isGateway && self.peerSays(Header.Problem.CASTING_VOTE)) {
+        if (isGateway && self.peerSays(Header.Flag.CASTING_VOTE)) {
             // If the peer lives, it takes the addresses after L + g, and then answers for them.
             return lease.plus(self.timing().longestBinding());
         }
@@ -405,7 +402,7 @@ final class CastingVote {
             return true;
         }
         boolean isSuspended = outcome() == Outcome.SUSPENDED;
-        return isSuspended == other.problems().contains(Header.Problem.WIN_SUSPENDED) ? isOutranked() : isSuspended;
+        return isSuspended == other.flags().contains(Header.Flag.WIN_SUSPENDED) ? isOutranked() : isSuspended;
     }
 
     /** Ids decide between two winners. Their priorities may differ by then. */
@@ -516,17 +513,17 @@ final class CastingVote {
 
     /** W4: returns whether the peer goes on, and does not have the casting vote yet. */
     private boolean isHandingOver(Moment now) {
-        return goesOn(now) && !self.peerSays(Header.Problem.CASTING_VOTE);
+        return goesOn(now) && !self.peerSays(Header.Flag.CASTING_VOTE);
     }
 
     /** Returns whether the peer answers, does not stop, and can write. */
     private boolean goesOn(Moment now) {
-        return isInContact(now) && !peerHas(Header.Problem.STOPPING) && !peerHas(Header.Problem.DISK);
+        return isInContact(now) && !peerHas(Header.Flag.STOPPING) && !peerHas(Header.Flag.DISK);
     }
 
     /** Returns whether the peer has told this in any generation. It may not have followed into the present one. */
-    private boolean peerHas(Header.Problem problem) {
-        return self.peerIdentity().problems().contains(problem);
+    private boolean peerHas(Header.Flag flag) {
+        return self.peerIdentity().flags().contains(flag);
     }
 
     private boolean isPeerReached(Moment now) {
@@ -556,22 +553,22 @@ final class CastingVote {
     }
 
     /** What the next message tells the other servers. A win and a yield are told only when they are durable. */
-    Stream<Header.Problem> marks() {
+    Stream<Header.Flag> flags() {
         Outcome durable = self.stateTracker().durable().witness().outcome();
-        Stream.Builder<Header.Problem> marks = Stream.builder();
+        Stream.Builder<Header.Flag> flags = Stream.builder();
         if (durable != Outcome.OPEN) {
-            marks.add(durable.hasWon() ? Header.Problem.CASTING_VOTE : Header.Problem.YIELDED);
+            flags.add(durable.hasWon() ? Header.Flag.CASTING_VOTE : Header.Flag.YIELDED);
         }
         if (durable == Outcome.SUSPENDED) {
-            marks.add(Header.Problem.WIN_SUSPENDED);
+            flags.add(Header.Flag.WIN_SUSPENDED);
         }
         if (local.isStopping()) {
-            marks.add(Header.Problem.STOPPING);
+            flags.add(Header.Flag.STOPPING);
         }
         if (tester.state() != WitnessStatus.State.READY) {
-            marks.add(Header.Problem.WITNESS_NOT_READY);
+            flags.add(Header.Flag.WITNESS_NOT_READY);
         }
-        return marks.build();
+        return flags.build();
     }
 
     /** Status of the witness; empty if this generation has none. */
@@ -587,12 +584,10 @@ final class CastingVote {
         ImmutableSortedSet.Builder<ServerId> yielded = ImmutableSortedSet.naturalOrder();
         ImmutableSortedSet.Builder<ServerId> notReady = ImmutableSortedSet.naturalOrder();
         for (ServerId voter : known.voters()) {
-            if (voter.equals(self.id())
-                    ? outcome() == Outcome.YIELDED
-                    : self.says(known, voter, Header.Problem.YIELDED)) {
+            if (voter.equals(self.id()) ? outcome() == Outcome.YIELDED : self.says(known, voter, Header.Flag.YIELDED)) {
                 yielded.add(voter);
             }
-            if (self.says(known, voter, Header.Problem.WITNESS_NOT_READY)) {
+            if (self.says(known, voter, Header.Flag.WITNESS_NOT_READY)) {
                 notReady.add(voter);
             }
         }

@@ -233,8 +233,8 @@ final class LocalIncarnation {
                 ? asksToLeave
                 : self.members()
                         .identity(server, incarnation.identity())
-                        .problems()
-                        .contains(Header.Problem.LEAVING);
+                        .flags()
+                        .contains(Header.Flag.LEAVING);
         return asks && incarnationOf(server, incarnation.identity()).equals(incarnation);
     }
 

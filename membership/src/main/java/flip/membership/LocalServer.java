@@ -227,7 +227,7 @@ record LocalServer(
             return false;
         }
         if (!voter.equals(id)) {
-            return says(view, voter, Header.Problem.CASTING_VOTE);
+            return says(view, voter, Header.Flag.CASTING_VOTE);
         }
         return isWinner(stateTracker.durable(), view) && isWinner(stateTracker.current(), view);
     }
@@ -246,9 +246,9 @@ record LocalServer(
     }
 
     /** Returns whether another server, with its identity in the view, has told this in the generation of the view. */
-    boolean says(View view, ServerId other, Header.Problem mark) {
+    boolean says(View view, ServerId other, Header.Flag flag) {
         return view.stateOf(other)
-                .filter(it -> members.identity(other, it.identity()).says(view, mark))
+                .filter(it -> members.identity(other, it.identity()).says(view, flag))
                 .isPresent();
     }
 
@@ -275,8 +275,8 @@ record LocalServer(
         return members.identity(peer, knownView().stateOf(peer).orElseThrow().identity());
     }
 
-    boolean peerSays(Header.Problem mark) {
-        return peerIdentity().says(knownView(), mark);
+    boolean peerSays(Header.Flag flag) {
+        return peerIdentity().says(knownView(), flag);
     }
 
     boolean isFromPeer(Header header) {
@@ -296,7 +296,7 @@ record LocalServer(
         }
         long generation = knownView().generation();
         return header.generation() == generation
-                ? header.problems().contains(Header.Problem.CASTING_VOTE)
+                ? header.flags().contains(Header.Flag.CASTING_VOTE)
                 : header.generation() > generation && state.accepted().generation() == generation;
     }
 
@@ -333,7 +333,7 @@ record LocalServer(
         return servers.stream()
                 .filter(server -> members.current(server).clusterId() == clusterId)
                 .filter(server -> isReached(now, server))
-                .mapToLong(server -> members.current(server).problems().contains(Header.Problem.CASTING_VOTE) ? 2 : 1)
+                .mapToLong(server -> members.current(server).flags().contains(Header.Flag.CASTING_VOTE) ? 2 : 1)
                 .sum();
     }
 

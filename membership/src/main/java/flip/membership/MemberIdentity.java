@@ -37,7 +37,7 @@ final class MemberIdentity {
     private ConfigVersion configVersion = new ConfigVersion(0, 0);
     private Header.Wants wants = Header.Wants.OUT;
     private boolean leased;
-    private ImmutableSet<Header.Problem> problems = ImmutableSet.of();
+    private ImmutableSet<Header.Flag> flags = ImmutableSet.of();
     private Duration writeLatency = Duration.ZERO;
     private ReleaseProgress releaseProgress = ReleaseProgress.NONE;
     private OverdueGroups overdueGroups = OverdueGroups.NONE;
@@ -131,7 +131,7 @@ final class MemberIdentity {
         configVersion = header.configVersion();
         wants = header.wants();
         leased = header.leased();
-        problems = header.problems();
+        flags = header.flags();
         releaseProgress = header.releaseProgress();
         overdueGroups = header.overdueGroups();
         writeLatency = header.writeLatency();
@@ -179,8 +179,8 @@ final class MemberIdentity {
     }
 
     /** Returns whether the member has told this in the generation of that view. */
-    boolean says(View view, Header.Problem mark) {
-        return problems.contains(mark) && isInGenerationOf(view);
+    boolean says(View view, Header.Flag flag) {
+        return flags.contains(flag) && isInGenerationOf(view);
     }
 
     /** Returns whether the member has a view of that generation on its disk. */
@@ -225,8 +225,8 @@ final class MemberIdentity {
         return leased;
     }
 
-    ImmutableSet<Header.Problem> problems() {
-        return problems;
+    ImmutableSet<Header.Flag> flags() {
+        return flags;
     }
 
     /** Returns whether the member has been silent since its last will. Then no round waits for its vote. */

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param settled highest epoch for which that incarnation has settled; -1 when it announced none
  * @param epoch epoch of the view that the member knows
  * @param leased whether the member says that it holds a lease
- * @param problems problems that the member told last
+ * @param flags flags that the member told last
  * @param reached whether there was a round trip within L
  * @param silent time since the last round trip, or since the start when there was none
  * @param roundTrip smoothed round-trip time; zero before the first
@@ -31,7 +31,7 @@ public record MemberStatus(
         long settled,
         long epoch,
         boolean leased,
-        ImmutableSet<Header.Problem> problems,
+        ImmutableSet<Header.Flag> flags,
         boolean reached,
         Duration silent,
         Duration roundTrip,

@@ -92,14 +92,14 @@ public final class Membership {
         lastEventAt = now;
         pauseDetector = new PauseDetector(self, now);
         local = new LocalIncarnation(self, now);
-        LocalProblems problems = new LocalProblems(self, local);
-        castingVote = new CastingVote(self, local, problems, now);
+        LocalFlags flags = new LocalFlags(self, local);
+        castingVote = new CastingVote(self, local, flags, now);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, joinStatus, castingVote, now);
         DueChanges dueChanges = new DueChanges(self, local, castingVote);
         proposer = new Proposer(self, dueChanges, votePolicy, placer);
         viewLag = new ViewLag(self);
-        messageBuilder = new MessageBuilder(self, local, problems, viewLag, castingVote);
+        messageBuilder = new MessageBuilder(self, local, flags, viewLag, castingVote);
         prober = new Prober(self, messageBuilder, now);
         ForeignViews foreignViews = new ForeignViews(self);
         learner = new Learner(self, local, votePolicy, proposer, foreignViews, castingVote);
@@ -163,7 +163,7 @@ public final class Membership {
         markMature(now, effects);
         if (prober.isPeriodDue(now)) {
             dispatcher.grantSelf(now);
-            messageBuilder.problems().update(now);
+            messageBuilder.flags().update(now);
             prober.begin(now, effects);
             self.exclusionRequests().forget(now, self.longestBinding().plus(self.longestBinding()));
             dispatcher.repeatExclusions(effects);
@@ -247,17 +247,17 @@ public final class Membership {
 
     /** Notes whether this server lacks data that the plan gives it. The next messages say so. */
     public void dataMissing(boolean missing, OverdueGroups overdue) {
-        messageBuilder.problems().dataMissing(missing, overdue);
+        messageBuilder.flags().dataMissing(missing, overdue);
     }
 
     /** Notes whether data are held with former settings. The next messages say so. */
     public void outdatedSettings(boolean outdated) {
-        messageBuilder.problems().outdatedSettings(outdated);
+        messageBuilder.flags().outdatedSettings(outdated);
     }
 
-    /** Problems that this server tells the others. */
-    public ImmutableSet<Header.Problem> problems() {
-        return messageBuilder.problems().latest();
+    /** Flags that this server tells the others. */
+    public ImmutableSet<Header.Flag> flags() {
+        return messageBuilder.flags().latest();
     }
 
     /** Writes the state again, because it lists data that are not held any more. */

@@ -17,25 +17,21 @@ import java.util.stream.Stream;
 final class MessageBuilder {
     private final LocalServer self;
     private final LocalIncarnation local;
-    private final LocalProblems problems;
+    private final LocalFlags flags;
     private final ViewLag viewLag;
     private final CastingVote castingVote;
 
     MessageBuilder(
-            LocalServer self,
-            LocalIncarnation local,
-            LocalProblems problems,
-            ViewLag viewLag,
-            CastingVote castingVote) {
+            LocalServer self, LocalIncarnation local, LocalFlags flags, ViewLag viewLag, CastingVote castingVote) {
         this.self = self;
         this.local = local;
-        this.problems = problems;
+        this.flags = flags;
         this.viewLag = viewLag;
         this.castingVote = castingVote;
     }
 
-    LocalProblems problems() {
-        return problems;
+    LocalFlags flags() {
+        return flags;
     }
 
     /** Makes a message. The header tells what is durable on this server and true at this moment. */
@@ -67,18 +63,18 @@ final class MessageBuilder {
                         self.knownConfigs().toOffer(now, durable),
                         local.wants(),
                         active && now.isBefore(local.leaseUntil()),
-                        marks(),
+                        allFlags(),
                         self.writeLatency().estimate(now),
                         active ? local.releaseProgress() : ReleaseProgress.NONE,
-                        problems.overdueGroups(),
+                        flags.overdueGroups(),
                         self.version()),
                 body);
     }
 
-    private ImmutableSet<Header.Problem> marks() {
+    private ImmutableSet<Header.Flag> allFlags() {
         return self.peer().isEmpty()
-                ? problems.latest()
-                : Stream.concat(problems.latest().stream(), castingVote.marks()).collect(Sets.toImmutableEnumSet());
+                ? flags.latest()
+                : Stream.concat(flags.latest().stream(), castingVote.flags()).collect(Sets.toImmutableEnumSet());
     }
 
     /**

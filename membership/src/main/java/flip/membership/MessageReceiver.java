@@ -309,7 +309,7 @@ final class MessageReceiver {
                             memberIdentity.settled(),
                             memberIdentity.epoch(),
                             memberIdentity.isLeased(),
-                            memberIdentity.problems(),
+                            memberIdentity.flags(),
                             self.isReached(now, member.id()),
                             now.since(since),
                             member.roundTripTime().smoothed(),

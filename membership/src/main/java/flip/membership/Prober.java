@@ -169,7 +169,7 @@ final class Prober {
         View known = self.knownView();
         MemberIdentity member = self.members().current(id);
         return known.isUp(id)
-                && (!known.isUp(id, member.incarnation()) || member.problems().contains(Header.Problem.DATA_MISSING));
+                && (!known.isUp(id, member.incarnation()) || member.flags().contains(Header.Flag.DATA_MISSING));
     }
 
     /** Pings these servers until they have heard what changed. */

@@ -59,12 +59,12 @@ final class ProposalBackoff {
     /**
      * Notes that a round about these changes failed.
      *
-     * @param inVain whether a quorum answered and does not agree. Then the pause may grow longer, because each round
-     *     costs every voter a write.
+     * @param isRejected whether a quorum answered and does not agree. Then the pause may grow longer, because each
+     *     round costs every voter a write.
      */
-    void failed(Moment now, List<Change> changes, boolean inVain) {
+    void failed(Moment now, List<Change> changes, boolean isRejected) {
         Duration usual = step().multipliedBy(1L << MAX_DOUBLINGS).dividedBy(2);
-        Duration longest = inVain ? self.longestBinding().multipliedBy(2) : usual;
+        Duration longest = isRejected ? self.longestBinding().multipliedBy(2) : usual;
         for (Change change : changes) {
             pauses.put(change, next(now, pauses.getOrDefault(change, NONE), longest));
         }

@@ -291,7 +291,7 @@ final class Proposer {
             return;
         }
         if (agreed.isEmpty()) {
-            askWhenRipe(now);
+            schedulePrepareRetry(now);
             return;
         }
         ViewBuilder builder = new ViewBuilder(latest, self.rules());
@@ -334,7 +334,7 @@ final class Proposer {
             View first = ViewBuilder.first(file, replies.identities(), recovery, epochFloor, self.random());
             propose(now, first, effects);
         } else {
-            askWhenRipe(now);
+            schedulePrepareRetry(now);
         }
     }
 
@@ -369,19 +369,19 @@ final class Proposer {
     }
 
     /** Asks voters that said "not yet" again, as soon as a quorum may agree. */
-    private void askWhenRipe(Moment now) {
-        Optional<Moment> ripe = replies.quorumPossibleAt(quorum, index -> weightIn(changes.get(index)));
+    private void schedulePrepareRetry(Moment now) {
+        Optional<Moment> quorumAt = replies.quorumPossibleAt(quorum, index -> weightIn(changes.get(index)));
         // The deciding vote may still wait for a disk.
         boolean isVotePending = !allAnswered(now)
                 && now.isBefore(startedAt.plus(self.roundTripBound()).plus(self.diskAllowance(now)));
-        if (ripe.isEmpty() && !isVotePending) {
+        if (quorumAt.isEmpty() && !isVotePending) {
             failed(now, true);
             return;
         }
-        if (ripe.isPresent() && ripe.get().isAfter(askedAt)) {
+        if (quorumAt.isPresent() && quorumAt.get().isAfter(askedAt)) {
             // A voter that has replied has nothing new to say before that. The others are asked as
             // usual.
-            Moment due = Moment.later(ripe.get(), askedAt.plus(MIN_RETRY_DELAY));
+            Moment due = Moment.later(quorumAt.get(), askedAt.plus(MIN_RETRY_DELAY));
             againAt = allAnswered(now) ? due : Moment.earlier(againAt, due);
         }
         wakeAt = againAt;
@@ -459,10 +459,10 @@ final class Proposer {
         return now.isAfter(startedAt.plus(limit).plus(self.diskAllowance(now)));
     }
 
-    private void failed(Moment now, boolean inVain) {
+    private void failed(Moment now, boolean isRejected) {
         phase = Phase.IDLE;
         dueSince = Optional.empty();
-        proposalBackoff.failed(now, asked, inVain);
+        proposalBackoff.failed(now, asked, isRejected);
         wakeAt = now;
     }
 }

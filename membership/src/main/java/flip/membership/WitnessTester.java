@@ -88,7 +88,7 @@ final class WitnessTester {
             // A gateway is asked as for a claim, so that a dead interface shows before a failure.
             client.ask(now, SUFFIX, claimant(), true, effects);
         }
-        if (state() != State.READY || self.peerSays(Header.Problem.WITNESS_NOT_READY)) {
+        if (state() != State.READY || self.peerSays(Header.Flag.WITNESS_NOT_READY)) {
             tellPeer(effects);
         }
     }

@@ -55,7 +55,7 @@ final class LearnerTest {
     private static Learner register(LocalServer self) {
         LocalIncarnation local = new LocalIncarnation(self, Moment.NEVER);
         LeaseGrantor leaseGrantor = new LeaseGrantor(self);
-        CastingVote castingVote = new CastingVote(self, local, new LocalProblems(self, local), NOW);
+        CastingVote castingVote = new CastingVote(self, local, new LocalFlags(self, local), NOW);
         VotePolicy votePolicy = new VotePolicy(self, local, leaseGrantor, new JoinStatus(self, NOW), castingVote, NOW);
         Proposer proposer = new Proposer(
                 self,

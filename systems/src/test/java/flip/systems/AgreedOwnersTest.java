@@ -8,8 +8,8 @@ import flip.membership.Notice;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.Supervision;
@@ -79,7 +79,7 @@ class AgreedOwnersTest {
     @ValueSource(strings = {"", "x"})
     void underManualFailbackADrainedAddressReturnsOnlyOnAnOrder(String group) {
         start(false, Supervision.MANUAL);
-        change(it -> it.add(order(Constraint.Kind.BAN, "b", "x")));
+        change(it -> it.add(order(Order.Kind.BAN, "b", "x")));
 
         change(it -> it.removeIf(order -> true));
         assertThat(all.table()).containsExactly("x c", "y c");
@@ -87,23 +87,22 @@ class AgreedOwnersTest {
                 .extracting(Notice::sentence)
                 .contains("b waits for the failback of ip: run `flip failback`");
 
-        change(it -> it.add(order(Constraint.Kind.FAILBACK, "", group)));
+        change(it -> it.add(order(Order.Kind.FAILBACK, "", group)));
         assertThat(all.table()).containsExactly("x b", "y c");
     }
 
     @Test
     void underManualFailbackAMovedAddressReturnsWhenTheMoveIsRepeated() {
         start(false, Supervision.MANUAL);
-        change(it -> it.add(order(Constraint.Kind.MOVE, "c", "x")));
-        change(it -> it.add(order(Constraint.Kind.BAN, "c", "x")));
-        change(it -> it.removeIf(order -> order.kind() == Constraint.Kind.BAN));
+        change(it -> it.add(order(Order.Kind.MOVE, "c", "x")));
+        change(it -> it.add(order(Order.Kind.BAN, "c", "x")));
+        change(it -> it.removeIf(order -> order.kind() == Order.Kind.BAN));
         assertThat(all.table()).containsExactly("x b", "y c");
         assertThat(all.testNode("a").notices)
                 .extracting(Notice::sentence)
                 .contains("c waits for the failback of ip: run `flip move` again");
 
-        change(it -> it.add(
-                new Constraint(Constraint.Kind.MOVE, "c", "ip", "x", new Constraint.Metadata("test", 2, 0, ""))));
+        change(it -> it.add(new Order(Order.Kind.MOVE, "c", "ip", "x", new Order.Metadata("test", 2, 0, ""))));
 
         assertThat(all.table()).containsExactly("x c", "y c");
     }
@@ -112,12 +111,12 @@ class AgreedOwnersTest {
     void theLogNamesTheOrderBehindEachMove() {
         start(false, Supervision.MANUAL);
 
-        for (Constraint.Kind kind : List.of(Constraint.Kind.DRILL, Constraint.Kind.MOVE)) {
+        for (Order.Kind kind : List.of(Order.Kind.DRILL, Order.Kind.MOVE)) {
             change(it -> it.add(order(kind, "c", "x")));
             change(it -> it.removeIf(order -> true));
         }
-        change(it -> it.add(order(Constraint.Kind.MOVE, "c", "x")));
-        change(it -> it.add(order(Constraint.Kind.FAILBACK, "", "")));
+        change(it -> it.add(order(Order.Kind.MOVE, "c", "x")));
+        change(it -> it.add(order(Order.Kind.FAILBACK, "", "")));
 
         assertThat(Iterables.filter(all.testNode("a").notices, Notice.Assigned.class))
                 .extracting(Notice.Assigned::reason)
@@ -133,7 +132,7 @@ class AgreedOwnersTest {
     @Test
     void anAbortedDrainTakesItsStepBackUnderManualFailback() {
         start(false, Supervision.MANUAL);
-        change(it -> it.add(order(Constraint.Kind.DRAIN_STEP, "b", "x")));
+        change(it -> it.add(order(Order.Kind.DRAIN_STEP, "b", "x")));
         assertThat(all.table()).containsExactly("x c", "y c");
 
         change(it -> it.removeIf(order -> true));
@@ -144,7 +143,7 @@ class AgreedOwnersTest {
     @Test
     void aDrillReturnsToTheOwnerOfAGroupThatWaitsForItsFailback() {
         start(false, Supervision.MANUAL);
-        change(it -> it.add(order(Constraint.Kind.BAN, "b", "x")));
+        change(it -> it.add(order(Order.Kind.BAN, "b", "x")));
         change(it -> it.removeIf(order -> true));
         SystemSpec spec = Given.ip(file);
 
@@ -152,7 +151,7 @@ class AgreedOwnersTest {
                         spec, all.testNode("c").node().view(), spec.groups().get(0)))
                 .flatMap(Move::to)
                 .containsExactly(Given.id("b"));
-        change(it -> it.add(order(Constraint.Kind.DRILL, "b", "x")));
+        change(it -> it.add(order(Order.Kind.DRILL, "b", "x")));
         assertThat(all.table()).containsExactly("x b", "y c");
 
         change(it -> it.removeIf(order -> true));
@@ -165,7 +164,7 @@ class AgreedOwnersTest {
         tries(false, "b", "b");
         tries(true, "b", "b");
 
-        change(it -> it.add(order(Constraint.Kind.FAILBACK, "", "")));
+        change(it -> it.add(order(Order.Kind.FAILBACK, "", "")));
 
         assertThat(all.table()).containsExactly("x b", "y c");
     }
@@ -187,7 +186,7 @@ class AgreedOwnersTest {
         tell("b", new Event.Failed("ip", "x", Step.SCRIPTS, "not there"));
         assertThat(all.table()).containsExactly("x c", "y c");
 
-        change(it -> it.add(order(Constraint.Kind.FAILBACK, "", "")));
+        change(it -> it.add(order(Order.Kind.FAILBACK, "", "")));
 
         assertThat(all.table()).containsExactly("x b", "y c");
     }
@@ -222,7 +221,7 @@ class AgreedOwnersTest {
     @Test
     void aProposerWithoutTheDocumentLeavesThePlacementToAnotherVoter() {
         start(false, Supervision.MANUAL);
-        change(it -> it.add(order(Constraint.Kind.BAN, "c", "y")));
+        change(it -> it.add(order(Order.Kind.BAN, "c", "y")));
         all.testNode("a").gets = body -> !(body instanceof Message.ConfigurationOffered);
         change(it -> it.removeIf(order -> true));
 
@@ -257,8 +256,8 @@ class AgreedOwnersTest {
         all.passes(A_MOMENT);
     }
 
-    private static Constraint order(Constraint.Kind kind, String server, String group) {
-        return new Constraint(kind, server, "ip", group, new Constraint.Metadata("test", 1, 0, ""));
+    private static Order order(Order.Kind kind, String server, String group) {
+        return new Order(kind, server, "ip", group, new Order.Metadata("test", 1, 0, ""));
     }
 
     private void change(UnaryOperator<DocumentDraft> edit) {

@@ -7,8 +7,8 @@ import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
@@ -306,18 +306,18 @@ class MovesIntoFaultsTest {
             case "stop" -> all.testNode(owner).step(new Event.Leave());
             case "carrier" -> all.testNode(owner).step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
             case "route" -> setRoute(owner, false);
-            case "drain" -> order(Constraint.Kind.DRAIN, owner, "", "");
-            case "move" -> order(Constraint.Kind.MOVE, other, "ip", "x");
-            default -> order(Constraint.Kind.FAILBACK, "", "", "");
+            case "drain" -> order(Order.Kind.DRAIN, owner, "", "");
+            case "move" -> order(Order.Kind.MOVE, other, "ip", "x");
+            default -> order(Order.Kind.FAILBACK, "", "", "");
         }
         run(3000);
 
         assertThat(moves).startsWith(other);
     }
 
-    private void order(Constraint.Kind kind, String server, String system, String group) {
+    private void order(Order.Kind kind, String server, String system, String group) {
         ClusterSpec next = new DocumentDraft(file, all.testNode("c").node().view())
-                .add(new Constraint(kind, server, system, group, new Constraint.Metadata("test", 1, 0, "")))
+                .add(new Order(kind, server, system, group, new Order.Metadata("test", 1, 0, "")))
                 .build("test", "an order");
         documents.put(next.configuration().text(), next);
         all.testNode("c").proposes(next.configuration().text());

@@ -7,8 +7,8 @@ import flip.membership.Notice;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -200,7 +200,7 @@ class RoleAndPenaltyTest {
         flapBesideALastingFailure();
 
         ClusterSpec next = new DocumentDraft(file, all.testNode("c").node().view())
-                .add(new Constraint(Constraint.Kind.FAILBACK, "", "", "", new Constraint.Metadata("test", 1, 0, "")))
+                .add(new Order(Order.Kind.FAILBACK, "", "", "", new Order.Metadata("test", 1, 0, "")))
                 .build("test", "a failback");
         documents.put(next.configuration().text(), next);
         all.testNode("c").proposes(next.configuration().text());

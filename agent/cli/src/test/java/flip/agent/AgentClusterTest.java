@@ -779,7 +779,7 @@ class AgentClusterTest {
                         ports.get("flip"),
                         ports.get("flip1"),
                         ports.get("flip2"),
-                        fourth ? onlooker() : "",
+                        fourth ? nonVoter() : "",
                         data);
         try {
             Files.createDirectories(folder.resolve(id));
@@ -789,7 +789,7 @@ class AgentClusterTest {
         }
     }
 
-    private String onlooker() {
+    private String nonVoter() {
         return ", \"flip3\": {\"voter\": false, \"systems\": [\"ip\"], \"ip\": \"127.0.0.1\", \"port\": %d}"
                 .formatted(ports.get("flip3"));
     }

@@ -8,8 +8,8 @@ import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Run;
@@ -102,9 +102,9 @@ public final class ConfirmedChangesSurvive implements Invariant {
 
     /** Returns whether an order keeps the group from a server. A drain leaves it with the leader that it follows. */
     static boolean isForbidden(SystemSpec spec, DataGroup group, ServerId server) {
-        return group.constraints().stream()
+        return group.orders().stream()
                 .anyMatch(it -> !it.isMove()
                         && it.server().equals(server.value())
-                        && !(spec.isFollower() && it.kind() == Constraint.Kind.DRAIN));
+                        && !(spec.isFollower() && it.kind() == Order.Kind.DRAIN));
     }
 }

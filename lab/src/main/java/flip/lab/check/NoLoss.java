@@ -7,8 +7,8 @@ import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  *   <li>Every datum that some server may have is alive: on exactly one server if sharded, on all if replicated.
  *   <li>Its owner holds each of its steps, and runs the job of its group.
  *   <li>Nobody has yet to release anything.
- *   <li>Every constraint with {@code --for} has expired.
+ *   <li>Every order with {@code --for} has expired.
  *   <li>Whoever is excluded from a group is up, and another server has it.
  * </ul>
  */
@@ -66,10 +66,9 @@ public final class NoLoss {
         if (view.owners().isDue()) {
             return Optional.of("a placement is still due");
         }
-        for (Constraint constraint :
-                truth.document(view.configVersion()).revision().constraints()) {
-            if (constraint.note().untilMillis() != 0) {
-                return Optional.of("not expired: " + constraint);
+        for (Order order : truth.document(view.configVersion()).revision().orders()) {
+            if (order.note().untilMillis() != 0) {
+                return Optional.of("not expired: " + order);
             }
         }
         for (ServerId server : truth.servers()) {

@@ -61,7 +61,6 @@ public final class Progress {
     /** Returns whether the document allows another server to hold the group. */
     public static boolean hasSuccessor(SystemSpec system, DataGroup group, ServerId former) {
         return system.servers().stream()
-                .anyMatch(
-                        it -> !it.equals(former) && group.blockingConstraint(it).isEmpty());
+                .anyMatch(it -> !it.equals(former) && group.blockingOrder(it).isEmpty());
     }
 }

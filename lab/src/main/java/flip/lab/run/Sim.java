@@ -162,7 +162,7 @@ public final class Sim {
                 "seed %d: %d servers (%d do not vote), %d s, %d steps, %d views, %d leaders, trace %016x, %s%s%n",
                 report.seed(),
                 report.servers(),
-                report.onlookers(),
+                report.nonVoters(),
                 report.elapsed().toSeconds(),
                 report.steps(),
                 report.views(),

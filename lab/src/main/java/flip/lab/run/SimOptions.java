@@ -97,8 +97,8 @@ final class SimOptions {
             description = "Possible numbers of voters. Default: 3,4,5,7.")
     private List<Integer> servers = new ArrayList<>();
 
-    @Option(names = "--onlookers", paramLabel = "N", description = "Most servers that do not vote. Default: 2.")
-    private Optional<Integer> onlookers = Optional.empty();
+    @Option(names = "--non-voters", paramLabel = "N", description = "Most servers that do not vote. Default: 2.")
+    private Optional<Integer> nonVoters = Optional.empty();
 
     @Option(names = "--chaos", paramLabel = "SPANS", description = "Most spans (L + g) with faults.")
     private Optional<Integer> chaos = Optional.empty();
@@ -248,7 +248,7 @@ final class SimOptions {
         if (witness.isPresent()) {
             swarm = witness.get() == WitnessKind.STORE ? swarm.withStore() : swarm.withGateway();
         }
-        swarm = onlookers.map(swarm::onlookers).orElse(swarm);
+        swarm = nonVoters.map(swarm::nonVoters).orElse(swarm);
         swarm = chaos.map(swarm::chaos).orElse(swarm);
         if (!servers.isEmpty()) {
             swarm = swarm.sizes(servers.toArray(Integer[]::new));
@@ -266,7 +266,7 @@ final class SimOptions {
     /** Returns the options that shape the runs. A replay needs them again. */
     String words() {
         return (format("--servers", servers)
-                        + format("--onlookers", onlookers.stream().toList())
+                        + format("--non-voters", nonVoters.stream().toList())
                         + format("--chaos", chaos.stream().toList())
                         + format("--timing", timing)
                         + format("--only", only)

@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 
 /** Causes faults, drawn from one stream of random numbers, until it is told to stop. */
 final class Chaos {
-    /** One in this many new configurations adds or removes a server, if there are onlookers. */
+    /** One in this many new configurations adds or removes a server, if there are non-voters. */
     private static final int ROSTER_SHARE = 3;
 
     /** Most time by which the hosts of one switch differ in the change of their carrier. */

@@ -45,19 +45,19 @@ final class ConfigChange {
     }
 
     /**
-     * Next version of the configuration, without an onlooker, or with one more. Empty if there is no onlooker, or if a
+     * Next version of the configuration, without a non-voter, or with one more. Empty if there is no non-voter, or if a
      * system would have no server left.
      *
      * @param all all servers that there may be
      */
     static Optional<SimConfig> ofRoster(SimConfig simConfig, ImmutableList<Server> all, RandomGenerator random) {
-        List<Server> onlookers = all.stream()
+        List<Server> nonVoters = all.stream()
                 .filter(it -> !it.voter() && !simConfig.voters().contains(it.id()))
                 .toList();
-        if (onlookers.isEmpty()) {
+        if (nonVoters.isEmpty()) {
             return Optional.empty();
         }
-        Server it = onlookers.get(random.nextInt(onlookers.size()));
+        Server it = nonVoters.get(random.nextInt(nonVoters.size()));
         return simConfig.has(it.id()) ? without(it.id(), simConfig) : Optional.of(with(it, simConfig));
     }
 

@@ -8,8 +8,8 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.election.ElectionLimits;
 import flip.systems.event.Event;
 import java.time.Duration;
@@ -144,9 +144,9 @@ final class DegradedPhase {
     }
 
     void drain(SimHost host) {
-        Constraint.Metadata metadata =
-                new Constraint.Metadata("operator", cluster.elapsed().toMillis(), 0, "");
-        Constraint drain = new Constraint(Constraint.Kind.DRAIN, host.id().value(), "", "", metadata);
+        Order.Metadata metadata =
+                new Order.Metadata("operator", cluster.elapsed().toMillis(), 0, "");
+        Order drain = new Order(Order.Kind.DRAIN, host.id().value(), "", "", metadata);
         cluster.proposer().propose(host, draft -> draft.add(drain));
     }
 

@@ -9,9 +9,9 @@ import flip.lab.check.KnownOutage;
 import flip.lab.sim.SimHealthChecks.Grade;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
@@ -170,10 +170,10 @@ final class GroupObserver {
             return host.works()
                     && gradeOf(host) != Grade.FAILED
                     && !quorum.document().revision().isPaused()
-                    && group.constraints().stream()
+                    && group.orders().stream()
                             .noneMatch(it -> !it.isMove()
                                     && it.server().equals(host.id().value())
-                                    && !(spec.isFollower() && it.kind() == Constraint.Kind.DRAIN));
+                                    && !(spec.isFollower() && it.kind() == Order.Kind.DRAIN));
         }
 
         private boolean holdsAll(SimHost host) {

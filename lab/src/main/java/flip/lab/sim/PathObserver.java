@@ -6,7 +6,7 @@ import com.google.common.primitives.Longs;
 import flip.lab.check.Availability;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import java.time.Duration;
 import java.util.Collection;
@@ -98,8 +98,8 @@ final class PathObserver {
     private boolean couldLead(SimHost host) {
         return host.works()
                 && quorum.isListed(host)
-                && quorum.document().revision().constraints().stream()
-                        .noneMatch(it -> it.kind() == Constraint.Kind.DRAIN
+                && quorum.document().revision().orders().stream()
+                        .noneMatch(it -> it.kind() == Order.Kind.DRAIN
                                 && it.server().equals(host.id().value()));
     }
 

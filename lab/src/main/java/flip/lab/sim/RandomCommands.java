@@ -4,7 +4,7 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
@@ -18,12 +18,12 @@ final class RandomCommands {
     /** One in this many orders changes the voters. */
     private static final int VOTER_SHARE = 4;
 
-    /** Longest {@code --for} of a constraint. */
+    /** Longest {@code --for} of an order. */
     static final Duration MAX_LIFETIME = Duration.ofSeconds(10);
 
     /** The orders of operators. The other kinds place data as a ban or a move does. */
-    private static final ImmutableList<Constraint.Kind> KINDS =
-            ImmutableList.copyOf(EnumSet.range(Constraint.Kind.DRAIN, Constraint.Kind.FAILBACK));
+    private static final ImmutableList<Order.Kind> KINDS =
+            ImmutableList.copyOf(EnumSet.range(Order.Kind.DRAIN, Order.Kind.FAILBACK));
 
     private final Cluster cluster;
     private final ImmutableList<Server> all;
@@ -48,9 +48,9 @@ final class RandomCommands {
     }
 
     private DocumentDraft anyOrder(DocumentDraft draft) {
-        Constraint.Kind kind = any(KINDS);
-        if (random.nextInt(3) == 0 || (kind == Constraint.Kind.PAUSE && random.nextBoolean())) {
-            return draft.removeIf(it -> it.kind() == kind || it.kind() == Constraint.Kind.PAUSE);
+        Order.Kind kind = any(KINDS);
+        if (random.nextInt(3) == 0 || (kind == Order.Kind.PAUSE && random.nextBoolean())) {
+            return draft.removeIf(it -> it.kind() == kind || it.kind() == Order.Kind.PAUSE);
         }
         if (random.nextInt(8) == 0) {
             return draft.keys(ImmutableList.of("key" + random.nextInt(3)));
@@ -61,16 +61,16 @@ final class RandomCommands {
         // Some operators' clocks are a day ahead.
         long atMillis =
                 cluster.elapsed().plusDays(random.nextInt(4) == 0 ? 1 : 0).toMillis();
-        boolean expires = kind != Constraint.Kind.FAILBACK && random.nextBoolean();
+        boolean expires = kind != Order.Kind.FAILBACK && random.nextBoolean();
         long untilMillis = expires ? atMillis + 1 + random.nextLong(MAX_LIFETIME.toMillis()) : 0;
-        Constraint.Metadata note = new Constraint.Metadata("operator", atMillis, untilMillis, "");
+        Order.Metadata note = new Order.Metadata("operator", atMillis, untilMillis, "");
         return draft.add(
                 switch (kind) {
-                    case DRAIN, REBOOT -> new Constraint(kind, server, "", "", note);
-                    case BAN -> new Constraint(kind, server, system.name(), any(List.of(group, "")), note);
-                    case MOVE, DRAIN_STEP, DRILL -> new Constraint(kind, server, system.name(), group, note);
-                    case PAUSE -> new Constraint(kind, "", "", "", note);
-                    case FAILBACK -> new Constraint(kind, "", any(List.of(system.name(), "")), "", note);
+                    case DRAIN, REBOOT -> new Order(kind, server, "", "", note);
+                    case BAN -> new Order(kind, server, system.name(), any(List.of(group, "")), note);
+                    case MOVE, DRAIN_STEP, DRILL -> new Order(kind, server, system.name(), group, note);
+                    case PAUSE -> new Order(kind, "", "", "", note);
+                    case FAILBACK -> new Order(kind, "", any(List.of(system.name(), "")), "", note);
                 });
     }
 
@@ -112,7 +112,7 @@ final class RandomCommands {
                 .isPresent();
         if (paused) {
             cluster.proposer()
-                    .propose(any(cluster.hosts()), draft -> draft.removeIf(it -> it.kind() == Constraint.Kind.PAUSE));
+                    .propose(any(cluster.hosts()), draft -> draft.removeIf(it -> it.kind() == Order.Kind.PAUSE));
         }
         return paused;
     }

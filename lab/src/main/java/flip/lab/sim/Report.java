@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param hash hash of the trace, which is the same for the same seed
  * @param elapsed virtual time
  * @param servers number of servers
- * @param onlookers number of servers that do not vote
+ * @param nonVoters number of servers that do not vote
  * @param steps steps of all nodes
  * @param messages sent messages
  * @param views chosen views
@@ -32,7 +32,7 @@ public record Report(
         long hash,
         Duration elapsed,
         int servers,
-        int onlookers,
+        int nonVoters,
         long steps,
         long messages,
         long views,

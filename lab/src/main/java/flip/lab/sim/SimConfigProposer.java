@@ -9,7 +9,7 @@ import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.ConfigPolicy;
 import flip.systems.command.ConfigPolicy.Trigger;
 import flip.systems.command.ConfigPolicy.Verdict;
-import flip.systems.command.ConstraintTimers;
+import flip.systems.command.OrderTimers;
 import flip.systems.command.Risk;
 import flip.systems.event.Event;
 import flip.systems.placement.DocumentDraft;
@@ -39,7 +39,7 @@ final class SimConfigProposer {
     /** Memory of one process. */
     private static final class AgentState {
         final String startedWith;
-        final ConstraintTimers timers = new ConstraintTimers();
+        final OrderTimers timers = new OrderTimers();
         boolean isFilePending = true;
         Trigger trigger = Trigger.START;
 
@@ -112,7 +112,7 @@ final class SimConfigProposer {
                         () -> "proposes revision "
                                 + next.configuration().version()
                                 + ": "
-                                + next.revision().constraints());
+                                + next.revision().orders());
         host.deliver(new Event.Propose(base.version(), text));
     }
 
@@ -185,16 +185,16 @@ final class SimConfigProposer {
         }
         AgentState agent = agent(host);
         ClusterSpec inForce = found.get();
-        Optional<ConstraintTimers.Due> due = agent.timers.check(
+        Optional<OrderTimers.Due> due = agent.timers.check(
                 host.id(),
                 host.status().orElseThrow().view(),
-                inForce.revision().constraints(),
+                inForce.revision().orders(),
                 simulation.nowNanos() / 1_000_000,
                 host.now().nanos());
         due.ifPresent(it -> reconcileAfter(host, it.nextCheck().toNanos()));
         followFile(host, inForce);
         followCommand(host, inForce);
-        due.map(ConstraintTimers.Due::expired)
+        due.map(OrderTimers.Due::expired)
                 .filter(it -> !it.isEmpty())
                 .ifPresent(expired -> propose(host, draft -> draft.removeIf(expired::contains)));
     }

@@ -250,7 +250,7 @@ final class SimElections implements SimHost.Listener {
                     .filter(SimProgram.Entry::isSelected)
                     .map(it -> it.program().host().id())
                     .filter(it -> spec.servers().contains(it)
-                            && group.blockingConstraint(it).isEmpty())
+                            && group.blockingOrder(it).isEmpty())
                     .toList();
             for (Datum datum : group.data()) {
                 DatumName name = new DatumName(spec.name(), datum.id());

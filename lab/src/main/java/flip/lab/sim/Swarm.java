@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
  * Not all faults at once, because they hide each other.
  *
  * @param sizes possible numbers of voters
- * @param mostOnlookers most servers that do not vote
+ * @param maxNonVoters most servers that do not vote
  * @param allowed faults that a run may have
  * @param required faults that every run has
  * @param timings possible timings
@@ -33,7 +33,7 @@ import java.util.random.RandomGenerator;
  */
 public record Swarm(
         ImmutableList<Integer> sizes,
-        int mostOnlookers,
+        int maxNonVoters,
         ImmutableSet<Fault> allowed,
         ImmutableSet<Fault> required,
         ImmutableList<Timing> timings,
@@ -89,18 +89,11 @@ public record Swarm(
     /** The same family, with one of these numbers of voters. */
     public Swarm sizes(Integer... voters) {
         return new Swarm(
-                ImmutableList.copyOf(voters),
-                mostOnlookers,
-                allowed,
-                required,
-                timings,
-                chaosSpans,
-                elections,
-                witness);
+                ImmutableList.copyOf(voters), maxNonVoters, allowed, required, timings, chaosSpans, elections, witness);
     }
 
     /** The same family, with at most that many servers that do not vote. */
-    public Swarm onlookers(int most) {
+    public Swarm nonVoters(int most) {
         return new Swarm(sizes, most, allowed, required, timings, chaosSpans, elections, witness);
     }
 
@@ -112,14 +105,14 @@ public record Swarm(
     /** The same family, with no other faults than these. */
     public Swarm allowing(EnumSet<Fault> faults) {
         return new Swarm(
-                sizes, mostOnlookers, Sets.immutableEnumSet(faults), required, timings, chaosSpans, elections, witness);
+                sizes, maxNonVoters, Sets.immutableEnumSet(faults), required, timings, chaosSpans, elections, witness);
     }
 
     /** The same family, with these faults in every run. */
     public Swarm always(Fault... faults) {
         return new Swarm(
                 sizes,
-                mostOnlookers,
+                maxNonVoters,
                 allowed,
                 Sets.immutableEnumSet(List.of(faults)),
                 timings,
@@ -130,23 +123,23 @@ public record Swarm(
 
     /** The same family, with at most that many spans of faults. */
     public Swarm chaos(int mostSpans) {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, mostSpans, elections, witness);
+        return new Swarm(sizes, maxNonVoters, allowed, required, timings, mostSpans, elections, witness);
     }
 
     /** The same family, with one of these timings. */
     public Swarm timings(Timing... some) {
         return new Swarm(
-                sizes, mostOnlookers, allowed, required, ImmutableList.copyOf(some), chaosSpans, elections, witness);
+                sizes, maxNonVoters, allowed, required, ImmutableList.copyOf(some), chaosSpans, elections, witness);
     }
 
     /** The same family, with programs that take part in elections. */
     public Swarm withElections() {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, Elections.CHAOS, witness);
+        return new Swarm(sizes, maxNonVoters, allowed, required, timings, chaosSpans, Elections.CHAOS, witness);
     }
 
     /** Runs that check what the {@code ttl} of elections promises. They choose their own clusters and faults. */
     public Swarm withTtlContract() {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, Elections.CONTRACT, witness);
+        return new Swarm(sizes, maxNonVoters, allowed, required, timings, chaosSpans, Elections.CONTRACT, witness);
     }
 
     boolean hasElections() {
@@ -160,7 +153,7 @@ public record Swarm(
     public Swarm withStore() {
         return new Swarm(
                 ImmutableList.of(2, 2, 2, 2, 2, 3),
-                mostOnlookers,
+                maxNonVoters,
                 Sets.immutableEnumSet(Sets.difference(allowed, ImmutableSet.of(Fault.LOST_QUORUM))),
                 required,
                 timings.stream().filter(Swarm::suitsWitness).collect(ImmutableList.toImmutableList()),
@@ -171,7 +164,7 @@ public record Swarm(
 
     /** The family of {@link GatewayTrial}, which draws its own cluster and faults. */
     public Swarm withGateway() {
-        return new Swarm(sizes, mostOnlookers, allowed, required, timings, chaosSpans, elections, SimWitness.GATEWAY);
+        return new Swarm(sizes, maxNonVoters, allowed, required, timings, chaosSpans, elections, SimWitness.GATEWAY);
     }
 
     static boolean suitsWitness(Timing timing) {
@@ -216,10 +209,10 @@ public record Swarm(
 
     private SimConfig simConfig(RandomGenerator random) {
         int voters = sizes.get(random.nextInt(sizes.size()));
-        int onlookers = Math.max(0, random.nextInt(2 * mostOnlookers + 1) - mostOnlookers);
+        int nonVoters = Math.max(0, random.nextInt(2 * maxNonVoters + 1) - maxNonVoters);
         Timing timing = timings.get(random.nextInt(timings.size()));
         List<Server> servers = new ArrayList<>();
-        for (int at = 0; at < voters + onlookers; at++) {
+        for (int at = 0; at < voters + nonVoters; at++) {
             boolean voter = at < voters;
             String id = voter ? "" + (char) ('a' + at) : "" + (char) ('x' + at - voters);
             int priority = random.nextBoolean() ? Server.LAST : 1 + random.nextInt(3);

@@ -218,7 +218,7 @@ final class Trial {
                 .plus(longestProposal());
     }
 
-    /** Life of a constraint with {@code --for}, and a turn of a second for each server. */
+    /** Life of an order with {@code --for}, and a turn of a second for each server. */
     private Duration longestExpiry() {
         return happened(Fault.ORDERS)
                 ? RandomCommands.MAX_LIFETIME.plusSeconds(cluster.hosts().size())

@@ -24,7 +24,7 @@ class SimOptionsTest {
 
     @Test
     void thePrintedOptionsGiveTheSameRuns() {
-        String line = "--servers 3,5 --onlookers 1 --chaos 9 --timing 100,250,60,0,3 --always crash"
+        String line = "--servers 3,5 --non-voters 1 --chaos 9 --timing 100,250,60,0,3 --always crash"
                 + " --no-elections --only loss,lost-disk --without loss --off grant-needs-echo";
 
         SimOptions again =
@@ -33,7 +33,7 @@ class SimOptionsTest {
         assertThat(again.swarm())
                 .isEqualTo(Swarm.ALL
                         .sizes(3, 5)
-                        .onlookers(1)
+                        .nonVoters(1)
                         .chaos(9)
                         .timings(Swarm.timing(100, 250, 60, 0, 3))
                         .always(Fault.CRASH)

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 /** Every change by an operator results in a valid configuration. */
 class ConfigChangeTest {
     private static final SimConfig FIRST =
-            Swarm.ALL.sizes(3).onlookers(0).plan(new SplittableRandom(1)).simConfig();
+            Swarm.ALL.sizes(3).nonVoters(0).plan(new SplittableRandom(1)).simConfig();
 
     @Test
     void onlyServersThatDoNotVoteComeAndGo() {
-        SimConfig all = withOnlookers();
+        SimConfig all = withNonVoters();
         TreeSet<Integer> sizes = new TreeSet<>();
         SplittableRandom random = new SplittableRandom(1);
         SimConfig now = all;
@@ -40,7 +40,7 @@ class ConfigChangeTest {
     }
 
     /** The first such layout in which every system has a voter, so that both may go. */
-    private static SimConfig withOnlookers() {
+    private static SimConfig withNonVoters() {
         for (long seed = 1; ; seed++) {
             SimConfig simConfig =
                     Swarm.ALL.sizes(3).plan(new SplittableRandom(seed)).simConfig();

@@ -81,7 +81,7 @@ class LostDiskControlsTest {
      */
     private static Optional<String> aVoterReadsItsStateFromAnother() {
         SimFixture stage =
-                SimFixture.with(SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
+                SimFixture.with(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
         long epoch = epochOf(stage, "b");
         return stage.violatedBy(() -> {
                     stage.cluster().network().judge(LostDiskControlsTest::onlyBLearns);

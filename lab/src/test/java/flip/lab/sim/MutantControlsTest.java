@@ -179,8 +179,8 @@ class MutantControlsTest {
                         3),
                 of("a quorum that lacks one voter", QUORUM_LACKS_ONE, () -> SMALL, 1),
                 of(
-                        "a constraint that expires only by the time of day",
-                        Mutant.of("flip.systems.command.ConstraintTimers", "length.minusNanos(knownNanos)", "length"),
+                        "an order that expires only by the time of day",
+                        Mutant.of("flip.systems.command.OrderTimers", "length.minusNanos(knownNanos)", "length"),
                         () -> SMALL.always(Fault.ORDERS).only(CRASH),
                         11),
                 of(
@@ -233,7 +233,7 @@ class MutantControlsTest {
                                 .and("flip.systems.reconciler.Releaser", "suspended.remove(holding.name());", ""),
                         () -> Swarm.ALL
                                 .sizes(3)
-                                .onlookers(0)
+                                .nonVoters(0)
                                 .chaos(20)
                                 .only(ISOLATION)
                                 .always(ISOLATION),

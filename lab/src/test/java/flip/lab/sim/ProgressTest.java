@@ -80,7 +80,7 @@ class ProgressTest {
             host.status()
                     .orElseThrow()
                     .servers()
-                    .forEach((id, server) -> assertThat(server.problems().contains(Header.Problem.SLOW_DISK))
+                    .forEach((id, server) -> assertThat(server.flags().contains(Header.Flag.SLOW_DISK))
                             .isEqualTo(id.value().equals("c")));
         }
     }

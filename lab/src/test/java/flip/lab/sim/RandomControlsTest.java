@@ -32,7 +32,7 @@ class RandomControlsTest {
     static final Swarm SMALL = Swarm.ALL
             .allowing(EnumSet.complementOf(EnumSet.of(Fault.STEPS)))
             .sizes(3)
-            .onlookers(0)
+            .nonVoters(0)
             .chaos(40)
             .timings(Swarm.timing(100, 250, 60, 0, 3));
     private static final Swarm LONG_GUARD = SMALL.timings(Swarm.timing(100, 250, 200, 0, 3));
@@ -87,7 +87,7 @@ class RandomControlsTest {
 
     static Swarm halfHeard() {
         return SMALL.sizes(4)
-                .onlookers(1)
+                .nonVoters(1)
                 .chaos(60)
                 .always(ONE_WAY, ISOLATION, LOSS, JITTER)
                 .only(PARTITION, LATENESS);

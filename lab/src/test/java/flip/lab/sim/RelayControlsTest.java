@@ -77,7 +77,7 @@ class RelayControlsTest {
      */
     private static Optional<String> aRelayIsCutOff() {
         SimFixture stage =
-                SimFixture.with(SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
+                SimFixture.with(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
         Network network = stage.cluster().network();
         return stage.violatedBy(() -> {
                     network.judge(onlyServing("d"));

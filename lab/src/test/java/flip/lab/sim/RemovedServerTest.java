@@ -34,7 +34,7 @@ class RemovedServerTest {
     private final SimFixture stage = SimFixture.with(simConfig(), Rules.ALL);
     private int lost;
 
-    /** Three voters and the onlooker x. Server x holds p, and b holds q. */
+    /** Three voters and the non-voter x. Server x holds p, and b holds q. */
     private static SimConfig simConfig() {
         ImmutableList.Builder<Server> servers = ImmutableList.builder();
         for (String id : ImmutableList.of("a", "b", "c", "x")) {
@@ -148,7 +148,7 @@ class RemovedServerTest {
         assertThat(stage.cluster().holds().byServer(B)).hasSize(2);
     }
 
-    /** Onlookers may come back. Then x gets data again. */
+    /** Non-voters may come back. Then x gets data again. */
     @Test
     void aRemovedServerThatIsThereAgainIsGivenDataAgain() {
         SimConfig without = remove();

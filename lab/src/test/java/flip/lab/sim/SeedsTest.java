@@ -96,10 +96,10 @@ class SeedsTest {
 
     private static void assertAllSizesAndFaults(List<Report> reports) {
         assertThat(reports)
-                .extracting(report -> report.servers() - report.onlookers())
+                .extracting(report -> report.servers() - report.nonVoters())
                 .as("voters")
                 .contains(3, 4, 5, 7);
-        assertThat(reports).extracting(Report::onlookers).contains(0, 1, 2);
+        assertThat(reports).extracting(Report::nonVoters).contains(0, 1, 2);
         // Only pairs have a witness: see SimWitnessTest.
         assertThat(EnumSet.complementOf(EnumSet.of(Fault.WITNESS)))
                 .allSatisfy(fault -> assertThat(reports)

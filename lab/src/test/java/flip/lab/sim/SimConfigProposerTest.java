@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Rules;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import org.junit.jupiter.api.Test;
 
 /** Changes that no command asks for. */
@@ -47,18 +47,17 @@ class SimConfigProposerTest {
     }
 
     @Test
-    void aConstraintExpiresOnTimeAlthoughItsServerHasCrashed() {
+    void anOrderExpiresOnTimeAlthoughItsServerHasCrashed() {
         long now = stage.cluster().elapsed().toMillis();
-        Constraint drain = new Constraint(
-                Constraint.Kind.DRAIN, "b", "", "", new Constraint.Metadata("operator", now, now + 10_000, ""));
+        Order drain = new Order(Order.Kind.DRAIN, "b", "", "", new Order.Metadata("operator", now, now + 10_000, ""));
         proposer.propose(stage.host("a"), draft -> draft.add(drain));
         stage.run(1_000);
 
         stage.host("a").crash();
 
         stage.run(8_900);
-        assertThat(inForce().revision().constraints()).containsExactly(drain);
+        assertThat(inForce().revision().orders()).containsExactly(drain);
         stage.run(1_500);
-        assertThat(inForce().revision().constraints()).isEmpty();
+        assertThat(inForce().revision().orders()).isEmpty();
     }
 }

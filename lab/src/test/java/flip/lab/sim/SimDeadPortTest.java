@@ -7,7 +7,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.event.Event;
 import flip.systems.health.LinkProbe;
@@ -130,13 +130,13 @@ class SimDeadPortTest {
         assertStaysOn("b");
 
         stage.cluster().servesLeavers(false);
-        Constraint.Metadata metadata = new Constraint.Metadata("operator", 0, 0, "");
+        Order.Metadata metadata = new Order.Metadata("operator", 0, 0, "");
         switch (reason) {
-            case "drain" -> order(it -> it.add(new Constraint(Constraint.Kind.DRAIN, "b", "", "", metadata)));
+            case "drain" -> order(it -> it.add(new Order(Order.Kind.DRAIN, "b", "", "", metadata)));
             case "stop" -> stage.host("b").deliver(new Event.Leave());
             case "check" -> stage.host("b").health().hostBecomes("lock", Fitness.UNFIT);
             case "crash" -> stage.host("b").crash();
-            default -> order(it -> it.add(new Constraint(Constraint.Kind.FAILBACK, "", "", "", metadata)));
+            default -> order(it -> it.add(new Order(Order.Kind.FAILBACK, "", "", "", metadata)));
         }
 
         stage.run(reason.equals("crash") ? 2000 : 500);

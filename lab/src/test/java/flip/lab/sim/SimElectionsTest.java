@@ -346,7 +346,7 @@ class SimElectionsTest {
     /** A removed server stays in the view. Otherwise the terms before and after it would be the same. */
     @Test
     void noTermReturnsWhenAServerIsAddedAndRemoved() {
-        SimConfig all = SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x"));
+        SimConfig all = SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x"));
         Stage stage = new Stage(all, SimElections.MAX_GRANTS);
         SimConfig without = all.with(all.servers().subList(0, 3), all.systems());
         SimConfig with = without.with(all.servers(), all.systems());
@@ -502,7 +502,7 @@ class SimElectionsTest {
     @Test
     void aServerThatIsNoReplicaVouchesForNothing() {
         Stage stage =
-                new Stage(SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x")), SimElections.MAX_GRANTS);
+                new Stage(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x")), SimElections.MAX_GRANTS);
         stage.elections.drop(it -> it.to().value().equals("d"));
         Entry leader = stage.join("a");
         Entry next = stage.join("b");
@@ -679,7 +679,7 @@ class SimElectionsTest {
     @EnumSource
     void aLeaderThatNobodyKnowsOfIsOutwaited(Loss loss) {
         SimConfig all =
-                SimFixture.withOnlooker(SimFixture.simConfig(4, 3, TIMING, "x")).withMaxTtl(LONG_TTL);
+                SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x")).withMaxTtl(LONG_TTL);
         Stage stage = new Stage(all, SimElections.MAX_GRANTS);
         Entry leader = stage.join("d", LONG_TTL);
         Entry next = stage.join("c", ElectionLimits.MIN_TTL);

@@ -54,7 +54,7 @@ final class SimFixture {
     }
 
     /** The same layout, in which the last server does not vote. */
-    static SimConfig withOnlooker(SimConfig it) {
+    static SimConfig withNonVoter(SimConfig it) {
         List<Server> servers = new ArrayList<>(it.servers());
         Server last = servers.remove(servers.size() - 1);
         servers.add(new Server(last.id(), last.hosts(), last.port(), last.priority(), false));

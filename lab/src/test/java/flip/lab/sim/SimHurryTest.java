@@ -23,7 +23,7 @@ class SimHurryTest {
     }
 
     /** Its next downs hang for their whole time, or fail, those after them are well. */
-    private static void lowersInVain(SimFixture stage, double failures, double hangs) {
+    private static void breaksRelease(SimFixture stage, double failures, double hangs) {
         SimHost owner = stage.host("a");
         ScriptBehavior good = ScriptBehavior.good(TIMING.guard().toNanos());
         owner.scripts().scriptBehavior(good.withFaults(failures, hangs, 0));
@@ -46,7 +46,7 @@ class SimHurryTest {
     @Test
     void aDriverThatHangsWhenTheLeaseEndsIsAskedAgainSoon() {
         SimFixture stage = stage(true);
-        lowersInVain(stage, 0, 1);
+        breaksRelease(stage, 0, 1);
 
         cutOff(stage);
         assertThat(stage.host("a").scripts().isRunning(run -> true)).isTrue();
@@ -58,7 +58,7 @@ class SimHurryTest {
     @Test
     void aDownThatHasFailedIsTriedAgainWhenTheLeaseEnds() {
         SimFixture stage = stage(false);
-        lowersInVain(stage, 1, 0);
+        breaksRelease(stage, 1, 0);
         stage.until(() -> stage.host("a").scripts().isFailing(X));
 
         cutOff(stage);

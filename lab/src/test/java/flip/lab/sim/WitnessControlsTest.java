@@ -159,7 +159,7 @@ class WitnessControlsTest {
                 SimConfig.of(
                         2,
                         cluster.simConfig().timing(),
-                        SimFixture.withOnlooker(cluster.simConfig()).servers(),
+                        SimFixture.withNonVoter(cluster.simConfig()).servers(),
                         cluster.simConfig().systems()));
         for (int restarts = 0; restarts < 3; restarts++) {
             pair.host("b").crash();

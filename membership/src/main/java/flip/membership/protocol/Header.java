@@ -21,7 +21,7 @@ import java.time.Duration;
  *     cluster is formed, this is the configuration that it would form one with.
  * @param wants whether the sender wants to be up or out
  * @param leased whether the sender holds a valid lease
- * @param problems problems of the sender that the status of every server shows
+ * @param flags what the sender states about itself
  * @param writeLatency time that the disk of the sender needs for a write
  * @param releaseProgress what the sender has released for a later epoch than {@code settled}
  * @param overdueGroups what the server should hold, and has lacked for some time
@@ -40,13 +40,15 @@ public record Header(
         ConfigVersion configVersion,
         Wants wants,
         boolean leased,
-        ImmutableSet<Problem> problems,
+        ImmutableSet<Flag> flags,
         Duration writeLatency,
         ReleaseProgress releaseProgress,
         OverdueGroups overdueGroups,
         AgentVersion version) {
-    /** Problem of a server. A later version may know more of them. */
-    public enum Problem {
+    /**
+     * Fact that a server states about itself: a problem, or its part in the casting vote. A later version may add more.
+     */
+    public enum Flag {
         /** The server lacks data that the plan gives it. */
         DATA_MISSING,
         /** It reaches another server only through a third one. */

@@ -26,7 +26,7 @@ final class HeaderCodec {
         out.number((header.wants() == Header.Wants.OUT ? WANTS_OUT : 0)
                 | (header.leased() ? LEASED : 0)
                 | (hasOverdue ? HAS_OVERDUE_GROUPS : 0)
-                | marks(header.problems()));
+                | bits(header.flags()));
         out.id(header.sender());
         out.fixed(header.identity());
         out.number(header.incarnation());
@@ -49,7 +49,7 @@ final class HeaderCodec {
 
     static Header read(WireReader message) throws WireException {
         WireReader in = message.part("a header");
-        long marks = in.number("a header's marks");
+        long bits = in.number("a header's marks");
         return new Header(
                 in.id("the sender"),
                 in.fixed("the sender's identity"),
@@ -61,12 +61,12 @@ final class HeaderCodec {
                 in.number("the epoch"),
                 in.signed("the settled epoch"),
                 ViewCodec.readConfigVersion(in),
-                (marks & WANTS_OUT) != 0 ? Header.Wants.OUT : Header.Wants.UP,
-                (marks & LEASED) != 0,
-                problems(marks),
+                (bits & WANTS_OUT) != 0 ? Header.Wants.OUT : Header.Wants.UP,
+                (bits & LEASED) != 0,
+                flags(bits),
                 in.duration("the latency of a write"),
                 readProgress(in),
-                (marks & HAS_OVERDUE_GROUPS) != 0 ? readOverdue(in) : OverdueGroups.NONE,
+                (bits & HAS_OVERDUE_GROUPS) != 0 ? readOverdue(in) : OverdueGroups.NONE,
                 new AgentVersion(
                         in.number("a protocol level"), in.text("a version of flip", AgentVersion.MAX_NAME_BYTES)));
     }
@@ -110,25 +110,25 @@ final class HeaderCodec {
         return new OverdueGroups(version, indexes.build());
     }
 
-    private static int marks(ImmutableSet<Header.Problem> problems) {
-        int marks = 0;
-        for (Header.Problem problem : problems) {
-            marks |= mark(problem);
+    private static int bits(ImmutableSet<Header.Flag> flags) {
+        int bits = 0;
+        for (Header.Flag flag : flags) {
+            bits |= bit(flag);
         }
-        return marks;
+        return bits;
     }
 
-    private static ImmutableSet<Header.Problem> problems(long marks) {
-        if ((marks & ~(WANTS_OUT | LEASED)) == 0) {
+    private static ImmutableSet<Header.Flag> flags(long bits) {
+        if ((bits & ~(WANTS_OUT | LEASED)) == 0) {
             return ImmutableSet.of();
         }
-        return Arrays.stream(Header.Problem.values())
-                .filter(problem -> (marks & mark(problem)) != 0)
+        return Arrays.stream(Header.Flag.values())
+                .filter(flag -> (bits & bit(flag)) != 0)
                 .collect(Sets.toImmutableEnumSet());
     }
 
-    private static int mark(Header.Problem problem) {
-        return switch (problem) {
+    private static int bit(Header.Flag flag) {
+        return switch (flag) {
             case DATA_MISSING -> 4;
             case DETOUR -> 8;
             case DISK -> 32;

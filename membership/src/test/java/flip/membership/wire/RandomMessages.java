@@ -210,8 +210,8 @@ final class RandomMessages {
                 new ConfigVersion(number(), random.nextLong()),
                 random.nextBoolean() ? Header.Wants.UP : Header.Wants.OUT,
                 random.nextBoolean(),
-                Arrays.stream(Header.Problem.values())
-                        .filter(problem -> random.nextBoolean())
+                Arrays.stream(Header.Flag.values())
+                        .filter(flag -> random.nextBoolean())
                         .collect(Sets.toImmutableEnumSet()),
                 Duration.ofMillis(random.nextInt(5000)),
                 ReleaseProgress.of(number(), BitSet.valueOf(new long[] {random.nextInt(4096)})),

@@ -63,7 +63,7 @@ public final class Samples {
         return header(ImmutableSet.of());
     }
 
-    private static Header header(ImmutableSet<Header.Problem> problems) {
+    private static Header header(ImmutableSet<Header.Flag> flags) {
         return new Header(
                 FLIP,
                 0x0102030405060708L,
@@ -77,7 +77,7 @@ public final class Samples {
                 new ConfigVersion(0, 0x7fffffffffffffffL),
                 Header.Wants.UP,
                 true,
-                problems,
+                flags,
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,
@@ -222,8 +222,8 @@ public final class Samples {
         all.put(
                 "prepare-of-a-renewal",
                 new Message(header(), new Message.Prepare(ROUND, ImmutableList.of(new Change.Renew(2)))));
-        for (Header.Problem problem : Header.Problem.values()) {
-            all.put("ping-with-" + problem, new Message(header(ImmutableSet.of(problem)), new Message.Ping()));
+        for (Header.Flag flag : Header.Flag.values()) {
+            all.put("ping-with-" + flag, new Message(header(ImmutableSet.of(flag)), new Message.Ping()));
         }
         return all.buildOrThrow();
     }
@@ -242,7 +242,7 @@ public final class Samples {
                 new ConfigVersion(10, 11),
                 Header.Wants.OUT,
                 false,
-                ImmutableSet.of(Header.Problem.DETOUR, Header.Problem.OUTDATED_SETTINGS),
+                ImmutableSet.of(Header.Flag.DETOUR, Header.Flag.OUTDATED_SETTINGS),
                 Duration.ofMillis(12),
                 new ReleaseProgress(
                         9, ImmutableRangeSet.unionOf(List.of(Range.closedOpen(1, 3), Range.closedOpen(200, 201)))),

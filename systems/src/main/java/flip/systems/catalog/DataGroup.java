@@ -13,14 +13,14 @@ import java.util.Optional;
  * @param data at least one, sorted
  * @param preferred servers that the configuration prefers, the best first
  * @param preferenceList home of the group, and then its stand-ins; empty in a file
- * @param constraints drains, bans and the move that concern the group
+ * @param orders drains, bans and the move that concern the group
  */
 public record DataGroup(
         String name,
         ImmutableList<Datum> data,
         ImmutableList<ServerId> preferred,
         ImmutableList<ServerId> preferenceList,
-        ImmutableList<Constraint> constraints)
+        ImmutableList<Order> orders)
         implements Comparable<DataGroup> {
     public DataGroup {
         if (data.isEmpty()) {
@@ -40,20 +40,20 @@ public record DataGroup(
     }
 
     /** The latest order that moves the group. */
-    public Optional<Constraint> move() {
-        for (int at = constraints.size() - 1; at >= 0; at--) {
-            if (constraints.get(at).isMove()) {
-                return Optional.of(constraints.get(at));
+    public Optional<Order> move() {
+        for (int at = orders.size() - 1; at >= 0; at--) {
+            if (orders.get(at).isMove()) {
+                return Optional.of(orders.get(at));
             }
         }
         return Optional.empty();
     }
 
     /** Order that keeps the group away from the server. */
-    public Optional<Constraint> blockingConstraint(ServerId server) {
-        for (Constraint constraint : constraints) {
-            if (!constraint.isMove() && constraint.server().equals(server.value())) {
-                return Optional.of(constraint);
+    public Optional<Order> blockingOrder(ServerId server) {
+        for (Order order : orders) {
+            if (!order.isMove() && order.server().equals(server.value())) {
+                return Optional.of(order);
             }
         }
         return Optional.empty();
@@ -61,9 +61,9 @@ public record DataGroup(
 
     /** Returns whether an order keeps the group away from the server even if no other one works. */
     public boolean isBarredFrom(ServerId server) {
-        return constraints.stream()
+        return orders.stream()
                 .anyMatch(it -> !it.isMove()
-                        && it.kind() != Constraint.Kind.REBOOT
+                        && it.kind() != Order.Kind.REBOOT
                         && it.server().equals(server.value()));
     }
 

@@ -67,7 +67,7 @@ public final class Document {
                         group.data(),
                         group.preferred(),
                         ImmutableList.copyOf(preferenceList.apply(spec, group)),
-                        concerning(spec, group, revision.constraints())));
+                        concerning(spec, group, revision.orders())));
             }
             builder.put(spec.name(), spec.with(groups.build()));
         }
@@ -91,12 +91,11 @@ public final class Document {
         return new ClusterSpec(configuration, systems, file.weights(), file.maxTtl(), revision);
     }
 
-    private static ImmutableList<Constraint> concerning(
-            SystemSpec spec, DataGroup group, List<Constraint> constraints) {
-        return constraints.isEmpty()
+    private static ImmutableList<Order> concerning(SystemSpec spec, DataGroup group, List<Order> orders) {
+        return orders.isEmpty()
                 ? ImmutableList.of()
-                : constraints.stream()
-                        .filter(constraint -> constraint.concerns(spec.name(), group.name()))
+                : orders.stream()
+                        .filter(order -> order.concerns(spec.name(), group.name()))
                         .collect(ImmutableList.toImmutableList());
     }
 
@@ -111,8 +110,8 @@ public final class Document {
         if (!permits.equals(FormerPermits.NONE)) {
             line(text, "permits", permits.maxTtl().toMillis(), permits.clusterId());
         }
-        for (Constraint it : revision.constraints()) {
-            Constraint.Metadata note = it.note();
+        for (Order it : revision.orders()) {
+            Order.Metadata note = it.note();
             line(
                     text,
                     "order",
@@ -160,7 +159,7 @@ public final class Document {
         }
         String rest = text.substring(filePart.length() + SEPARATOR.length());
         List<List<String>> lines = Lists.transform(Splitter.on('\n').splitToList(rest), Splitter.on('\t')::splitToList);
-        ImmutableList.Builder<Constraint> constraints = ImmutableList.builder();
+        ImmutableList.Builder<Order> orders = ImmutableList.builder();
         ImmutableList.Builder<String> keyIds = ImmutableList.builder();
         Map<String, List<String>> homes = new TreeMap<>();
         String lostChange = "";
@@ -172,7 +171,7 @@ public final class Document {
                 case "permits" ->
                     permits = new FormerPermits(
                             Duration.ofMillis(number(field(line, 1), 10)), number(field(line, 2), 10));
-                case "order" -> constraints.add(constraint(line));
+                case "order" -> orders.add(order(line));
                 case "homes" -> homes.put(field(line, 1), line);
                 default -> {}
             }
@@ -181,31 +180,30 @@ public final class Document {
         return of(
                 file,
                 number(field(first, 1), 10),
-                new Revision(
-                        field(first, 2), field(first, 3), constraints.build(), keyIds.build(), lostChange, permits),
+                new Revision(field(first, 2), field(first, 3), orders.build(), keyIds.build(), lostChange, permits),
                 (spec, group) -> {
                     int place = Collections.binarySearch(spec.groups(), group);
                     return servers(spec, field(homes.getOrDefault(spec.name(), List.of()), 2 + place));
                 });
     }
 
-    private static Constraint constraint(List<String> line) {
-        return new Constraint(
-                Enums.getIfPresent(Constraint.Kind.class, field(line, 1))
+    private static Order order(List<String> line) {
+        return new Order(
+                Enums.getIfPresent(Order.Kind.class, field(line, 1))
                         .toJavaUtil()
                         .orElseThrow(() -> new IllegalArgumentException(
                                 "the document has an order that this version of flip does not know")),
                 field(line, 2),
                 field(line, 3),
                 field(line, 4),
-                new Constraint.Metadata(
+                new Order.Metadata(
                         field(line, 5),
                         number(field(line, 6), 10),
                         number(field(line, 7), 10),
                         field(line, 8),
                         line.size() > 10
-                                ? Optional.of(new Constraint.Initiator(
-                                        new ServerId(field(line, 9)), number(field(line, 10), 10)))
+                                ? Optional.of(
+                                        new Order.Initiator(new ServerId(field(line, 9)), number(field(line, 10), 10)))
                                 : Optional.empty(),
                         line.size() == 10 ? field(line, 9) : ""));
     }

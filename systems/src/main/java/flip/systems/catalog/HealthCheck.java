@@ -88,8 +88,8 @@ public record HealthCheck(
         return new HealthCheck(kind, words, exists, interval, timeout, rise, fall, failure, role, penalty, http, user);
     }
 
-    /** Returns a check with the same tries, and with fixed values for all that only judges their results. */
-    public HealthCheck unjudged() {
+    /** Returns the same test with fixed rise, fall, failure, role and penalty. These only interpret its results. */
+    public HealthCheck withoutThresholds() {
         return new HealthCheck(kind, words, exists, interval, timeout, 1, 1, Fitness.UNFIT, false, 0, http, user);
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param author who made the last change; empty for a first document
  * @param summary that change, as one line
- * @param constraints oldest first
+ * @param orders oldest first
  * @param keyIds ids of the cluster's keys, the sealing one first; empty while the files decide
  * @param lostChange last change of a server that has given way to a second winner (W8), as one line. It is empty if
  *     none was lost since the last change of the configuration
@@ -19,7 +19,7 @@ import java.util.Optional;
 public record Revision(
         String author,
         String summary,
-        ImmutableList<Constraint> constraints,
+        ImmutableList<Order> orders,
         ImmutableList<String> keyIds,
         String lostChange,
         FormerPermits formerPermits) {
@@ -28,32 +28,30 @@ public record Revision(
             new Revision("", "", ImmutableList.of(), ImmutableList.of(), "", FormerPermits.NONE);
 
     public Revision {
-        if (!Constraint.isLine(author)
-                || !Constraint.isLine(summary)
-                || !Constraint.isLine(lostChange)
-                || !keyIds.stream().allMatch(Constraint::isLine)) {
+        if (!Order.isLine(author)
+                || !Order.isLine(summary)
+                || !Order.isLine(lostChange)
+                || !keyIds.stream().allMatch(Order::isLine)) {
             throw new RefusedChangeException("an author or a summary is one line");
         }
-        if (constraints.size() > Constraint.MAX_CONSTRAINTS) {
+        if (orders.size() > Order.MAX_ORDERS) {
             throw new RefusedChangeException("at most "
-                    + Constraint.MAX_CONSTRAINTS
+                    + Order.MAX_ORDERS
                     + " orders can be in force: end some, or write `prefer` in the configuration");
         }
     }
 
     public boolean isPaused() {
-        return !constraints.isEmpty() && constraints.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+        return !orders.isEmpty() && orders.stream().anyMatch(it -> it.kind() == Order.Kind.PAUSE);
     }
 
     /** The turn to reboot, if a server has it. */
-    public Optional<Constraint> reboot() {
-        return constraints.stream()
-                .filter(it -> it.kind() == Constraint.Kind.REBOOT)
-                .findFirst();
+    public Optional<Order> reboot() {
+        return orders.stream().filter(it -> it.kind() == Order.Kind.REBOOT).findFirst();
     }
 
     /** The same, if that server has it. */
-    public Optional<Constraint> rebootOf(ServerId server) {
+    public Optional<Order> rebootOf(ServerId server) {
         return reboot().filter(it -> it.server().equals(server.value()));
     }
 
@@ -64,10 +62,10 @@ public record Revision(
 
     /** Returns the groups of a system whose failback was ordered since that revision. The empty name stands for all. */
     public ImmutableSet<String> failbacksSince(Revision before, String system) {
-        return constraints.stream()
-                .filter(it -> it.kind() == Constraint.Kind.FAILBACK && !before.constraints.contains(it))
+        return orders.stream()
+                .filter(it -> it.kind() == Order.Kind.FAILBACK && !before.orders.contains(it))
                 .filter(it -> it.system().isEmpty() || it.system().equals(system))
-                .map(Constraint::group)
+                .map(Order::group)
                 .collect(ImmutableSet.toImmutableSet());
     }
 

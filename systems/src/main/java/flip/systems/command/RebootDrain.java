@@ -6,7 +6,7 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -14,9 +14,9 @@ import java.util.Set;
 /**
  * Decides when a server may have its turn to reboot, and when that turn is over.
  *
- * <p>The turn is a {@link Constraint.Kind#REBOOT}. A document has at most one, and each document is made from the one
- * before (I14). So two servers never get their turns at the same time. Only the server itself ends its turn: one that
- * does not come back, or comes back broken, keeps the others from following it.
+ * <p>The turn is a {@link Order.Kind#REBOOT}. A document has at most one, and each document is made from the one before
+ * (I14). So two servers never get their turns at the same time. Only the server itself ends its turn: one that does not
+ * come back, or comes back broken, keeps the others from following it.
  */
 public final class RebootDrain {
     /** Time after which a server that has not rebooted gives its turn back. */
@@ -26,7 +26,7 @@ public final class RebootDrain {
     private final String bootId;
 
     /** The order of this server that was seen last, and since when. */
-    private Optional<Constraint> known = Optional.empty();
+    private Optional<Order> known = Optional.empty();
 
     private Moment knownSince = Moment.NEVER;
 
@@ -72,7 +72,7 @@ public final class RebootDrain {
 
     /** Returns the state of this server's turn under that agreement. */
     public State check(Moment now, ClusterSpec document, View view, Set<ServerId> workingVoters) {
-        Optional<Constraint> order = document.revision().rebootOf(self);
+        Optional<Order> order = document.revision().rebootOf(self);
         if (!order.equals(known)) {
             known = order;
             knownSince = now;

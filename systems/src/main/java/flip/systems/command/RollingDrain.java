@@ -3,8 +3,8 @@ package flip.systems.command;
 import com.google.common.collect.ImmutableList;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.Order;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
 import java.util.List;
@@ -30,20 +30,20 @@ public final class RollingDrain {
                 .map(it -> it.group(inForce))
                 .distinct()
                 .collect(ImmutableList.toImmutableList());
-        List<Constraint> orders = inForce.revision().constraints();
+        List<Order> orders = inForce.revision().orders();
         long steps =
                 groups.size() + orders.stream().filter(it -> it.drains(server)).count();
-        boolean fits = steps <= MAX_STEPS && orders.size() + groups.size() <= Constraint.MAX_CONSTRAINTS;
+        boolean fits = steps <= MAX_STEPS && orders.size() + groups.size() <= Order.MAX_ORDERS;
         return fits ? groups : ImmutableList.of();
     }
 
     /** Returns whether somebody has ended a drain that has taken a step. */
     public static boolean isCancelled(ClusterSpec inForce, String server) {
-        return inForce.revision().constraints().stream().noneMatch(it -> it.drains(server));
+        return inForce.revision().orders().stream().noneMatch(it -> it.drains(server));
     }
 
     /** Removes the steps of a server's drain. */
     public static DocumentDraft withoutSteps(DocumentDraft draft, String server) {
-        return draft.removeIf(it -> it.kind() == Constraint.Kind.DRAIN_STEP && it.drains(server));
+        return draft.removeIf(it -> it.kind() == Order.Kind.DRAIN_STEP && it.drains(server));
     }
 }

@@ -12,9 +12,9 @@ import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.Routing;
@@ -111,7 +111,7 @@ public final class Candidates {
      * {@link #isLastResort} says otherwise.
      */
     ImmutableSet<ServerId> able(DataGroup group) {
-        return group.constraints().isEmpty() && !excludedGroups.contains(group.name())
+        return group.orders().isEmpty() && !excludedGroups.contains(group.name())
                 ? usuallyAble
                 : withoutExcluded(only(allowed, it -> !isBlocked(it, group) || isLastResort(it, group)), group.name());
     }
@@ -169,10 +169,10 @@ public final class Candidates {
     /** Data that follow a leader obey the lock. A drain removes the leader, and they leave with it. */
     private boolean isBlocked(ServerId server, DataGroup group) {
         return spec.isFollower()
-                ? group.constraints().stream()
-                        .anyMatch(it ->
-                                it.kind() == Constraint.Kind.BAN && it.server().equals(server.value()))
-                : group.blockingConstraint(server).isPresent();
+                ? group.orders().stream()
+                        .anyMatch(
+                                it -> it.kind() == Order.Kind.BAN && it.server().equals(server.value()))
+                : group.blockingOrder(server).isPresent();
     }
 
     private ImmutableSet<ServerId> withoutExcluded(ImmutableSet<ServerId> servers, String group) {
@@ -204,7 +204,7 @@ public final class Candidates {
 
     /** Returns whether a server gets the group if it is the fittest: no order, role or failure keeps it away. */
     public static boolean isAble(SystemSpec spec, View view, ServerId server, DataGroup group) {
-        return group.blockingConstraint(server).isEmpty()
+        return group.blockingOrder(server).isEmpty()
                 && !Primaries.lacksRole(spec, view, server)
                 && !view.isExcluded(server, spec.name(), group.name());
     }

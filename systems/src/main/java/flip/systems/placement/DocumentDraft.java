@@ -12,10 +12,10 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Document;
 import flip.systems.catalog.FormerPermits;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
@@ -33,8 +33,8 @@ import java.util.function.Predicate;
 public final class DocumentDraft {
     private final ClusterSpec inForce;
     private final View view;
-    private final List<Constraint> constraints;
-    private final List<Constraint> given = new ArrayList<>();
+    private final List<Order> orders;
+    private final List<Order> given = new ArrayList<>();
     private ClusterSpec file;
     private ImmutableList<String> keyIds;
     private String lostChange;
@@ -45,7 +45,7 @@ public final class DocumentDraft {
         this.inForce = inForce;
         this.view = view;
         file = inForce;
-        constraints = new ArrayList<>(inForce.revision().constraints());
+        orders = new ArrayList<>(inForce.revision().orders());
         keyIds = inForce.revision().keyIds();
         lostChange = inForce.revision().lostChange();
     }
@@ -57,27 +57,26 @@ public final class DocumentDraft {
 
     /** Replaces the configuration. Orders stay, unless their server or their data are gone. */
     public DocumentDraft configure(ClusterSpec next) {
-        constraints.replaceAll(constraint -> following(constraint, next));
+        orders.replaceAll(order -> following(order, next));
         file = next;
         lostChange = "";
         return this;
     }
 
     /** A group is named after its first datum by default. So its orders must follow its data. */
-    private Constraint following(Constraint constraint, ClusterSpec next) {
-        SystemSpec was = file.systems().get(constraint.system());
-        SystemSpec spec = next.systems().get(constraint.system());
-        if (was == null || spec == null || group(spec, constraint).isPresent()) {
-            return constraint;
+    private Order following(Order order, ClusterSpec next) {
+        SystemSpec was = file.systems().get(order.system());
+        SystemSpec spec = next.systems().get(order.system());
+        if (was == null || spec == null || group(spec, order).isPresent()) {
+            return order;
         }
-        return group(was, constraint).stream()
+        return group(was, order).stream()
                 .flatMap(group -> group.data().stream())
                 .flatMap(datum ->
                         spec.groups().stream().filter(it -> it.find(datum.id()).isPresent()))
                 .findFirst()
-                .map(it -> new Constraint(
-                        constraint.kind(), constraint.server(), constraint.system(), it.name(), constraint.note()))
-                .orElse(constraint);
+                .map(it -> new Order(order.kind(), order.server(), order.system(), it.name(), order.note()))
+                .orElse(order);
     }
 
     /** The configuration that the draft has now. */
@@ -91,91 +90,86 @@ public final class DocumentDraft {
     }
 
     /** Adds an order, in place of an earlier one about the same thing. */
-    public DocumentDraft add(Constraint constraint) {
-        whyVoid(constraint).ifPresent(why -> {
+    public DocumentDraft add(Order order) {
+        whyVoid(order).ifPresent(why -> {
             throw new RefusedChangeException(why);
         });
-        constraints.removeIf(constraint::replaces);
-        for (Constraint other : constraints) {
-            if (constraint.kind() == Constraint.Kind.REBOOT && other.kind() == Constraint.Kind.REBOOT) {
+        orders.removeIf(order::replaces);
+        for (Order other : orders) {
+            if (order.kind() == Order.Kind.REBOOT && other.kind() == Order.Kind.REBOOT) {
                 throw new RefusedChangeException(
                         "%1$s has its turn to reboot, until it is back and works. `flip undrain %1$s` ends that"
                                 .formatted(other.server()));
             }
         }
         // The failback of one group has acted, and must not use up the room for orders.
-        constraints.removeIf(
-                it -> it.kind() == Constraint.Kind.FAILBACK && !it.group().isEmpty());
-        constraints.add(constraint);
-        given.add(constraint);
-        if ((constraint.isWholeDrain() || constraint.kind() == Constraint.Kind.DRILL)
+        orders.removeIf(it -> it.kind() == Order.Kind.FAILBACK && !it.group().isEmpty());
+        orders.add(order);
+        given.add(order);
+        if ((order.isWholeDrain() || order.kind() == Order.Kind.DRILL)
                 && inForce.revision().isPaused()) {
             throw new RefusedChangeException("flip is paused, so nothing would move: first run `flip resume`");
         }
-        if (constraint.kind() == Constraint.Kind.FAILBACK && constraint.group().isEmpty()) {
-            failbacks = system ->
-                    constraint.system().isEmpty() || constraint.system().equals(system);
+        if (order.kind() == Order.Kind.FAILBACK && order.group().isEmpty()) {
+            failbacks = system -> order.system().isEmpty() || order.system().equals(system);
             removeIf(it -> it.isMove() && failbacks.test(it.system()));
         }
         return this;
     }
 
-    public DocumentDraft removeIf(Predicate<Constraint> which) {
-        constraints.removeIf(which);
+    public DocumentDraft removeIf(Predicate<Order> which) {
+        orders.removeIf(which);
         return this;
     }
 
     /** Returns whether an order or the keys differ from those in force. */
-    public boolean hasOtherConstraintsOrKeys() {
-        return !constraints.equals(inForce.revision().constraints())
+    public boolean hasOtherOrdersOrKeys() {
+        return !orders.equals(inForce.revision().orders())
                 || !keyIds.equals(inForce.revision().keyIds());
     }
 
     /** Returns whether the draft differs from the document in force. */
     public boolean isChanged() {
-        return !file.configuration().file().equals(inForce.configuration().file()) || hasOtherConstraintsOrKeys();
+        return !file.configuration().file().equals(inForce.configuration().file()) || hasOtherOrdersOrKeys();
     }
 
     /** Reason why an order has no object; empty if it has one. */
-    private Optional<String> whyVoid(Constraint constraint) {
+    private Optional<String> whyVoid(Order order) {
         ImmutableSortedSet<ServerId> servers = file.configuration().roster().ids();
-        if (!constraint.server().isEmpty() && !servers.contains(new ServerId(constraint.server()))) {
-            return Optional.of("there is no server " + constraint.server() + "; the servers are " + servers);
+        if (!order.server().isEmpty() && !servers.contains(new ServerId(order.server()))) {
+            return Optional.of("there is no server " + order.server() + "; the servers are " + servers);
         }
-        SystemSpec spec = file.systems().get(constraint.system());
+        SystemSpec spec = file.systems().get(order.system());
         if (spec == null) {
             return Optional.of("there is no system "
-                            + constraint.system()
+                            + order.system()
                             + "; the systems are "
                             + file.systems().keySet())
-                    .filter(it -> !constraint.system().isEmpty());
+                    .filter(it -> !order.system().isEmpty());
         }
-        if (!constraint.group().isEmpty() && group(spec, constraint).isEmpty()) {
-            return Optional.of("system " + spec.name() + " has no address or job " + constraint.group());
+        if (!order.group().isEmpty() && group(spec, order).isEmpty()) {
+            return Optional.of("system " + spec.name() + " has no address or job " + order.group());
         }
-        if (!constraint.server().isEmpty() && !spec.servers().contains(new ServerId(constraint.server()))) {
-            return Optional.of(constraint.server()
-                    + " does not carry system "
-                    + spec.name()
-                    + "; its servers are "
-                    + spec.servers());
+        if (!order.server().isEmpty() && !spec.servers().contains(new ServerId(order.server()))) {
+            return Optional.of(
+                    order.server() + " does not carry system " + spec.name() + "; its servers are " + spec.servers());
         }
-        return constraint.isMove() && spec.kind() == SystemSpec.Kind.REPLICATE
+        return order.isMove() && spec.kind() == SystemSpec.Kind.REPLICATE
                 ? Optional.of("system " + spec.name() + " is on all of its servers, so nothing of it can be moved")
                 : Optional.empty();
     }
 
-    private static Optional<DataGroup> group(SystemSpec spec, Constraint constraint) {
+    private static Optional<DataGroup> group(SystemSpec spec, Order order) {
         return spec.groups().stream()
-                .filter(it -> it.name().equals(constraint.group()))
+                .filter(it -> it.name().equals(order.group()))
                 .findFirst();
     }
 
     /** Deals the homes, and returns the document. */
     public ClusterSpec build(String author, String summary) {
-        removeIf(constraint -> whyVoid(constraint).isPresent());
+        removeIf(order -> whyVoid(order).isPresent());
         Revision revision =
-                new Revision(author, summary, ImmutableList.copyOf(constraints), keyIds, lostChange, formerPermits());
+                new Revision(author, summary, ImmutableList.copyOf(orders), keyIds, lostChange, formerPermits());
         long number = Math.max(
                 inForce.configuration().version() + 1,
                 file.configuration().file().version());
@@ -187,9 +181,9 @@ public final class DocumentDraft {
                 isOnlyDrill()
                         ? (spec, group) -> group.preferenceList()
                         : Balancer.after(inForce, undealt, view, failbacks)::of);
-        for (Constraint constraint : constraints) {
-            if (given.contains(constraint)) {
-                requireEffect(constraint, next);
+        for (Order order : orders) {
+            if (given.contains(order)) {
+                requireEffect(order, next);
             }
         }
         if (revision.isPaused()) {
@@ -240,17 +234,17 @@ public final class DocumentDraft {
         return Document.of(
                 inForce,
                 inForce.configuration().version() + 1,
-                new Revision(author, summary, former.constraints(), former.keyIds(), lostChange, permits),
+                new Revision(author, summary, former.orders(), former.keyIds(), lostChange, permits),
                 (spec, group) -> group.preferenceList());
     }
 
     /** The start and the end of a drill keep all stand-ins, so that the group returns to its owner. */
     private boolean isOnlyDrill() {
-        Set<Constraint> changed = Sets.symmetricDifference(
-                ImmutableSet.copyOf(constraints),
-                ImmutableSet.copyOf(inForce.revision().constraints()));
+        Set<Order> changed = Sets.symmetricDifference(
+                ImmutableSet.copyOf(orders),
+                ImmutableSet.copyOf(inForce.revision().orders()));
         return !changed.isEmpty()
-                && changed.stream().allMatch(it -> it.kind() == Constraint.Kind.DRILL)
+                && changed.stream().allMatch(it -> it.kind() == Order.Kind.DRILL)
                 && file.equals(inForce);
     }
 
@@ -264,17 +258,17 @@ public final class DocumentDraft {
         }
     }
 
-    private void requireEffect(Constraint constraint, ClusterSpec next) {
-        SystemSpec spec = next.systems().get(constraint.system());
-        if (constraint.isMove() && spec != null) {
+    private void requireEffect(Order order, ClusterSpec next) {
+        SystemSpec spec = next.systems().get(order.system());
+        if (order.isMove() && spec != null) {
             if (spec.isFollower()) {
                 throw new RefusedChangeException(
                         "system %s follows the leader of %s: to move it, stop that leader or drain its server"
                                 .formatted(
                                         spec.name(), spec.supervision().follow().orElseThrow()));
             }
-            ServerId to = new ServerId(constraint.server());
-            DataGroup group = group(spec, constraint).orElseThrow();
+            ServerId to = new ServerId(order.server());
+            DataGroup group = group(spec, order).orElseThrow();
             if (!new Placement(spec, viewUnder(next))
                     .owners(spec.groups().indexOf(group))
                     .contains(to)) {
@@ -284,11 +278,11 @@ public final class DocumentDraft {
                         + " now, because it is "
                         + Obstacles.of(spec, viewUnder(next), to, group).orElse("not known to be fit"));
             }
-        } else if (constraint.isWholeDrain() || constraint.kind() == Constraint.Kind.BAN) {
+        } else if (order.isWholeDrain() || order.kind() == Order.Kind.BAN) {
             requireSuccessors(next);
         }
-        if (constraint.kind() == Constraint.Kind.REBOOT) {
-            requireEmpty(new ServerId(constraint.server()), next);
+        if (order.kind() == Order.Kind.REBOOT) {
+            requireEmpty(new ServerId(order.server()), next);
         }
     }
 
@@ -366,6 +360,6 @@ public final class DocumentDraft {
     }
 
     private boolean isDrained(ServerId server) {
-        return constraints.stream().anyMatch(it -> it.isWholeDrain() && it.drains(server.value()));
+        return orders.stream().anyMatch(it -> it.isWholeDrain() && it.drains(server.value()));
     }
 }

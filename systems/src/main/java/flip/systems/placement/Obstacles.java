@@ -88,7 +88,7 @@ public final class Obstacles {
         if (!view.isAvailable(server)) {
             return Optional.of("leaving");
         }
-        if (group.blockingConstraint(server).isPresent()) {
+        if (group.blockingOrder(server).isPresent()) {
             return Optional.of("drained");
         }
         if (Leadership.rulesOut(spec, view, server)) {

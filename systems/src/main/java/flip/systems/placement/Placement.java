@@ -77,10 +77,10 @@ public final class Placement {
             return spec.kind() == SystemSpec.Kind.REPLICATE || owners.isEmpty() ? owners : owners.subList(0, 1);
         }
         DataGroup group = spec.groups().get(index);
-        ImmutableSet<ServerId> allowed = group.constraints().isEmpty()
+        ImmutableSet<ServerId> allowed = group.orders().isEmpty()
                 ? usual
                 : ImmutableSet.copyOf(
-                        Sets.filter(usual, it -> group.blockingConstraint(it).isEmpty()));
+                        Sets.filter(usual, it -> group.blockingOrder(it).isEmpty()));
         return spec.kind() == SystemSpec.Kind.REPLICATE || allowed.size() <= 1
                 ? allowed.asList()
                 : ImmutableList.of(first(spec, group, allowed::contains));

@@ -10,8 +10,8 @@ import flip.membership.protocol.Owners;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -193,7 +193,7 @@ public final class PlacementRules {
         return failbacks.contains("")
                 || failbacks.contains(group.name())
                 || !group.movedTo().equals(former.movedTo())
-                || !group.move().map(Constraint::note).equals(former.move().map(Constraint::note))
+                || !group.move().map(Order::note).equals(former.move().map(Order::note))
                 || (!spec.followsRole()
                         && (isNewHome(server, group, former)
                                 || isForgiven(server, group)
@@ -203,17 +203,15 @@ public final class PlacementRules {
     /** Returns the stand-in of a drill that ends in this view, if the group may have been waiting for its failback. */
     private Optional<ServerId> endedDrill(DataGroup group, DataGroup former) {
         return former.move()
-                .filter(it -> it.kind() == Constraint.Kind.DRILL
-                        && !group.constraints().contains(it))
+                .filter(it -> it.kind() == Order.Kind.DRILL && !group.orders().contains(it))
                 .filter(it -> spec.supervision().failback().equals(Supervision.MANUAL) && failbacks.isEmpty())
-                .filter(it -> former.constraints().containsAll(group.constraints()))
+                .filter(it -> former.orders().containsAll(group.orders()))
                 .map(it -> new ServerId(it.server()));
     }
 
     /** A drain that fails takes its steps back. One that succeeds leaves the server unable to hold the group. */
     private static boolean isDrainAborted(ServerId server, DataGroup former) {
-        return former.constraints().stream()
-                .anyMatch(it -> it.kind() == Constraint.Kind.DRAIN_STEP && it.drains(server.value()));
+        return former.orders().stream().anyMatch(it -> it.kind() == Order.Kind.DRAIN_STEP && it.drains(server.value()));
     }
 
     private boolean isNewHome(ServerId server, DataGroup group, DataGroup former) {

@@ -10,11 +10,11 @@ import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ConfiguredDatum;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.HealthCheck;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.Revision;
 import flip.systems.catalog.SystemSpec;
@@ -49,9 +49,9 @@ public final class Plan {
         servers = ImmutableSet.copyOf(clusterSpec.configuration().roster().ids());
         systems = clusterSpec.systems();
         revision = clusterSpec.revision();
-        drained = revision.constraints().stream()
-                        .anyMatch(it -> it.kind() == Constraint.Kind.DRAIN
-                                && it.server().equals(self.value()))
+        drained = revision.orders().stream()
+                        .anyMatch(it ->
+                                it.kind() == Order.Kind.DRAIN && it.server().equals(self.value()))
                 || (revision.rebootOf(self).isPresent() && Candidates.hasStandIns(clusterSpec, view, self));
         followedPaths = systems.values().stream()
                 .flatMap(it -> it.supervision().follow().stream())

@@ -12,7 +12,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.HealthCondition.Flag;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HoldDown;
 import flip.systems.placement.Candidates;
@@ -174,8 +174,8 @@ final class AssignmentChanges {
 
     /** Names the order of a new document that has moved a group. */
     private static String order(Plan before, Plan after, PlacedGroup placed) {
-        Optional<Constraint> move = placed.group().move();
-        Optional<Constraint> former = Optional.ofNullable(before.groups().get(placed.name()))
+        Optional<Order> move = placed.group().move();
+        Optional<Order> former = Optional.ofNullable(before.groups().get(placed.name()))
                 .flatMap(it -> it.group().move());
         Set<String> failbacks =
                 after.revision().failbacksSince(before.revision(), placed.spec().name());
@@ -185,10 +185,10 @@ final class AssignmentChanges {
         if (move.equals(former)) {
             return "the orders or the configuration changed";
         }
-        if (former.filter(it -> it.kind() == Constraint.Kind.DRILL).isPresent()) {
+        if (former.filter(it -> it.kind() == Order.Kind.DRILL).isPresent()) {
             return "a drill has ended";
         }
-        return move.map(it -> it.kind() == Constraint.Kind.DRILL ? "a drill has begun" : "an operator ordered the move")
+        return move.map(it -> it.kind() == Order.Kind.DRILL ? "a drill has begun" : "an operator ordered the move")
                 .orElse("an operator's move has ended");
     }
 

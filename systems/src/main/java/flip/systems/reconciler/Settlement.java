@@ -165,7 +165,7 @@ public final class Settlement {
     private boolean isComplete(MemberStatus member) {
         return Math.max(member.settled(), member.releaseProgress().epoch())
                         == desiredState.view().epoch()
-                && !member.problems().contains(Header.Problem.DATA_MISSING);
+                && !member.flags().contains(Header.Flag.DATA_MISSING);
     }
 
     private boolean isHeld(DatumName name, List<ServerId> owners, Set<ServerId> complete) {

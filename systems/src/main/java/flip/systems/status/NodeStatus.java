@@ -72,7 +72,7 @@ public record NodeStatus(
                 .filter(it -> it.getValue().state().equals("up"))
                 .filter(it -> it.getValue().settled() < epoch
                         || !it.getValue().leased()
-                        || it.getValue().problems().contains(Header.Problem.OUTDATED_SETTINGS))
+                        || it.getValue().flags().contains(Header.Flag.OUTDATED_SETTINGS))
                 .filter(it -> votes || it.getValue().voter() || it.getValue().reached())
                 .map(Map.Entry::getKey)
                 .collect(ImmutableList.toImmutableList());
@@ -81,8 +81,7 @@ public record NodeStatus(
     /** Servers that are up, and hold data with other settings than those in force. */
     public ImmutableSet<ServerId> outdatedServers() {
         return ImmutableSet.copyOf(Maps.filterValues(
-                        servers,
-                        it -> it.state().equals("up") && it.problems().contains(Header.Problem.OUTDATED_SETTINGS))
+                        servers, it -> it.state().equals("up") && it.flags().contains(Header.Flag.OUTDATED_SETTINGS))
                 .keySet());
     }
 
@@ -96,7 +95,7 @@ public record NodeStatus(
         return servers.entrySet().stream()
                 .filter(it -> !isDecided && it.getValue().voter() && view.isAvailable(it.getKey()))
                 .filter(it -> it.getKey().equals(self) || it.getValue().reached())
-                .filter(it -> !it.getValue().problems().contains(Header.Problem.DISK))
+                .filter(it -> !it.getValue().flags().contains(Header.Flag.DISK))
                 .map(Map.Entry::getKey)
                 .collect(ImmutableSet.toImmutableSet());
     }
@@ -133,7 +132,7 @@ public record NodeStatus(
      * @param silent time since the last round trip
      * @param roundTrip smoothed round-trip time; zero before the first
      * @param leased whether the server says that it holds a lease
-     * @param problems problems that the server tells all others
+     * @param flags flags that the server tells all others
      * @param settled highest epoch for which the server has settled; -1 when it announced none
      * @param behind time since this node installed the first view for which the server has not settled, at most
      *     {@code since}; zero if there is none
@@ -150,7 +149,7 @@ public record NodeStatus(
             Duration silent,
             Duration roundTrip,
             boolean leased,
-            ImmutableSet<Header.Problem> problems,
+            ImmutableSet<Header.Flag> flags,
             long settled,
             Duration behind,
             boolean suspected,

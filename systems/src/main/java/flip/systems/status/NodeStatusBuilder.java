@@ -122,7 +122,7 @@ public final class NodeStatusBuilder {
         boolean leased = snapshot.isLeased(now) && snapshot.isUp(self);
         long settled = reconciler.settlement().epoch();
         Map<ServerId, MemberStatus> members = new TreeMap<>(membership.members(now));
-        members.put(self, member(membership.incarnation(), settled, leased, membership.problems(), true));
+        members.put(self, member(membership.incarnation(), settled, leased, membership.flags(), true));
         int quorum = view.isFormed() ? view.quorum() : configuration.quorum();
         Optional<WitnessStatus> witness = membership.witnessStatus();
         Set<ServerId> reached = Sets.filter(voters, id -> hasVote(view, id, seen(members, id)));
@@ -169,17 +169,13 @@ public final class NodeStatusBuilder {
     }
 
     private static MemberStatus member(
-            Incarnation incarnation,
-            long settled,
-            boolean leased,
-            ImmutableSet<Header.Problem> problems,
-            boolean reached) {
+            Incarnation incarnation, long settled, boolean leased, ImmutableSet<Header.Flag> flags, boolean reached) {
         return new MemberStatus(
                 incarnation,
                 settled,
                 -1,
                 leased,
-                problems,
+                flags,
                 reached,
                 Duration.ZERO,
                 Duration.ZERO,
@@ -219,7 +215,7 @@ public final class NodeStatusBuilder {
                             member.silent(),
                             member.roundTrip(),
                             member.leased(),
-                            member.problems(),
+                            member.flags(),
                             member.settled(),
                             now.since(missed == null ? now : Moment.later(changed, missed.getValue())),
                             member.suspected(),

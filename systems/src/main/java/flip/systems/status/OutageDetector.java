@@ -155,7 +155,7 @@ final class OutageDetector {
                 || (!member.leased() && placed.spec().policy() == SystemSpec.NoQuorumPolicy.STOP)) {
             return false;
         }
-        if (!member.problems().contains(Header.Problem.DATA_MISSING)) {
+        if (!member.flags().contains(Header.Flag.DATA_MISSING)) {
             return true;
         }
         int overdue = member.overdueGroups().indexes().size();

@@ -15,7 +15,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.command.RebootDrain.State;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Placement;
@@ -53,9 +53,9 @@ class RebootDrainTest {
     }
 
     private static ClusterSpec withTurn(ClusterSpec document, View view, String server) {
-        Constraint.Metadata note = new Constraint.Metadata("root", 1, 0, "").inBoot("first");
+        Order.Metadata note = new Order.Metadata("root", 1, 0, "").inBoot("first");
         return new DocumentDraft(document, Given.placed(document, view))
-                .add(new Constraint(Constraint.Kind.REBOOT, server, "", "", note))
+                .add(new Order(Order.Kind.REBOOT, server, "", "", note))
                 .build("root", "a reboot");
     }
 
@@ -69,8 +69,7 @@ class RebootDrainTest {
     @Test
     void onlyOneServerHasItsTurnAlsoIfTheOtherIsAnArbiter() {
         assertThatThrownBy(() -> withTurn(turnOfA, allUp(turnOfA), "c")).hasMessageContaining("a has its turn");
-        assertThat(withTurn(turnOfA, allUp(turnOfA), "a").revision().constraints())
-                .hasSize(1);
+        assertThat(withTurn(turnOfA, allUp(turnOfA), "a").revision().orders()).hasSize(1);
     }
 
     @Test

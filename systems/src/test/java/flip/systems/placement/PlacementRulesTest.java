@@ -16,7 +16,7 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -165,8 +165,7 @@ class PlacementRulesTest {
                 .containsExactly(Given.id(standIn));
 
         ClusterSpec drilling = new DocumentDraft(document, before)
-                .add(new Constraint(
-                        Constraint.Kind.DRILL, standIn, "ip", "x0", new Constraint.Metadata("test", 1, 0, "")))
+                .add(new Order(Order.Kind.DRILL, standIn, "ip", "x0", new Order.Metadata("test", 1, 0, "")))
                 .build("test", "a drill");
         View during = allUp.with(PlacementRules.place(document, before, drilling, allUp));
         DocumentDraft end = new DocumentDraft(drilling, during).removeIf(order -> true);

@@ -9,9 +9,9 @@ import flip.membership.protocol.Exclusion;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Constraint;
-import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
 import flip.systems.placement.RandomCluster.Entry;
 import java.util.Collections;
 import java.util.List;
@@ -37,8 +37,8 @@ class WhatMovesWhenTest {
         }
     }
 
-    private static Constraint constraint(Kind kind, String server) {
-        return new Constraint(kind, server, "", "", new Constraint.Metadata("a test", 1, 0, ""));
+    private static Order order(Kind kind, String server) {
+        return new Order(kind, server, "", "", new Order.Metadata("a test", 1, 0, ""));
     }
 
     private static Set<String> moved(Map<String, String> before, RandomCluster cluster) {
@@ -76,7 +76,7 @@ class WhatMovesWhenTest {
     }
 
     private static void evenOut(RandomCluster cluster) {
-        cluster.change(draft -> draft.add(constraint(Kind.FAILBACK, "")));
+        cluster.change(draft -> draft.add(order(Kind.FAILBACK, "")));
     }
 
     @Test
@@ -230,14 +230,14 @@ class WhatMovesWhenTest {
             Map<String, String> first = cluster.owners();
             String server = cluster.anyServer();
 
-            cluster.change(draft -> draft.add(constraint(Kind.DRAIN, server)));
+            cluster.change(draft -> draft.add(order(Kind.DRAIN, server)));
             assertThat(moved(first, cluster)).isEqualTo(on(server, first));
 
             Map<String, String> drained = cluster.owners();
             cluster.servers.remove(server);
             cluster.apply();
             assertThat(cluster.owners()).isEqualTo(drained);
-            assertThat(cluster.document().revision().constraints()).isEmpty();
+            assertThat(cluster.document().revision().orders()).isEmpty();
         });
     }
 
@@ -311,7 +311,7 @@ class WhatMovesWhenTest {
     @Test
     void everyServerReadsTheSameDocument() {
         forAll(true, cluster -> {
-            cluster.change(draft -> draft.add(constraint(Kind.DRAIN, cluster.anyServer())));
+            cluster.change(draft -> draft.add(order(Kind.DRAIN, cluster.anyServer())));
             assertThat(Document.read(cluster.document().configuration().text(), part -> cluster.file()))
                     .isEqualTo(cluster.document());
         });

@@ -61,7 +61,7 @@ class ManyDataTest {
     }
 
     /** Number of comparisons for an event that brings no news, while all data wait for a release. */
-    private static long comparisonsInVain(int data) {
+    private static long idleComparisons(int data) {
         ReconcilerFixture stage = stage(data, 0);
         assertThat(stage.reconcile()).containsExactly("settle 1");
         long before = stage.comparisons;
@@ -72,7 +72,7 @@ class ManyDataTest {
     /** Every packet is such an event. A full check after each would keep the others waiting. */
     @Test
     void anEventWithoutNewsCostsTheSameForAnyNumberOfData() {
-        assertThat(comparisonsInVain(MANY)).isEqualTo(comparisonsInVain(FEW));
+        assertThat(idleComparisons(MANY)).isEqualTo(idleComparisons(FEW));
     }
 
     @Test

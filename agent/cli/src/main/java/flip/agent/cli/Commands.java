@@ -3,7 +3,7 @@ package flip.agent.cli;
 import static java.util.Comparator.comparingInt;
 
 import com.google.common.collect.ImmutableListMultimap;
-import flip.agent.cli.cluster.ConstraintCommands;
+import flip.agent.cli.cluster.OrderCommands;
 import flip.agent.cli.common.CliException;
 import flip.agent.cli.common.ExitCode;
 import flip.agent.cli.common.PrintableWriter;
@@ -116,7 +116,7 @@ public final class Commands implements Runnable {
                 new ArrayList<>(List.of(new StatusCommand(), new ReleaseCommand(DefaultPaths.stateDirectory())));
         // Monitoring asks for the status again and again, and each command takes time to set up.
         if (arguments.length == 0 || !List.of("status", "release").contains(arguments[0])) {
-            commands.addAll(ConstraintCommands.all(System.in));
+            commands.addAll(OrderCommands.all(System.in));
             Collections.addAll(
                     commands,
                     new InitCommand(System.in, () -> TextColors.isTerminal(0)),

@@ -1,7 +1,7 @@
 package flip.agent.api;
 
 import com.google.gson.JsonObject;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -20,16 +20,16 @@ import java.util.List;
 public record ConfigReport(
         long revision, String lastChange, String server, String file, JsonObject configuration, List<String> orders) {
     /** A sentence for each order that lasts. */
-    public static List<String> sentences(List<Constraint> orders, Collection<SystemSpec> systems) {
+    public static List<String> sentences(List<Order> orders, Collection<SystemSpec> systems) {
         return orders.stream()
-                .filter(it -> it.kind() != Constraint.Kind.FAILBACK)
+                .filter(it -> it.kind() != Order.Kind.FAILBACK)
                 .map(it -> sentence(it, systems))
                 .toList();
     }
 
     /** An order with who gave it, when, until when, and why. */
-    public static String sentence(Constraint order, Collection<SystemSpec> systems) {
-        Constraint.Metadata note = order.note();
+    public static String sentence(Order order, Collection<SystemSpec> systems) {
+        Order.Metadata note = order.note();
         return order.sentence(systems)
                 + " since "
                 + time(note.atMillis())

@@ -6,8 +6,8 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Candidates;
@@ -151,8 +151,8 @@ public record Explanation(
         }
 
         private String obstacle(ServerId server) {
-            if (group.blockingConstraint(server).isPresent()) {
-                return ConfigReport.sentence(group.blockingConstraint(server).get(), List.of(spec))
+            if (group.blockingOrder(server).isPresent()) {
+                return ConfigReport.sentence(group.blockingOrder(server).get(), List.of(spec))
                         .substring((server + " is ").length());
             }
             HealthCondition health = conditions.getOrDefault(server, HealthCondition.FIT);
@@ -236,7 +236,7 @@ public record Explanation(
         }
 
         private String condition(ServerId server) {
-            Optional<Constraint> bar = group.blockingConstraint(server);
+            Optional<Order> bar = group.blockingOrder(server);
             if (bar.isPresent()) {
                 String id = server.value();
                 String undo = bar.get().drains(id)

@@ -65,7 +65,7 @@ public final class HealthChecks {
                 default -> false;
             };
             return new Key(
-                    check.unjudged(),
+                    check.withoutThresholds(),
                     isTold ? spec.name() : "",
                     check.kind() == HealthCheck.Kind.COMMAND ? HookContext.sharedVariables(spec) : ImmutableMap.of());
         }

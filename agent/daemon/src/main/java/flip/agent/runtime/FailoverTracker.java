@@ -392,7 +392,7 @@ final class FailoverTracker {
                 // A server that was cut off may ask to leave when it is heard again.
                 return isDown || silences.containsKey(from) ? Cause.SERVER_DOWN : Cause.SERVER_LEFT;
             }
-            if (placed.group().blockingConstraint(from).isPresent()) {
+            if (placed.group().blockingOrder(from).isPresent()) {
                 return Cause.ORDER;
             }
             if (Leadership.lacksLock(placed.spec(), view, from) || Primaries.lacksRole(placed.spec(), view, from)) {
@@ -694,7 +694,7 @@ final class FailoverTracker {
                     || Math.max(owner.settled(), owner.releaseProgress().epoch()) != plan.epoch()) {
                 return false;
             }
-            if (!owner.problems().contains(Header.Problem.DATA_MISSING)) {
+            if (!owner.flags().contains(Header.Flag.DATA_MISSING)) {
                 return true;
             }
             // It may lack only other data. Its list of those tells, if that is complete.

@@ -19,7 +19,7 @@ import flip.membership.protocol.ServerState;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.DocumentDraft;
@@ -60,7 +60,7 @@ class DocumentCompatibilityTest {
 
     @Test
     void aDocumentHasTheSameMeaningAndIsWrittenAsBefore() {
-        List<Constraint.Kind> sampled = new ArrayList<>();
+        List<Order.Kind> sampled = new ArrayList<>();
         for (Release release : Release.having(DOCUMENT)) {
             ClusterSpec document = document(release);
             List<String> facts = new ArrayList<>();
@@ -76,8 +76,8 @@ class DocumentCompatibilityTest {
                     + List.of(
                             document.longestPermit(),
                             document.revision().formerPermits().clusterId()));
-            for (Constraint it : document.revision().constraints()) {
-                Constraint.Metadata note = it.note();
+            for (Order it : document.revision().orders()) {
+                Order.Metadata note = it.note();
                 sampled.add(it.kind());
                 facts.add("order "
                         + List.of(
@@ -98,7 +98,7 @@ class DocumentCompatibilityTest {
             release.assertKept("document.list", facts);
         }
 
-        assertThat(sampled).as("orders with a sample").contains(Constraint.Kind.values());
+        assertThat(sampled).as("orders with a sample").contains(Order.Kind.values());
     }
 
     @Test

@@ -85,7 +85,7 @@ final class MessageForger {
                                 .orElse(view.configVersion().digest()))),
                 wants,
                 choices.once(2),
-                choices.once(2) ? ImmutableSet.of() : ImmutableSet.of(choices.of(List.of(Header.Problem.values()))),
+                choices.once(2) ? ImmutableSet.of() : ImmutableSet.of(choices.of(List.of(Header.Flag.values()))),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,

@@ -107,7 +107,7 @@ class DatagramSocketsTest {
                 new ConfigVersion(most, most),
                 Header.Wants.UP,
                 true,
-                ImmutableSet.copyOf(Header.Problem.values()),
+                ImmutableSet.copyOf(Header.Flag.values()),
                 Duration.ZERO,
                 ReleaseProgress.NONE,
                 OverdueGroups.NONE,

@@ -9,8 +9,8 @@ import flip.agent.api.Failover.Cause;
 import flip.agent.api.Failover.Stage;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.event.Event;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,7 +93,7 @@ class FailoverTrackerTest {
     void aSlowReleaseIsPartOfTheGapButNoStall() {
         owner.downTime = Duration.ofSeconds(8);
 
-        cluster.order(Constraint.Kind.DRAIN, "a");
+        cluster.order(Order.Kind.DRAIN, "a");
 
         for (TrackedCluster.Server server : List.of(owner, standby, arbiter)) {
             assertThat(server.only().cause()).isEqualTo(Cause.ORDER);
@@ -119,12 +119,12 @@ class FailoverTrackerTest {
 
     @Test
     void theTimeOnNobodyBelongsToOneFailover() {
-        cluster.order(Constraint.Kind.DRAIN, "b");
+        cluster.order(Order.Kind.DRAIN, "b");
         cutOffOwner();
         assertThat(arbiter.only().endedAt()).isNull();
         assertThat(arbiter.stalls).hasSize(1);
 
-        cluster.undo(Constraint.Kind.DRAIN);
+        cluster.undo(Order.Kind.DRAIN);
 
         assertThat(arbiter.only().summary()).isEqualTo("s/d0 moved from a to b, because a is down");
         assertThat(arbiter.only().gapMs()).isBetween(10_000L, 11_000L);
@@ -132,12 +132,12 @@ class FailoverTrackerTest {
 
     @Test
     void aFaultInAPauseCountsUntilTheResume() {
-        cluster.order(Constraint.Kind.PAUSE, "");
+        cluster.order(Order.Kind.PAUSE, "");
         owner.step(new Event.Checked("s", Fitness.UNFIT, "no carrier"));
         cluster.runFor(10);
         assertThat(standby.failovers).isEmpty();
 
-        cluster.undo(Constraint.Kind.PAUSE);
+        cluster.undo(Order.Kind.PAUSE);
 
         assertThat(standby.only().gapMs())
                 .as("clients have waited all the time")
@@ -146,10 +146,10 @@ class FailoverTrackerTest {
 
     @Test
     void aCrashInAPauseCountsUntilTheResume() {
-        cluster.order(Constraint.Kind.PAUSE, "");
+        cluster.order(Order.Kind.PAUSE, "");
         cutOffOwner();
 
-        cluster.undo(Constraint.Kind.PAUSE);
+        cluster.undo(Order.Kind.PAUSE);
 
         assertThat(arbiter.only().gapMs()).isBetween(10_000L, 12_000L);
         assertThat(arbiter.only().advice()).contains("flip resume");
@@ -229,7 +229,7 @@ class FailoverTrackerTest {
     void thousandsOfDataShareOneBoundedRecord() {
         TrackedCluster large = new TrackedCluster(2100);
 
-        large.order(Constraint.Kind.DRAIN, "a");
+        large.order(Order.Kind.DRAIN, "a");
 
         Failover failover = large.server("b").only();
         assertThat(failover.count()).isEqualTo(1050);
@@ -293,7 +293,7 @@ class FailoverTrackerTest {
     void theWaitForASlowSuccessorIsNoPartOfTheGap() {
         standby.writeTime = Duration.ofMillis(200);
 
-        cluster.order(Constraint.Kind.DRAIN, "a");
+        cluster.order(Order.Kind.DRAIN, "a");
 
         for (TrackedCluster.Server server : List.of(owner, standby, arbiter)) {
             assertThat(server.only().gapMs()).isBetween(55L, 70L);

@@ -18,8 +18,8 @@ import flip.systems.NodeExit;
 import flip.systems.World;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
 import flip.systems.event.LastWillMessages;
@@ -102,11 +102,11 @@ final class TrackedCluster {
         return now;
     }
 
-    void order(Constraint.Kind kind, String server) {
-        change(draft -> draft.add(new Constraint(kind, server, "", "", new Constraint.Metadata("test", 1, 0, ""))));
+    void order(Order.Kind kind, String server) {
+        change(draft -> draft.add(new Order(kind, server, "", "", new Order.Metadata("test", 1, 0, ""))));
     }
 
-    void undo(Constraint.Kind kind) {
+    void undo(Order.Kind kind) {
         change(draft -> draft.removeIf(it -> it.kind() == kind));
     }
 

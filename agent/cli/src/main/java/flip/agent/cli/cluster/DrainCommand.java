@@ -50,7 +50,7 @@ final class DrainCommand implements Callable<Integer> {
     private String datum = "";
 
     @Mixin
-    private ConstraintOptions note = new ConstraintOptions();
+    private OrderOptions note = new OrderOptions();
 
     @Option(names = "--at-once", description = "Move all addresses together, as always with more than 32.")
     private boolean atOnce;

@@ -7,8 +7,8 @@ import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Constraint;
-import flip.systems.command.ConstraintTimers;
+import flip.systems.catalog.Order;
+import flip.systems.command.OrderTimers;
 import flip.systems.command.RebootDrain;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the end of orders whose time is over. {@link ConstraintTimers} and {@link RebootDrain} decide when. Not
+ * Proposes the end of orders whose time is over. {@link OrderTimers} and {@link RebootDrain} decide when. Not
  * thread-safe.
  */
 public final class OrderExpiry {
@@ -31,7 +31,7 @@ public final class OrderExpiry {
     private final ClusterAccess cluster;
     private final RebootDrain rebootDrain;
     private final ProposalSubmitter proposals;
-    private final ConstraintTimers constraintTimers = new ConstraintTimers();
+    private final OrderTimers orderTimers = new OrderTimers();
 
     public OrderExpiry(ServerId self, ClusterAccess cluster, ProposalSubmitter proposals) {
         this.cluster = cluster;
@@ -42,14 +42,14 @@ public final class OrderExpiry {
 
     /** Ends the orders whose time is over. Returns the pause until the next look for that. */
     public Optional<Duration> endOrders(Agreed agreed) {
-        Optional<ConstraintTimers.Due> due = constraintTimers.check(
+        Optional<OrderTimers.Due> due = orderTimers.check(
                 self,
                 agreed.view(),
-                agreed.clusterSpec().revision().constraints(),
+                agreed.clusterSpec().revision().orders(),
                 System.currentTimeMillis(),
                 System.nanoTime());
-        due.map(ConstraintTimers.Due::expired).filter(it -> !it.isEmpty()).ifPresent(it -> proposeRemoval(agreed, it));
-        Optional<Duration> pause = due.map(ConstraintTimers.Due::nextCheck);
+        due.map(OrderTimers.Due::expired).filter(it -> !it.isEmpty()).ifPresent(it -> proposeRemoval(agreed, it));
+        Optional<Duration> pause = due.map(OrderTimers.Due::nextCheck);
         if (agreed.clusterSpec().revision().rebootOf(self).isEmpty()) {
             return pause;
         }
@@ -60,7 +60,7 @@ public final class OrderExpiry {
     private void endReboot(Agreed agreed) {
         RebootDrain.State state = rebootDrain.check(
                 new Moment(System.nanoTime()), agreed.clusterSpec(), agreed.view(), cluster.workingVoters());
-        List<Constraint> turn =
+        List<Order> turn =
                 agreed.clusterSpec().revision().rebootOf(self).stream().toList();
         if (state == RebootDrain.State.REBOOTED) {
             proposeRemoval(agreed, turn, self + " is back from its reboot");
@@ -69,8 +69,8 @@ public final class OrderExpiry {
         }
     }
 
-    private void proposeRemoval(Agreed agreed, List<Constraint> over) {
-        String summary = (over.stream().allMatch(it -> ConstraintTimers.isAbandoned(it, agreed.view()))
+    private void proposeRemoval(Agreed agreed, List<Order> over) {
+        String summary = (over.stream().allMatch(it -> OrderTimers.isAbandoned(it, agreed.view()))
                         ? "a command has lost its agent, which ends: "
                         : "the time is over for: ")
                 + ConfigDifferences.sentence(over.stream()
@@ -79,7 +79,7 @@ public final class OrderExpiry {
         proposeRemoval(agreed, over, summary);
     }
 
-    private void proposeRemoval(Agreed agreed, List<Constraint> over, String summary) {
+    private void proposeRemoval(Agreed agreed, List<Order> over, String summary) {
         try {
             proposals.requireAgreeable(agreed.clusterSpec());
             proposals.propose(

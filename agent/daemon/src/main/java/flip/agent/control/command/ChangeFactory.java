@@ -40,9 +40,9 @@ import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
-import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.DataGroup;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.command.ConfigPolicy.Trigger;
@@ -343,7 +343,7 @@ final class ChangeFactory {
         String id = server(command.server());
         RollingDrain.withoutSteps(draft, id);
         return give(
-                new Constraint(Kind.DRAIN, id, "", "", note(command.duration(), command.reason())),
+                new Order(Kind.DRAIN, id, "", "", note(command.duration(), command.reason())),
                 command.duration(),
                 flip("undrain", id));
     }
@@ -359,19 +359,18 @@ final class ChangeFactory {
                     "for_reboot", "a drain for a reboot is for the whole server, and ends by itself");
         }
         return give(
-                new Constraint(
-                        Kind.REBOOT, id, "", "", note("", command.reason()).inBoot(HostBoot.id())),
+                new Order(Kind.REBOOT, id, "", "", note("", command.reason()).inBoot(HostBoot.id())),
                 "",
                 flip("undrain", id));
     }
 
     private PlannedChange undrain(String id) {
-        boolean wasDrained = draft.removeIf(it -> it.drains(id)).hasOtherConstraintsOrKeys();
+        boolean wasDrained = draft.removeIf(it -> it.drains(id)).hasOtherOrdersOrKeys();
         String state = agreed.view().isUp(new ServerId(id))
                 ? " is back in service"
                 : " is no longer drained, but it is not up";
         // Such a drain may be a colleague's, and have another reason.
-        String rest = agreed.clusterSpec().revision().constraints().stream()
+        String rest = agreed.clusterSpec().revision().orders().stream()
                 .filter(it -> it.kind() == Kind.BAN && it.server().equals(id))
                 .findFirst()
                 .map(it -> select(it.system(), it.group()))
@@ -388,8 +387,7 @@ final class ChangeFactory {
         String id = server(command.server());
         Selection what = select(command.system(), command.datum());
         return give(
-                new Constraint(
-                        Kind.MOVE, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
+                new Order(Kind.MOVE, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
                 command.duration(),
                 moveInForce(what)
                         .filter(it -> !it.equals(flip("move", what.systemName(), what.datum(), id)))
@@ -398,7 +396,7 @@ final class ChangeFactory {
 
     /** The command that repeats the operator's present move of a group. */
     private Optional<String> moveInForce(Selection what) {
-        return what.groups().get(0).constraints().stream()
+        return what.groups().get(0).orders().stream()
                 .filter(it -> it.kind() == Kind.MOVE)
                 .map(it -> flip("move", what.systemName(), what.datum(), it.server()))
                 .findFirst();
@@ -413,7 +411,7 @@ final class ChangeFactory {
     }
 
     private PlannedChange failbackSystem(String system) {
-        return give(new Constraint(Kind.FAILBACK, "", system, "", note("", "")), "", "");
+        return give(new Order(Kind.FAILBACK, "", system, "", note("", "")), "", "");
     }
 
     private PlannedChange failbackGroup(Selection what) {
@@ -430,7 +428,7 @@ final class ChangeFactory {
                                 || view.isExcluded(it, system, what.group())
                                 || (group.movedTo().isEmpty()
                                         && (!view.isAvailable(it)
-                                                || group.blockingConstraint(it).isPresent())))
+                                                || group.blockingOrder(it).isPresent())))
                         .isPresent()) {
             throw new RefusedChangeException("its home %s cannot take %s back now: `%s` says why"
                     .formatted(home.get(), what.label(), flip("why", system, what.datum())));
@@ -439,12 +437,12 @@ final class ChangeFactory {
         if (!what.spec().isFollower()
                 && group.movedTo().isEmpty()
                 && home.filter(it -> !owners.contains(it)).isPresent()) {
-            return give(new Constraint(Kind.FAILBACK, "", system, what.group(), note("", "")), "", "");
+            return give(new Order(Kind.FAILBACK, "", system, what.group(), note("", "")), "", "");
         }
         draft.removeIf(it -> it.isMove() && it.concerns(system, what.group()));
         return new PlannedChange(
                 draft,
-                draft.hasOtherConstraintsOrKeys()
+                draft.hasOtherOrdersOrKeys()
                         ? "the move of " + what.label() + " has ended"
                         : what.label() + " is not moved by hand",
                 moveInForce(what).orElse(""));
@@ -454,8 +452,7 @@ final class ChangeFactory {
         String id = server(command.server());
         Selection what = select(command.system(), command.datum());
         return give(
-                new Constraint(
-                        Kind.BAN, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
+                new Order(Kind.BAN, id, what.systemName(), what.group(), note(command.duration(), command.reason())),
                 command.duration(),
                 flip("undrain", id, what.systemName(), what.datum()));
     }
@@ -465,7 +462,7 @@ final class ChangeFactory {
         Selection what = select(command.system(), command.datum());
         String system = what.systemName();
         String group = what.group();
-        List<Constraint> bans = agreed.clusterSpec().revision().constraints().stream()
+        List<Order> bans = agreed.clusterSpec().revision().orders().stream()
                 .filter(it -> it.kind() == Kind.BAN
                         && it.server().equals(id)
                         && it.system().equals(system))
@@ -477,7 +474,7 @@ final class ChangeFactory {
         draft.removeIf(it -> bans.contains(it) && (group.isEmpty() || it.group().equals(group)));
         return new PlannedChange(
                 draft,
-                draft.hasOtherConstraintsOrKeys()
+                draft.hasOtherOrdersOrKeys()
                         ? id + " may hold " + what.label() + " again"
                         : id + " is not drained of " + what.label(),
                 flip("drain", id, system, what.datum()));
@@ -485,7 +482,7 @@ final class ChangeFactory {
 
     private PlannedChange pause(Pause command) {
         PlannedChange change = give(
-                new Constraint(Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
+                new Order(Kind.PAUSE, "", "", "", note(command.duration(), command.reason())),
                 command.duration(),
                 flip("resume"));
         String hint = "Nothing fails over meanwhile" + (change.hint().isEmpty() ? "" : ". " + change.hint());
@@ -499,13 +496,13 @@ final class ChangeFactory {
                 flip("pause"));
     }
 
-    private PlannedChange give(Constraint order, String duration, String undo) {
+    private PlannedChange give(Order order, String duration, String undo) {
         String reason = order.note().reason();
         String summary = order.sentence(agreed.clusterSpec().systems().values())
                 + (duration.isEmpty() ? "" : " for " + duration)
                 + (reason.isEmpty() ? "" : " (" + reason + ")");
         boolean losesEnd = duration.isEmpty()
-                && agreed.clusterSpec().revision().constraints().stream()
+                && agreed.clusterSpec().revision().orders().stream()
                         .anyMatch(it -> order.replaces(it) && it.note().untilMillis() > 0);
         String hint = losesEnd ? "It no longer ends by itself: add --for if it should" : "";
         return new PlannedChange(draft.add(order), summary, undo, hint, List.of());
@@ -513,10 +510,10 @@ final class ChangeFactory {
 
     // The fields.
 
-    private Constraint.Metadata note(String duration, String reason) {
+    private Order.Metadata note(String duration, String reason) {
         long now = System.currentTimeMillis();
         long until = duration.isEmpty() ? 0 : now + duration(duration).toMillis();
-        return inField("reason", () -> new Constraint.Metadata(author, now, until, reason));
+        return inField("reason", () -> new Order.Metadata(author, now, until, reason));
     }
 
     private static Duration duration(String written) {

@@ -39,7 +39,7 @@ import flip.agent.os.Threads;
 import flip.agent.runtime.ClusterAccess;
 import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.command.Handover;
 import flip.systems.command.RebootDrain;
@@ -134,8 +134,7 @@ public final class CommandExecutor {
                 ownFile.path().toAbsolutePath().toString(),
                 new ConfigEdit(agreed.text()).json(),
                 ConfigReport.sentences(
-                        clusterSpec.revision().constraints(),
-                        clusterSpec.systems().values()));
+                        clusterSpec.revision().orders(), clusterSpec.systems().values()));
     }
 
     public Explanation explain(String system, String datum) {
@@ -186,14 +185,14 @@ public final class CommandExecutor {
 
     private String author(Caller caller, String remark) {
         if (remark.length() > MAX_USER_LENGTH
-                || !Constraint.isLine(remark)
+                || !Order.isLine(remark)
                 || !TextSanitizer.printable(remark).equals(remark)) {
             throw new BadRequestException(
                     "author", "author must be one line of at most " + MAX_USER_LENGTH + " characters");
         }
         String known = Ascii.truncate(TextSanitizer.printable(caller.name()), MAX_USER_LENGTH, "") + "@" + host.self();
         String author = remark.isEmpty() || remark.equals(caller.name()) ? known : known + " (remark: " + remark + ")";
-        return Ascii.truncate(author, Constraint.Metadata.MAX_LENGTH, "...");
+        return Ascii.truncate(author, Order.Metadata.MAX_LENGTH, "...");
     }
 
     private String undo(PlannedChange change, Agreed before) {

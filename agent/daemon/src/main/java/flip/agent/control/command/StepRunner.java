@@ -18,10 +18,10 @@ import flip.agent.runtime.ClusterAccess.Agreed;
 import flip.agent.telemetry.Events;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
-import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DataGroupName;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.RefusedChangeException;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.command.Handover;
@@ -178,8 +178,8 @@ final class StepRunner {
     private CommandResponse roundTrip(Selection what, List<Move> moves) {
         ClusterSpec document = agreed.clusterSpec();
         String title = "the drill of " + what.label();
-        Predicate<Constraint> isOurs = it -> it.kind() == Kind.DRILL && it.concerns(what.systemName(), what.group());
-        if (document.revision().constraints().stream().anyMatch(isOurs)) {
+        Predicate<Order> isOurs = it -> it.kind() == Kind.DRILL && it.concerns(what.systemName(), what.group());
+        if (document.revision().orders().stream().anyMatch(isOurs)) {
             throw refusal(title + " is under way already");
         }
         Duration lifetime = monitor.timeout(new Handover(document, agreed.view(), moves));
@@ -216,8 +216,7 @@ final class StepRunner {
         Events.of(EventCode.ORDER_STOPPED).publish("{}", message);
         try {
             Handover back = retrying(() -> propose(
-                    cleanUp,
-                    Ascii.truncate(message, Constraint.Metadata.MAX_LENGTH, "...") + "; its moves are taken back"));
+                    cleanUp, Ascii.truncate(message, Order.Metadata.MAX_LENGTH, "...") + "; its moves are taken back"));
             String state = monitor.awaitData(back, true, reporter(message))
                     .map(it -> ", but " + it)
                     .orElse("");
@@ -229,13 +228,13 @@ final class StepRunner {
 
     private Handover give(Kind kind, String server, DataGroupName group, Duration lifetime, String reason) {
         long now = System.currentTimeMillis();
-        Constraint order = new Constraint(
+        Order order = new Order(
                 kind,
                 server,
                 group.system(),
                 group.group(),
-                new Constraint.Metadata(
-                        author, now, now + lifetime.toMillis(), reason, Constraint.Initiator.of(self, agreed.view())));
+                new Order.Metadata(
+                        author, now, now + lifetime.toMillis(), reason, Order.Initiator.of(self, agreed.view())));
         return propose(
                 draft -> draft.add(order),
                 order.sentence(agreed.clusterSpec().systems().values()));
@@ -243,7 +242,7 @@ final class StepRunner {
 
     private Handover propose(UnaryOperator<DocumentDraft> change, String summary) {
         DocumentDraft draft = change.apply(new DocumentDraft(agreed.clusterSpec(), agreed.view()));
-        if (!draft.hasOtherConstraintsOrKeys()) {
+        if (!draft.hasOtherOrdersOrKeys()) {
             return new Handover(agreed.clusterSpec(), agreed.view(), List.of());
         }
         ClusterSpec next = draft.build(author, TextSanitizer.printable(summary));

@@ -27,7 +27,7 @@ final class LostChange {
         boolean isForked = isForked(was.configVersion(), now.configVersion()) || isForked(was.file(), now.file());
         Revision last = former.revision();
         boolean isSame = ConfigDifferences.paths(was.text(), now.text()).isEmpty()
-                && last.constraints().equals(inForce.revision().constraints())
+                && last.orders().equals(inForce.revision().orders())
                 && last.keyIds().equals(inForce.revision().keyIds());
         return isForked && !isSame ? Optional.of(last.sentence()) : Optional.empty();
     }

@@ -20,9 +20,9 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.health.HoldDown;
@@ -115,7 +115,7 @@ final class ProblemFinder {
         return problems;
     }
 
-    private void addOrder(Constraint order) {
+    private void addOrder(Order order) {
         String sentence = ConfigReport.sentence(order, agent.systems());
         switch (order.kind()) {
             case PAUSE -> add(Problem.of(ProblemCode.PAUSED, "NOTHING FAILS OVER: " + sentence));
@@ -127,7 +127,7 @@ final class ProblemFinder {
             case DRAIN, BAN, MOVE, DRAIN_STEP, DRILL ->
                 add(Problem.of(ProblemCode.ORDER_IN_FORCE, sentence)
                         .withRemedy(
-                                order.kind() == Constraint.Kind.DRILL
+                                order.kind() == Order.Kind.DRILL
                                         ? "It ends by itself."
                                         : "To end that, run `" + undo(order) + "`.")
                         .with("server", order.server()));
@@ -135,7 +135,7 @@ final class ProblemFinder {
         }
     }
 
-    private String undo(Constraint order) {
+    private String undo(Order order) {
         String datum = agent.systems().stream()
                 .filter(it -> it.name().equals(order.system()))
                 .map(it -> it.displayName(order.group()))
@@ -235,7 +235,7 @@ final class ProblemFinder {
             if (!id.equals(self) && server.reached() && !server.leased() && hasHadTime(server, server.since())) {
                 add(ProblemCode.NO_LEASE, id, "has no lease");
             }
-            server.problems().forEach(told -> addTold(id, told));
+            server.flags().forEach(told -> addTold(id, told));
         }
     }
 
@@ -255,7 +255,7 @@ final class ProblemFinder {
     }
 
     /** Adds a problem that a server tells all others. Of some of its own, this server knows more. */
-    private void addTold(ServerId id, Header.Problem told) {
+    private void addTold(ServerId id, Header.Flag told) {
         boolean own = id.equals(self);
         switch (told) {
             case DATA_MISSING -> {} // Each datum gets a problem of its own.
@@ -389,7 +389,7 @@ final class ProblemFinder {
     private boolean isLacking(ServerId id) {
         ServerStatus server = status.servers().get(id);
         return id.equals(self)
-                || (server != null && !server.suspected() && server.problems().contains(Header.Problem.DATA_MISSING));
+                || (server != null && !server.suspected() && server.flags().contains(Header.Flag.DATA_MISSING));
     }
 
     /**

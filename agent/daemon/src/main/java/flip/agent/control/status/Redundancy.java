@@ -26,7 +26,7 @@ public final class Redundancy {
             return 0;
         }
         if (status.servers().values().stream()
-                .anyMatch(it -> it.state().equals("up") && it.problems().contains(Header.Problem.OUTDATED_SETTINGS))) {
+                .anyMatch(it -> it.state().equals("up") && it.flags().contains(Header.Flag.OUTDATED_SETTINGS))) {
             return 0; // The next owner would have only the settings that do not work.
         }
         long voters = status.servers().entrySet().stream()
@@ -50,9 +50,7 @@ public final class Redundancy {
     }
 
     private static boolean canVote(NodeStatus.ServerStatus server) {
-        return server.reached()
-                && !server.inOtherCluster()
-                && !server.problems().contains(Header.Problem.DISK);
+        return server.reached() && !server.inOtherCluster() && !server.flags().contains(Header.Flag.DISK);
     }
 
     private static boolean isWorking(ServerId id, SystemSpec spec, NodeStatus status) {
@@ -61,7 +59,7 @@ public final class Redundancy {
         return status.view().isAvailable(id)
                 && server != null
                 && !server.suspected()
-                && !server.problems().contains(Header.Problem.DISK)
+                && !server.flags().contains(Header.Flag.DISK)
                 && !health.isOutOfService()
                 && !(health.fitness() == Fitness.AVOIDED && health.has(HealthCondition.Flag.NO_ROUTE));
     }

@@ -93,7 +93,7 @@ public final class StatusReader {
                         spec.configuration().roster().servers(),
                         snapshot.time(),
                         spec.configuration().file().version(),
-                        spec.revision().constraints(),
+                        spec.revision().orders(),
                         spec.systems().values(),
                         elections));
     }

@@ -29,8 +29,8 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Obstacles;
 import flip.systems.status.NodeStatus;
@@ -51,12 +51,12 @@ import java.util.TreeMap;
 public final class StatusReportBuilder {
 
     /** These are no problems of a server. The report of the witness has what they say. */
-    private static final Set<Header.Problem> WITNESS_MARKS = Sets.immutableEnumSet(
-            Header.Problem.CASTING_VOTE,
-            Header.Problem.WIN_SUSPENDED,
-            Header.Problem.YIELDED,
-            Header.Problem.STOPPING,
-            Header.Problem.WITNESS_NOT_READY);
+    private static final Set<Header.Flag> WITNESS_FLAGS = Sets.immutableEnumSet(
+            Header.Flag.CASTING_VOTE,
+            Header.Flag.WIN_SUSPENDED,
+            Header.Flag.YIELDED,
+            Header.Flag.STOPPING,
+            Header.Flag.WITNESS_NOT_READY);
 
     private StatusReportBuilder() {}
 
@@ -88,11 +88,11 @@ public final class StatusReportBuilder {
             Collection<Server> servers,
             Instant time,
             long fileVersion,
-            List<Constraint> orders,
+            List<Order> orders,
             Collection<SystemSpec> systems,
             ElectionReport elections) {
         boolean isPaused() {
-            return orders.stream().anyMatch(it -> it.kind() == Constraint.Kind.PAUSE);
+            return orders.stream().anyMatch(it -> it.kind() == Order.Kind.PAUSE);
         }
     }
 
@@ -116,7 +116,7 @@ public final class StatusReportBuilder {
                         problems.stream().filter(it -> !it.isWarning()).toList(), status.self(), agentPart.layers()),
                 problems.stream().filter(Problem::isWarning).toList(),
                 agentPart.orders().stream()
-                        .filter(it -> it.kind() != Constraint.Kind.FAILBACK)
+                        .filter(it -> it.kind() != Order.Kind.FAILBACK)
                         .map(StatusReportBuilder::order)
                         .toList(),
                 lower(status.phase()),
@@ -166,8 +166,8 @@ public final class StatusReportBuilder {
         return List.copyOf(outages);
     }
 
-    private static OrderReport order(Constraint order) {
-        Constraint.Metadata note = order.note();
+    private static OrderReport order(Order order) {
+        Order.Metadata note = order.note();
         return new OrderReport(
                 lower(order.kind()),
                 order.server(),
@@ -250,8 +250,8 @@ public final class StatusReportBuilder {
                 server.silent().toMillis(),
                 server.roundTrip().toNanos() / 1000,
                 server.leased(),
-                server.problems().stream()
-                        .filter(it -> !WITNESS_MARKS.contains(it))
+                server.flags().stream()
+                        .filter(it -> !WITNESS_FLAGS.contains(it))
                         .map(StatusReportBuilder::lower)
                         .toList(),
                 server.settled(),

@@ -19,9 +19,9 @@ import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
-import flip.systems.catalog.Constraint.Kind;
-import flip.systems.command.ConstraintTimers;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
+import flip.systems.command.OrderTimers;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.PlacementRules;
 import java.nio.file.Path;
@@ -49,12 +49,12 @@ class OrdersTest {
         cluster = new InstantCluster(folder);
     }
 
-    private List<Constraint> orders() {
-        return cluster.document.revision().constraints();
+    private List<Order> orders() {
+        return cluster.document.revision().orders();
     }
 
     /** Gives server a the data 1 and 2. */
-    private List<Constraint> loadA() {
+    private List<Order> loadA() {
         cluster.order("'command': 'move', 'datum': '2', 'server': 'a'");
         return orders();
     }
@@ -121,7 +121,7 @@ class OrdersTest {
 
         assertThat(sizes).startsWith(1, 1, 0);
         assertThat(answer.message()).startsWith("a is drained: 1, 2 moved from a to ");
-        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.MOVE, Kind.DRAIN);
+        assertThat(orders()).extracting(Order::kind).containsExactly(Kind.MOVE, Kind.DRAIN);
     }
 
     @Test
@@ -135,7 +135,7 @@ class OrdersTest {
 
     @Test
     void anUndrainStopsADrainThatIsUnderWay() {
-        List<Constraint> before = loadA();
+        List<Order> before = loadA();
         cluster.arrival = moves -> {
             cluster.arrival = later -> true;
             return cluster.order("'command': 'undrain', 'server': 'a'").complete();
@@ -156,17 +156,17 @@ class OrdersTest {
         assertThat(cluster.order("'command': 'undrain', 'server': 'a'").message())
                 .matches(
                         "a is back in service; its drain of job/2 stays until `flip undrain a job 2`: 1 moved from . to a");
-        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.BAN);
+        assertThat(orders()).extracting(Order::kind).containsExactly(Kind.BAN);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"'move', 'datum': '1', 'server': 'c'", "'drain', 'server': 'a'"})
     void aDrillReturnsToTheOwnerAndKeepsTheOperatorsOrder(String order) {
         cluster.order("'command': " + order);
-        List<Constraint> before = orders();
+        List<Order> before = orders();
         List<String> owner = cluster.commandExecutor.explain("", "1").owners();
         List<List<String>> owners = new CopyOnWriteArrayList<>();
-        List<Constraint> seen = new CopyOnWriteArrayList<>();
+        List<Order> seen = new CopyOnWriteArrayList<>();
         cluster.arrival = moves -> seen.addAll(orders())
                 && owners.add(cluster.commandExecutor.explain("", "1").owners());
 
@@ -270,16 +270,16 @@ class OrdersTest {
                 moves -> documents.add(cluster.document.configuration().text());
         cluster.order(command);
         ServerId agent = new ServerId("a");
-        List<Constraint> steps =
-                new AgreedSpecReader(agent).read(documents.get(0)).revision().constraints();
+        List<Order> steps =
+                new AgreedSpecReader(agent).read(documents.get(0)).revision().orders();
         long given = steps.get(0).note().atMillis();
 
-        assertThat(new ConstraintTimers()
+        assertThat(new OrderTimers()
                         .check(agent, cluster.now().view(), steps, given, 0)
                         .orElseThrow()
                         .expired())
                 .isEmpty();
-        assertThat(new ConstraintTimers()
+        assertThat(new OrderTimers()
                         .check(new ServerId("b"), View.NONE, steps, given, 0)
                         .orElseThrow()
                         .expired())
@@ -301,7 +301,7 @@ class OrdersTest {
                 .hasMessageContainingAll("is in force", "internal error", "a bug")
                 .isInstanceOfSatisfying(
                         CommandException.class, it -> assertThat(it.code()).isEqualTo(CommandException.UNKNOWN));
-        assertThat(orders()).extracting(Constraint::kind).containsExactly(Kind.DRAIN);
+        assertThat(orders()).extracting(Order::kind).containsExactly(Kind.DRAIN);
         assertThat(reported).contains(bug);
     }
 

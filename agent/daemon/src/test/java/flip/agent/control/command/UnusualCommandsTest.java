@@ -19,7 +19,7 @@ import flip.agent.net.NetworkPaths;
 import flip.agent.os.ShellQuoting;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import flip.systems.placement.DocumentDraft;
 import flip.systems.placement.Move;
 import java.io.IOException;
@@ -76,9 +76,9 @@ class UnusualCommandsTest {
     @Test
     void anOrderEndsInTimeWhileAKeyIsMissing() {
         String own = KeyRing.id(cluster.settings.keys().values().get(0));
-        Constraint.Metadata over = new Constraint.Metadata("a test", 1, 2, "");
+        Order.Metadata over = new Order.Metadata("a test", 1, 2, "");
         cluster.document = draft().keys(ImmutableList.of(own, "00000000"))
-                .add(new Constraint(Constraint.Kind.PAUSE, "", "", "", over))
+                .add(new Order(Order.Kind.PAUSE, "", "", "", over))
                 .build("a test", "a lost key");
 
         try (ConfigReconciler configReconciler = cluster.commandExecutor.configReconciler()) {

@@ -36,8 +36,8 @@ import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
 import flip.membership.protocol.Witness;
-import flip.systems.catalog.Constraint;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.Order;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.reconciler.HoldingState;
@@ -85,13 +85,13 @@ class StatusReportBuilderTest {
     private int reached = 2;
     private boolean leased = true;
     private String otherState = "up";
-    private List<Constraint> orders = List.of();
+    private List<Order> orders = List.of();
     private List<SystemSpec> systems = List.of();
     private boolean suspected;
     private NodeStatus.Outage outage = NodeStatus.Outage.NONE;
     private boolean inOtherCluster;
     private ImmutableSortedMap<DatumName, String> rivals = ImmutableSortedMap.of();
-    private ImmutableSet<Header.Problem> told = ImmutableSet.of();
+    private ImmutableSet<Header.Flag> told = ImmutableSet.of();
     private ImmutableSortedSet<Exclusion> exclusions = ImmutableSortedSet.of();
     private ImmutableList<ServerId> intended = ImmutableList.of(SELF);
     private ImmutableList<ServerId> releasing = ImmutableList.of();
@@ -181,7 +181,7 @@ class StatusReportBuilderTest {
                 .with(exclusions, conditions);
     }
 
-    private ServerStatus server(String state, boolean suspected, ImmutableSet<Header.Problem> problems) {
+    private ServerStatus server(String state, boolean suspected, ImmutableSet<Header.Flag> problems) {
         return new ServerStatus(
                 state,
                 since,
@@ -285,7 +285,7 @@ class StatusReportBuilderTest {
     void inAPauseNoServerIsBlamedForKeepingItsData() {
         behind = Duration.ofSeconds(3);
         settled = 8;
-        orders = List.of(new Constraint(Constraint.Kind.PAUSE, "", "", "", new Constraint.Metadata("ann", 0, 0, "")));
+        orders = List.of(new Order(Order.Kind.PAUSE, "", "", "", new Order.Metadata("ann", 0, 0, "")));
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -330,7 +330,7 @@ class StatusReportBuilderTest {
 
     @Test
     void everyServerShowsTheProblemsOfTheOthers() {
-        told = ImmutableSet.copyOf(Header.Problem.values());
+        told = ImmutableSet.copyOf(Header.Flag.values());
 
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
         assertThat(report().problems())
@@ -348,7 +348,7 @@ class StatusReportBuilderTest {
         intended = ImmutableList.of(OTHER);
         here = new DatumStatus(HoldingState.RELEASING, 0, Optional.empty(), false, ImmutableSortedMap.of());
         releasing = ImmutableList.of(SELF);
-        told = ImmutableSet.of(Header.Problem.DATA_MISSING);
+        told = ImmutableSet.of(Header.Flag.DATA_MISSING);
 
         assertThat(report().problems())
                 .extracting(Problem::message)
@@ -715,7 +715,7 @@ class StatusReportBuilderTest {
     @Test
     void aPairToleratesAFailureOnlyAfterItsTestAndRaisesNoAlarmBefore() {
         generationAge = Duration.ofSeconds(1);
-        told = ImmutableSet.of(Header.Problem.WITNESS_NOT_READY);
+        told = ImmutableSet.of(Header.Flag.WITNESS_NOT_READY);
         witnessIs(WitnessStatus.State.UNTESTED, List.of(OTHER), List.of());
         assertThat(report().health()).isEqualTo(Health.HEALTHY);
         assertThat(report().failuresTolerated()).isZero();
@@ -804,7 +804,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aSuspendedWinIsNoProblemOfItsServer() {
-        told = ImmutableSet.of(Header.Problem.CASTING_VOTE, Header.Problem.WIN_SUSPENDED);
+        told = ImmutableSet.of(Header.Flag.CASTING_VOTE, Header.Flag.WIN_SUSPENDED);
 
         assertThat(report().servers().values()).allMatch(it -> it.problems().isEmpty());
     }

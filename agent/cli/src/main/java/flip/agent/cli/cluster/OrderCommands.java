@@ -11,8 +11,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Commands that give an order, or end one. */
-public final class ConstraintCommands {
-    private ConstraintCommands() {}
+public final class OrderCommands {
+    private OrderCommands() {}
 
     /** All commands of this package. */
     public static List<Object> all(InputStream in) {
@@ -84,7 +84,7 @@ public final class ConstraintCommands {
         private List<String> words = List.of();
 
         @Mixin
-        private ConstraintOptions note = new ConstraintOptions();
+        private OrderOptions note = new OrderOptions();
 
         @Mixin
         private CommandClient client = new CommandClient();
@@ -144,7 +144,7 @@ public final class ConstraintCommands {
             footer = {"  flip pause --for 15m --reason 'new nginx'"})
     static final class Pause implements Callable<Integer> {
         @Mixin
-        private ConstraintOptions note = new ConstraintOptions();
+        private OrderOptions note = new OrderOptions();
 
         @Mixin
         private CommandClient client = new CommandClient();

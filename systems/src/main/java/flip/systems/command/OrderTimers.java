@@ -5,7 +5,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
-import flip.systems.catalog.Constraint;
+import flip.systems.catalog.Order;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * Time that is left of the orders with {@code --for}. An order ends at its time of day, which survives a restart. A
  * wrong clock must not prolong it, so it also ends when this agent has known it for its whole length.
  */
-public final class ConstraintTimers {
+public final class OrderTimers {
     /** Longest pause between two checks, because the clock may be set. */
     private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
@@ -29,28 +29,28 @@ public final class ConstraintTimers {
     /**
      * Result of a check.
      *
-     * @param expired constraints whose removal this server must propose now
+     * @param expired orders whose removal this server must propose now
      * @param nextCheck pause until the next check, unless another document comes first
      */
-    public record Due(ImmutableList<Constraint> expired, Duration nextCheck) {}
+    public record Due(ImmutableList<Order> expired, Duration nextCheck) {}
 
-    private final Map<Constraint, Long> knownSinceNanos = new LinkedHashMap<>();
+    private final Map<Order, Long> knownSinceNanos = new LinkedHashMap<>();
 
     /**
-     * Checks the constraints in force. Returns empty if none of them ends by itself.
+     * Checks the orders in force. Returns empty if none of them ends by itself.
      *
      * @param nowMillis time of day, since 1970
      * @param nowNanos reading of a clock that nobody sets
      */
-    public Optional<Due> check(ServerId self, View view, List<Constraint> inForce, long nowMillis, long nowNanos) {
+    public Optional<Due> check(ServerId self, View view, List<Order> inForce, long nowMillis, long nowNanos) {
         // The servers take turns. The first one usually does it.
         long turn = view.serverStates().keySet().stream()
                 .filter(it -> view.isUp(it) && it.compareTo(self) < 0)
                 .count();
-        Map<Constraint, Duration> left = left(inForce, nowMillis, nowNanos);
+        Map<Order, Duration> left = left(inForce, nowMillis, nowNanos);
         left.replaceAll((order, time) ->
                 isAbandoned(order, view) ? Duration.ofNanos(-1) : time.plus(RETRY_DELAY.multipliedBy(turn)));
-        ImmutableList<Constraint> expired = ImmutableList.copyOf(
+        ImmutableList<Order> expired = ImmutableList.copyOf(
                 Maps.filterValues(left, Duration::isNegative).keySet());
         Duration maxDelay =
                 inForce.stream().anyMatch(it -> it.note().initiator().isPresent()) ? MAX_STEP_DELAY : MAX_DELAY;
@@ -67,10 +67,10 @@ public final class ConstraintTimers {
      * @param nowMillis time of day, since 1970
      * @param nowNanos reading of a clock that nobody sets
      */
-    Map<Constraint, Duration> left(List<Constraint> inForce, long nowMillis, long nowNanos) {
-        Map<Constraint, Duration> left = new LinkedHashMap<>();
-        for (Constraint order : inForce) {
-            Constraint.Metadata note = order.note();
+    Map<Order, Duration> left(List<Order> inForce, long nowMillis, long nowNanos) {
+        Map<Order, Duration> left = new LinkedHashMap<>();
+        for (Order order : inForce) {
+            Order.Metadata note = order.note();
             if (note.untilMillis() != 0) {
                 long knownNanos = nowNanos - knownSinceNanos.computeIfAbsent(order, it -> nowNanos);
                 Duration length = Duration.ofMillis(note.untilMillis() - note.atMillis());
@@ -85,7 +85,7 @@ public final class ConstraintTimers {
     }
 
     /** Returns whether the order is a step of a command whose agent has ended. */
-    public static boolean isAbandoned(Constraint order, View view) {
+    public static boolean isAbandoned(Order order, View view) {
         return order.note().initiator().filter(it -> it.isGone(view)).isPresent();
     }
 }

@@ -7,9 +7,9 @@ import com.google.common.collect.ImmutableList;
 import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
-import flip.systems.catalog.Constraint;
-import flip.systems.catalog.Constraint.Kind;
 import flip.systems.catalog.Document;
+import flip.systems.catalog.Order;
+import flip.systems.catalog.Order.Kind;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.SystemSpec;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Orders to three running nodes. The home of x is a, and that of y is b. */
-class ConstraintsTest {
+class OrderPlacementTest {
     private static final Duration A_WHILE = Duration.ofSeconds(5);
     private static final List<String> IDS = List.of("a", "b", "c");
 
@@ -51,8 +51,8 @@ class ConstraintsTest {
         all.passes(A_WHILE.multipliedBy(2));
     }
 
-    private static Constraint constraint(Kind kind, String server, String system, String group) {
-        return new Constraint(kind, server, system, group, new Constraint.Metadata("root@c", 1, 0, ""));
+    private static Order order(Kind kind, String server, String system, String group) {
+        return new Order(kind, server, system, group, new Order.Metadata("root@c", 1, 0, ""));
     }
 
     private void change(UnaryOperator<DocumentDraft> change) {
@@ -64,11 +64,11 @@ class ConstraintsTest {
     }
 
     private void give(Kind kind, String server, String system, String group) {
-        change(draft -> draft.add(constraint(kind, server, system, group)));
+        change(draft -> draft.add(order(kind, server, system, group)));
     }
 
     private void endOrders() {
-        change(draft -> draft.removeIf(constraint -> true));
+        change(draft -> draft.removeIf(order -> true));
     }
 
     private void crash(String server) {
@@ -161,7 +161,7 @@ class ConstraintsTest {
         crash("a");
         assertThat(IDS).allMatch(id -> all.testNode(id).runs.isEmpty());
 
-        change(draft -> draft.removeIf(constraint -> constraint.kind() == Kind.PAUSE));
+        change(draft -> draft.removeIf(order -> order.kind() == Kind.PAUSE));
         assertThat(all.table()).hasSize(2).contains("y c");
     }
 
@@ -259,7 +259,7 @@ class ConstraintsTest {
 
         assertThat(outages("x", "b", "c")).containsOnly(Outage.CERTAIN);
         assertThat(outages("y", "b", "c")).containsOnly(Outage.NONE);
-        change(draft -> draft.removeIf(constraint -> constraint.kind() == Kind.PAUSE));
+        change(draft -> draft.removeIf(order -> order.kind() == Kind.PAUSE));
         assertThat(outages("x", "b", "c")).containsOnly(Outage.NONE);
     }
 

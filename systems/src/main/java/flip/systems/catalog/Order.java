@@ -14,9 +14,9 @@ import java.util.stream.Stream;
  * @param group name of the group; empty for all
  * @param note who gave it, when, why, and until when
  */
-public record Constraint(Kind kind, String server, String system, String group, Metadata note) {
+public record Order(Kind kind, String server, String system, String group, Metadata note) {
     /** Most orders in one document. */
-    public static final int MAX_CONSTRAINTS = 256;
+    public static final int MAX_ORDERS = 256;
 
     /** Kind of an order. */
     public enum Kind {
@@ -98,8 +98,8 @@ public record Constraint(Kind kind, String server, String system, String group, 
         }
     }
 
-    public Constraint {
-        if (!Stream.of(server, system, group).allMatch(Constraint::isLine)) {
+    public Order {
+        if (!Stream.of(server, system, group).allMatch(Order::isLine)) {
             throw new IllegalArgumentException("a name has no control characters");
         }
         boolean hasServer = kind != Kind.PAUSE && kind != Kind.FAILBACK;
@@ -139,7 +139,7 @@ public record Constraint(Kind kind, String server, String system, String group, 
     }
 
     /** Returns whether both are about the same thing, so that the later one replaces the other. */
-    public boolean replaces(Constraint other) {
+    public boolean replaces(Order other) {
         return kind == other.kind
                 && system.equals(other.system)
                 && group.equals(other.group)

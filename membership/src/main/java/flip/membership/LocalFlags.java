@@ -6,8 +6,8 @@ import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
 import java.time.Duration;
 
-/** Problems of this server that it tells the others. */
-final class LocalProblems {
+/** Flags of this server that it tells the others. */
+final class LocalFlags {
     /** Time between two writes that only show whether the disk still takes one. */
     private static final Duration TRIAL_PERIOD = Duration.ofSeconds(10);
 
@@ -21,9 +21,9 @@ final class LocalProblems {
     private Moment writtenAt = Moment.NEVER;
 
     private Moment triedAt = Moment.NEVER;
-    private ImmutableSet<Header.Problem> others = ImmutableSet.of();
+    private ImmutableSet<Header.Flag> others = ImmutableSet.of();
 
-    LocalProblems(LocalServer self, LocalIncarnation local) {
+    LocalFlags(LocalServer self, LocalIncarnation local) {
         this.self = self;
         this.local = local;
     }
@@ -34,7 +34,7 @@ final class LocalProblems {
 
     /** Returns whether a write had been pending for a long time at the last look. */
     boolean isDiskFailing() {
-        return others.contains(Header.Problem.DISK);
+        return others.contains(Header.Flag.DISK);
     }
 
     OverdueGroups overdueGroups() {
@@ -47,38 +47,38 @@ final class LocalProblems {
     }
 
     /**
-     * Problems that the next message tells. Missing data are told at once, because others combine them with the settled
+     * Flags that the next message tells. Missing data are told at once, because others combine them with the settled
      * epoch. The rest is as of the last look.
      */
-    ImmutableSet<Header.Problem> latest() {
-        ImmutableSet<Header.Problem> all = dataMissing ? with(Header.Problem.DATA_MISSING, others) : others;
-        all = outdatedSettings ? with(Header.Problem.OUTDATED_SETTINGS, all) : all;
-        return local.asksToLeave() ? with(Header.Problem.LEAVING, all) : all;
+    ImmutableSet<Header.Flag> latest() {
+        ImmutableSet<Header.Flag> all = dataMissing ? with(Header.Flag.DATA_MISSING, others) : others;
+        all = outdatedSettings ? with(Header.Flag.OUTDATED_SETTINGS, all) : all;
+        return local.asksToLeave() ? with(Header.Flag.LEAVING, all) : all;
     }
 
-    private static ImmutableSet<Header.Problem> with(Header.Problem one, ImmutableSet<Header.Problem> rest) {
-        return ImmutableSet.<Header.Problem>builder().add(one).addAll(rest).build();
+    private static ImmutableSet<Header.Flag> with(Header.Flag one, ImmutableSet<Header.Flag> rest) {
+        return ImmutableSet.<Header.Flag>builder().add(one).addAll(rest).build();
     }
 
-    /** Looks for problems, once in a probe period. For each message it would take too long. */
+    /** Looks for flags, once in a probe period. For each message it would take too long. */
     void update(Moment now) {
-        ImmutableSet.Builder<Header.Problem> problems = ImmutableSet.builder();
-        // Eight times L, so that a few lost packets are no problem.
+        ImmutableSet.Builder<Header.Flag> flags = ImmutableSet.builder();
+        // Eight times L, so that a few lost packets set no flag.
         Duration limit = Duration.ofNanos(8 * self.pingTimeout().toNanos());
         for (Member member : self.members().all()) {
             if (self.isReached(now, member.id()) && member.isDetour(now, limit)) {
-                problems.add(Header.Problem.DETOUR);
+                flags.add(Header.Flag.DETOUR);
             }
         }
         if (!self.stateTracker().isBehind() || writtenAt.equals(Moment.NEVER)) {
             writtenAt = now;
         }
         if (now.since(writtenAt).compareTo(TRIAL_PERIOD) >= 0) {
-            problems.add(Header.Problem.DISK);
+            flags.add(Header.Flag.DISK);
         } else if (self.writeLatency().isSlow()) {
-            problems.add(Header.Problem.SLOW_DISK);
+            flags.add(Header.Flag.SLOW_DISK);
         }
-        others = problems.build();
+        others = flags.build();
         tryDisk(now);
     }
 

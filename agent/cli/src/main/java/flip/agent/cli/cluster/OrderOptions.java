@@ -3,7 +3,7 @@ package flip.agent.cli.cluster;
 import picocli.CommandLine.Option;
 
 /** Options of an order that lasts. */
-final class ConstraintOptions {
+final class OrderOptions {
     @Option(
             names = "--for",
             paramLabel = "DURATION",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Problems of one server that all others hear of. */
-class LocalProblemsTest {
+class LocalFlagsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final MembershipCluster cluster =
@@ -24,16 +24,16 @@ class LocalProblemsTest {
         assertThat(heardBy("c", "a")).isEmpty();
     }
 
-    private Set<Header.Problem> heardBy(String listener, String of) {
+    private Set<Header.Flag> heardBy(String listener, String of) {
         MemberStatus status = cluster.get(listener).members(cluster.now()).get(new ServerId(of));
-        return Objects.requireNonNull(status).problems();
+        return Objects.requireNonNull(status).flags();
     }
 
     @Test
     void aCutLinkIsTold() {
         cluster.cut("a", "b").cut("b", "a").runFor(SECOND.multipliedBy(2));
-        assertThat(heardBy("c", "a")).containsExactly(Header.Problem.DETOUR);
-        assertThat(heardBy("c", "b")).containsExactly(Header.Problem.DETOUR);
+        assertThat(heardBy("c", "a")).containsExactly(Header.Flag.DETOUR);
+        assertThat(heardBy("c", "b")).containsExactly(Header.Flag.DETOUR);
 
         cluster.heal().runFor(SECOND);
         assertThat(heardBy("c", "a")).isEmpty();
