@@ -43,7 +43,7 @@ final class Directive {
         }
         if (open.size() > 1) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     open.getFirst(),
                     "it lacks its }, so it ends with the file; add the brace, and import again");
         }
@@ -64,7 +64,7 @@ final class Directive {
             } else if (word.equals("}") && open.size() > 1) {
                 open.pop();
             } else if (word.equals("}")) {
-                to.note(Rank.CHANGED, line.place(), "a } too many is ignored; check that no block ends too early");
+                to.note(Rank.INFO, line.place(), "a } too many is ignored; check that no block ends too early");
             } else if (brace) {
                 throw new IllegalArgumentException(line.place() + " has a " + word + " too many");
             } else {
@@ -135,7 +135,7 @@ final class Directive {
         String number = word.replaceFirst("^([-+]?[\\d.]*\\d)[^\\d.].*", "$1");
         if (!number.equals(word)) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     this,
                     "\"%s\" is read as %s, but keepalived may take its default; write a plain number, and import again"
                             .formatted(word, number));

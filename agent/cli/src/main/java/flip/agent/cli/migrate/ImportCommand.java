@@ -46,9 +46,9 @@ import picocli.CommandLine.Spec;
             "Two servers are no quorum. They need a witness, or a third server that only votes: an arbiter."
         },
         exitCodeList = {
-            "0:The file is written.",
-            "1:It is not.",
-            "2:The file is written, but some behaviour changes: read the first notes."
+            "0:The file is written, and can be used. There may be notes that are good to know.",
+            "1:No file is written.",
+            "2:The file is written, but you must act before you use it. The first notes say how."
         },
         footer = {
             "  flip import keepalived lb1.conf lb2.conf \\",
@@ -57,7 +57,7 @@ import picocli.CommandLine.Spec;
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MIN_VOTERS = 3;
-    private static final int BEHAVIOUR_CHANGES = 2;
+    private static final int ACTION_NEEDED = 2;
     private static final Pattern SERVER = Pattern.compile("([^=/]+)=(.*)");
     private static final String NO_QUORUM = "with fewer than three servers, nothing fails over when one is lost";
 
@@ -114,17 +114,18 @@ public final class ImportCommand implements Callable<Integer> {
             throw failed("the arbiter has the name of another server: give it its own");
         }
         int voters = translation.servers().size() + arbiters.size();
-        if (!witness.isEmpty()) {
+        Witness thirdVote = witness.isEmpty() ? Witness.NONE : parsedWitness();
+        if (!thirdVote.equals(Witness.NONE)) {
             if (voters != 2) {
                 throw failed("a witness is for two servers, not for " + voters + ": leave --witness out");
             }
-            translation.useWitness(parsedWitness());
+            translation.useWitness(thirdVote);
         } else if (voters < MIN_VOTERS) {
             if (!unsafe) {
                 throw failed(NO_QUORUM + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --witness "
                         + WitnessOption.CHOICES + ", or --unsafe to go without");
             }
-            translation.note(Rank.CHANGED, "--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
+            translation.note(Rank.INFO, "--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
         }
         String json = translation.toJson(arbiters);
         for (Problem problem : ConfigurationFile.read(json, target, new LocalIdSource.Anyone(), true)
@@ -137,7 +138,8 @@ public final class ImportCommand implements Callable<Integer> {
         write(json, translation.scriptFile(), script);
         PrintWriter out = spec.commandLine().getOut();
         int columns = Terminal.columns();
-        out.printf("%s is written.%s%n", target, translation.notes().isEmpty() ? "" : " What is different in flip:");
+        boolean needsAction = translation.notes().containsKey(Rank.ACTION);
+        out.printf("%s is written%s.%n", target, needsAction ? ", but it is not ready for use" : "");
         translation.notes().forEach((rank, notes) -> {
             out.printf("%n%s:%n", rank.heading());
             notes.forEach(note -> out.println(Terminal.wrapped("  " + note, columns)));
@@ -148,7 +150,10 @@ public final class ImportCommand implements Callable<Integer> {
                     "Copy %s too, into /etc/flip/scripts of each router. It calls the notify scripts.%n",
                     translation.scriptFile());
         }
-        return translation.notes().containsKey(Rank.CHANGED) ? BEHAVIOUR_CHANGES : 0;
+        if (thirdVote instanceof Witness.Store) {
+            out.println(WitnessOption.advice(thirdVote));
+        }
+        return needsAction ? ACTION_NEEDED : 0;
     }
 
     /** Here the exit code of a wrong usage would also mean that the file is written. */

@@ -96,7 +96,7 @@ final class KeepalivedFile {
             if (isEmpty) {
                 throw new IllegalArgumentException(line.place() + ": " + problem);
             }
-            to.note(Rank.CHANGED, line.place(), problem);
+            to.note(Rank.ACTION, line.place(), problem);
         }
         if (isEmpty) {
             throw new IllegalArgumentException(
@@ -106,7 +106,7 @@ final class KeepalivedFile {
         if (!path.equals(paths.get(0))) {
             expanded.absoluteIncludes()
                     .forEach(it -> to.note(
-                            Rank.CHANGED,
+                            Rank.ACTION,
                             it.place(),
                             "this includes files of this host; for those of "
                                     + router
@@ -132,7 +132,7 @@ final class KeepalivedFile {
                                     named.iterator().next()));
         }
         unknown.forEach(it -> to.note(
-                Rank.CHANGED,
+                Rank.ACTION,
                 "@" + it,
                 "no router has this name, so its lines are left out; add " + it + "=IP if it is one"));
     }
@@ -166,7 +166,7 @@ final class KeepalivedFile {
         for (String ip : peers(file)) {
             if (!to.servers().containsValue(ip)) {
                 to.note(
-                        Rank.REVIEW,
+                        Rank.INFO,
                         "unicast_peer " + ip,
                         "no server has this address; add it as NAME=IP if it is one more router");
             }
@@ -218,7 +218,7 @@ final class KeepalivedFile {
                         Stream.concat(Stream.of("alert_mail", "smtp://" + server.get(), from), receivers.stream())
                                 .toList());
                 to.note(
-                        Rank.REVIEW,
+                        Rank.INFO,
                         "smtp_alert",
                         "each server sends mail through curl; try it with `flip doctor --test-alert`");
             }
@@ -247,7 +247,7 @@ final class KeepalivedFile {
         if (line.value().matches("\\d*\\.?\\d+")) {
             return Optional.of(line.millis());
         }
-        to.note(Rank.REVIEW, line, "\"" + line.value() + "\" is no number, so it counts as 1, as in keepalived");
+        to.note(Rank.INFO, line, "\"" + line.value() + "\" is no number, so it counts as 1, as in keepalived");
         return Optional.empty();
     }
 }

@@ -60,7 +60,7 @@ final class NotifyScript {
             List<String> words = new ArrayList<>(scripts.command(line));
             Optional<String> user = scripts.user(line.user(2));
             user.ifPresent(
-                    it -> to.note(Rank.REVIEW, line, "it runs as the user " + it + ", whom each server must have"));
+                    it -> to.note(Rank.INFO, line, "it runs as the user " + it + ", whom each server must have"));
             words.addAll(0, user.map(it -> List.of("start_as", it)).orElse(List.of("start")));
             return words;
         });

@@ -74,7 +74,7 @@ final class Priorities {
         boolean isLower = first.startsAsMaster() || first.priority() > VrrpGroup.DEFAULT_PRIORITY;
         int guess = first.priority() + (isLower ? -1 : 1) * routers.indexOf(group);
         to.note(
-                isClear ? Rank.REVIEW : Rank.CHANGED,
+                Rank.INFO,
                 group.name(),
                 "the priority of %s is a guess, %d, which puts it %s %s; give its file too, or add --priority %s:%s=NUMBER"
                         .formatted(
@@ -91,7 +91,7 @@ final class Priorities {
     private void noteTie(VrrpGroup first, VrrpGroup second) {
         if (healthy(first) == healthy(second) && !first.failback().equals("manual")) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     first.name(),
                     "%s and %s have the same priority, but flip returns to the first"
                             .formatted(first.router(), second.router()));
@@ -106,7 +106,7 @@ final class Priorities {
                 || higher.failback().equals("manual")
                 || higher.priority() == VrrpGroup.OWNER_PRIORITY) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     higher.name(),
                     "with nopreempt or priority 255, a weight takes nothing from the master, but a \"penalty\" does; remove the check if it must not");
             return;
@@ -116,7 +116,7 @@ final class Priorities {
             for (int otherLoss : otherLosses) {
                 if ((effective(higher, loss) < effective(lower, otherLoss)) != (loss > otherLoss)) {
                     to.note(
-                            Rank.CHANGED,
+                            Rank.INFO,
                             higher.name(),
                             "if checks with the weight %d fail on %s and %d on %s, flip chooses %s, unlike keepalived. The least sum of \"penalty\" wins, whatever the priorities; remove checks that must not move anything"
                                     .formatted(

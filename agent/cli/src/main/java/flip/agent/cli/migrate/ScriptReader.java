@@ -72,7 +72,7 @@ final class ScriptReader {
                         .matcher(QUOTED.matcher(line.value()).replaceAll(""))
                         .find()) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     line,
                     "it seems to need a shell or a working directory, and gets neither; write \"/bin/sh -c '...'\" with absolute paths, and import again");
         }
@@ -88,13 +88,13 @@ final class ScriptReader {
                 .map(String::strip)
                 .anyMatch(ScriptReader::startsService)) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     line,
                     "it seems to start a service, but flip kills what a check leaves running; start services with systemctl");
         }
         if (code(words).anyMatch(it -> JAVA_SEARCH.matcher(it).find())) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     line,
                     "it seems to look for any java, and so it would find flip; write a check with \"process\": \"java\"");
         }
@@ -105,7 +105,7 @@ final class ScriptReader {
     Optional<String> user(Optional<String> written) {
         if (written.isEmpty() && file.global("script_user").isEmpty() && defaultUser.equals(DEFAULT_USER)) {
             to.note(
-                    Rank.REVIEW,
+                    Rank.INFO,
                     "script_user",
                     "the file names none, so scripts run as " + DEFAULT_USER + ", whom each server must have");
         }
@@ -116,7 +116,7 @@ final class ScriptReader {
         for (String program : programs(words)) {
             if (files.tryRead(program).isEmpty()) {
                 to.note(
-                        Rank.REVIEW,
+                        Rank.INFO,
                         line,
                         program
                                 + " cannot be read here; make sure that each server has it, and that it does not work by stopping keepalived");
@@ -124,7 +124,7 @@ final class ScriptReader {
         }
         if (controlsKeepalived(words)) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     line,
                     "it seems to stop or query keepalived, which moves nothing under flip; let a check exit with 1 instead");
         }

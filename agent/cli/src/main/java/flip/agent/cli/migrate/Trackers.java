@@ -117,7 +117,7 @@ final class Trackers {
             primary.ifPresent(it -> trackInterface(it, new Weight(0, false)));
         } else if (primary.filter(watched::contains).isPresent()) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     untracked.get(),
                     "an address always leaves an interface without a carrier; connect the servers through a switch");
         }
@@ -139,7 +139,7 @@ final class Trackers {
         Optional<Directive> found = file.definition(kind, line.name());
         if (found.isEmpty()) {
             to.note(
-                    Rank.REVIEW,
+                    Rank.INFO,
                     line,
                     "no "
                             + kind
@@ -147,7 +147,7 @@ final class Trackers {
             line.dismiss();
         } else if (found.get().isBelow(line)) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     line,
                     "it is left out, because keepalived ignores a "
                             + kind
@@ -169,7 +169,7 @@ final class Trackers {
         boolean reverse = !line.flag("noreverse") && (line.flag("reverse") || usuallyReverse);
         if (value != 0 && !allowsWeights) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     line,
                     "it is left out, because keepalived takes no weight from a member of a sync group; remove the weight or track it in the group, and import again");
             definition.dismiss();
@@ -228,7 +228,7 @@ final class Trackers {
             scripts.user(user).ifPresent(it -> keys.put("user", it));
         }
         if (weight.reverse()) {
-            to.note(Rank.REVIEW, line, "reverse negates its exit code, but a timeout still counts against the server");
+            to.note(Rank.INFO, line, "reverse negates its exit code, but a timeout still counts against the server");
         }
         long interval = script.last("interval")
                 .map(Directive::millis)
@@ -248,7 +248,7 @@ final class Trackers {
     private int tries(Directive line) {
         int tries = line.number();
         if (tries < 1) {
-            to.note(Rank.REVIEW, line, "it counts as 1, as in keepalived");
+            to.note(Rank.INFO, line, "it counts as 1, as in keepalived");
         }
         return Math.max(1, tries);
     }
@@ -257,7 +257,7 @@ final class Trackers {
         List<String> words = new ArrayList<>(scripts.checkCommand(line));
         if (!line.unreadWords().isEmpty()) {
             to.note(
-                    Rank.REVIEW,
+                    Rank.INFO,
                     line,
                     "\""
                             + String.join(" ", line.unreadWords())

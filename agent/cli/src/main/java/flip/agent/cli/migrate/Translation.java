@@ -60,7 +60,9 @@ final class Translation {
     /** Adds a witness, after the timings are known. The heartbeat is shortened to what a witness needs. */
     void useWitness(Witness witness) {
         put("witness", WitnessOption.toJson(witness));
-        note(Rank.REVIEW, "--witness", WitnessOption.advice(witness));
+        if (witness instanceof Witness.Gateway) {
+            note(Rank.INFO, "--witness", WitnessOption.advice(witness));
+        }
         long interval = keys.get("gossip_interval") instanceof Long written ? written : DEFAULT_INTERVAL_MILLIS;
         long timeout = keys.get("ping_timeout") instanceof Long written
                 ? written
@@ -68,7 +70,7 @@ final class Translation {
         put("ping_timeout", timeout);
         if (3 * interval > timeout) {
             put("gossip_interval", timeout / 3);
-            note(Rank.REVIEW, "gossip_interval", "a witness needs a heartbeat every " + timeout / 3 + " ms");
+            note(Rank.INFO, "gossip_interval", "a witness needs a heartbeat every " + timeout / 3 + " ms");
         }
     }
 
@@ -99,7 +101,7 @@ final class Translation {
         carriers.put(system, ids);
         if (ids.size() == 1) {
             note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     system,
                     "only the file of "
                             + ids.get(0)

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Names all that was not translated. Whatever is not known to be harmless counts as a change. */
+/** Names all that was not translated. Whatever is not known to be harmless needs action. */
 final class UnreadDirectives {
     private record Advice(String names, Rank rank, String text) {}
 
     private static final Advice UNKNOWN =
-            new Advice("", Rank.CHANGED, "it is left out; look for a counterpart in docs/reference/configuration.md");
+            new Advice("", Rank.ACTION, "it is left out; look for a counterpart in docs/reference/configuration.md");
 
     /** The first whose pattern matches counts. */
     private static final ImmutableList<Advice> ADVICE = ImmutableList.of(
             new Advice("authentication", Rank.NOT_NEEDED, "the \"key\" seals every packet"),
             new Advice(
-                    "router_id|lvs_id|(vrrp_)?(version|skip_check_adv_addr|check_unicast_src|mcast_group[46])|native_ipv6|mcast_src_ip|vmac_xmit_base",
+                    "router_id|lvs_id|(vrrp_)?(version|skip_check_adv_addr|check_unicast_src|mcast_group[46])|native_ipv6|mcast_src_ip|vmac_xmit_base|unicast_ttl|old_unicast_checksum|(vrrp_)?(lower_prio_no_advert|higher_prio_send_advert)",
                     Rank.NOT_NEEDED,
                     "flip does not speak VRRP"),
             new Advice(
@@ -32,33 +32,31 @@ final class UnreadDirectives {
             new Advice("vrrp_script|vrrp_track_process", Rank.NOT_NEEDED, "no instance tracks it"),
             new Advice(
                     "vrrp_strict|strict_mode|vrrp_iptables",
-                    Rank.REVIEW,
+                    Rank.INFO,
                     "the owner accepts packets to its addresses; if it must not, drop them in your firewall"),
             new Advice(
                     "enable_script_security",
-                    Rank.REVIEW,
+                    Rank.INFO,
                     "flip does not check who may edit these scripts; let only root do so"),
             new Advice("smtp_.*|no_email_faults", Rank.NOT_NEEDED, "the hook \"alert\" has no such setting"),
             new Advice(
                     "(vrrp_)?(garp|gna)_.*",
-                    Rank.REVIEW,
+                    Rank.INFO,
                     "flip announces five times in 3 s, and then at each \"refresh\" of \"announce\", by default 10 s"),
             new Advice(
                     "virtual_server.*|lvs_.*",
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     "flip balances no load; keep that part in keepalived, or use ipvsadm"),
             new Advice(
-                    "static_.*",
-                    Rank.CHANGED,
-                    "this does not move; put it into the network configuration of each host"),
+                    "static_.*", Rank.ACTION, "this does not move; put it into the network configuration of each host"),
             new Advice(
                     "(vrrp_)?track_.*|quorum.*|param_match|full_command",
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     "it is left out; write a \"health\" check with a \"command\" for it"),
-            new Advice(".*notify_fifo.*", Rank.CHANGED, "flip writes to no FIFO; read `flip events --follow`"),
+            new Advice(".*notify_fifo.*", Rank.ACTION, "flip writes to no FIFO; read `flip events --follow`"),
             new Advice(
                     "enable_(snmp.*|traps|dbus)",
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     "flip has neither SNMP nor D-Bus; see docs/guides/monitoring.md"));
 
     private UnreadDirectives() {}
@@ -69,7 +67,7 @@ final class UnreadDirectives {
         for (Directive line : files.stream().flatMap(Directive::unread).toList()) {
             if (line.isRead()) {
                 to.note(
-                        Rank.CHANGED,
+                        Rank.ACTION,
                         line,
                         "\""
                                 + String.join(" ", line.unreadWords())

@@ -2,6 +2,7 @@ package flip.agent.cli.migrate;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableMap;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -23,8 +24,7 @@ final class VippyFile {
     private static final ImmutableMap<String, String> ALTERNATIVES = ImmutableMap.of(
             "chat_interface", "the servers talk over the network of their \"ip\"",
             "arp-cache", "nothing to set; flip shares new neighbours every second",
-            "management", "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}",
-            "plugins", "write \"health\" checks, a \"change\" script, or a plugin in Java");
+            "management", "run `flip status`; its socket is /run/flip/flip.sock, or \"admin\": {\"socket\": PATH}");
 
     private VippyFile() {}
 
@@ -79,11 +79,12 @@ final class VippyFile {
             case "nodes" -> items(value).forEach(it -> to.servers().put(it.getAsString(), it.getAsString()));
             case "logging" -> to.put("log", log(value.getAsJsonObject(), to));
             case "vips", "notify" -> {} // They need the files of all nodes.
-            default ->
+            case "plugins" ->
                 to.note(
-                        ALTERNATIVES.containsKey(key) ? Rank.REVIEW : Rank.CHANGED,
+                        value instanceof JsonArray list && list.isEmpty() ? Rank.INFO : Rank.ACTION,
                         key,
-                        ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
+                        "flip does not run those of vippy; write \"health\" checks, a \"change\" script, or a plugin in Java");
+            default -> to.note(Rank.INFO, key, ALTERNATIVES.getOrDefault(key, UNDOCUMENTED));
         }
     }
 
@@ -92,12 +93,12 @@ final class VippyFile {
         for (String key : logging.keySet()) {
             switch (key) {
                 case "driver", "facility", "mask" -> log.add(key, logging.get(key));
-                default -> to.note(Rank.REVIEW, "logging." + key, UNDOCUMENTED);
+                default -> to.note(Rank.INFO, "logging." + key, UNDOCUMENTED);
             }
         }
         if (log.get("mask") instanceof JsonObject mask && !new JsonPrimitive(true).equals(mask.get("warning"))) {
             to.note(
-                    Rank.REVIEW,
+                    Rank.INFO,
                     "logging.mask",
                     "it hides warnings, such as a server that is down; consider \"warning\": true");
         }
@@ -146,7 +147,7 @@ final class VippyFile {
                 String given = main.equals(usual.get(ip)) ? own : usual.get(ip);
                 if (!device.equals(given)) {
                     to.note(
-                            Rank.CHANGED,
+                            Rank.ACTION,
                             ip,
                             "%s has it on %s, but gets it on %s. Only one interface of a system can differ; move the address to a system of its own"
                                     .formatted(node, device, given));

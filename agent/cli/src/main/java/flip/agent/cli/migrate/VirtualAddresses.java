@@ -90,7 +90,7 @@ final class VirtualAddresses {
                 .map(it -> mac(it, instance, lines.get(0).name().contains(":")));
         if (mac.isPresent() && !usedMacs.add(mac.get())) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.ACTION,
                     instance,
                     "use_vmac is left out, because another instance has "
                             + mac.get()
@@ -119,7 +119,7 @@ final class VirtualAddresses {
         if (!line.name().matches("[\\d.]+/(?!([012]?\\d|3[012])$).*")) {
             return line.name();
         }
-        to.note(Rank.REVIEW, line, "it has no valid prefix length, so it gets /32, as in keepalived");
+        to.note(Rank.INFO, line, "it has no valid prefix length, so it gets /32, as in keepalived");
         return withoutPrefix(line.name()) + "/32";
     }
 
@@ -137,13 +137,13 @@ final class VirtualAddresses {
             config.put("label", label.orElseThrow());
         } else if (label.isPresent()) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     line,
                     "its label is left out; a \"label\" looks like eth0:web, and cannot stand beside a \"mac\"");
         }
         line.after("brd")
                 .ifPresent(it -> to.note(
-                        Rank.REVIEW,
+                        Rank.INFO,
                         line,
                         "\"brd " + it + "\" is left out; the usual broadcast address of a subnet works without it"));
     }
@@ -165,7 +165,7 @@ final class VirtualAddresses {
         }
         parents.put(link, instance.get(INTERFACE).orElse(link));
         to.note(
-                Rank.REVIEW,
+                Rank.INFO,
                 line,
                 "the link of a virtual MAC has a name that begins with flip; replace "
                         + link
@@ -204,7 +204,7 @@ final class VirtualAddresses {
                 .flatMap(route -> source.isPresent() ? withAddress(source.get()) : usualSource(route));
         if (attach(line, "routes", text, address) && source.isEmpty()) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     line,
                     "the host's own connections over this route now come from "
                             + withoutPrefix(address.orElseThrow())
@@ -267,7 +267,7 @@ final class VirtualAddresses {
                 .ifPresentOrElse(
                         it -> it.merge(key, text, (before, next) -> before + ", " + next),
                         () -> to.note(
-                                Rank.CHANGED,
+                                Rank.ACTION,
                                 line,
                                 "\""
                                         + key

@@ -12,6 +12,7 @@ import java.util.Set;
  * Instances that move together, as one router has them: a sync group, or a single instance.
  *
  * @param priority that of the first instance
+ * @param startsAsMaster whether any instance has {@code state MASTER}
  * @param failback the value of flip's key
  */
 record VrrpGroup(
@@ -57,7 +58,10 @@ record VrrpGroup(
             for (Directive group : file.all("vrrp_sync_group")) {
                 List<Directive> members = takeMembers(group, instances);
                 if (members.isEmpty()) {
-                    to.note(Rank.CHANGED, group, "it is left out; list its instances in group { }, and import again");
+                    to.note(
+                            Rank.INFO,
+                            group,
+                            "it has no instance in group { }, so keepalived ignores it, too; if you want the group, list them there, and import again");
                     group.dismiss();
                 } else {
                     groups.add(read(group, members));
@@ -75,7 +79,7 @@ record VrrpGroup(
                 if (!members.addAll(
                         instances.stream().filter(it -> it.value().equals(name)).toList())) {
                     to.note(
-                            Rank.REVIEW,
+                            Rank.INFO,
                             group,
                             name + " is no instance, or is in another group; keepalived ignores it, too");
                 }
@@ -100,6 +104,9 @@ record VrrpGroup(
             }
             // Each instance has one, and only a virtual MAC needs it.
             instances.forEach(it -> it.all("virtual_router_id").forEach(Directive::dismiss));
+            // keepalived reads the state of each instance, and their order does not matter.
+            boolean startsAsMaster =
+                    instances.stream().map(Reader::isMaster).toList().contains(true);
             Directive first = instances.get(0);
             if (instances.stream()
                             .map(it -> priority(it) + " " + failback(it))
@@ -107,7 +114,7 @@ record VrrpGroup(
                             .count()
                     > 1) {
                 to.note(
-                        Rank.CHANGED,
+                        Rank.INFO,
                         head,
                         "its instances differ in priority or preemption, and "
                                 + first.value()
@@ -117,7 +124,7 @@ record VrrpGroup(
                     router,
                     head.value(),
                     priority(first),
-                    isMaster(first),
+                    startsAsMaster,
                     failback(first),
                     addresses,
                     trackers.checks(),
@@ -137,7 +144,7 @@ record VrrpGroup(
             int priority = written.matches("\\+?\\d{1,6}") ? Integer.parseInt(written) : 0;
             if (priority < 1 || priority > OWNER_PRIORITY) {
                 to.note(
-                        Rank.REVIEW,
+                        Rank.INFO,
                         line.get(),
                         "\"" + written + "\" is no number from 1 to 255, so it counts as 100, as in keepalived");
                 return DEFAULT_PRIORITY;
@@ -154,7 +161,7 @@ record VrrpGroup(
                     instance.last("nopreempt").map(it -> "manual").or(() -> delay);
             if (failback.isPresent() && (isMaster(instance) || priority(instance) == OWNER_PRIORITY)) {
                 to.note(
-                        Rank.REVIEW,
+                        Rank.INFO,
                         instance,
                         "keepalived ignores nopreempt and preempt_delay with state MASTER or priority 255; write \"failback\" if you want them");
                 return "auto";

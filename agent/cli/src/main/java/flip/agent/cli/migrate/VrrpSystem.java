@@ -33,7 +33,7 @@ final class VrrpSystem {
         boolean notifies = routers.stream().anyMatch(it -> !it.calls().isEmpty());
         if (data.isEmpty() && !notifies) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     name,
                     "it has neither an address nor a notify script, and is left out; add one, and import again");
             return;
@@ -82,7 +82,7 @@ final class VrrpSystem {
     private void addDifferences(VrrpGroup other) {
         if (other.hasWeights() && other.calls().stream().anyMatch(NotifyScript.Call::takesPriority)) {
             to.note(
-                    Rank.CHANGED,
+                    Rank.INFO,
                     name,
                     "the last argument of notify is the priority without weights; check whether your script reads it");
         }
@@ -91,18 +91,22 @@ final class VrrpSystem {
             device.ifPresent(it -> to.override(other.router(), name, Map.of("interface", it)));
         }
         if (!other.addresses().configs().equals(preferred.addresses().configs())) {
-            noteDifference(other, "addresses or routes, " + other.addresses().configs(), "data");
+            noteDifference(
+                    Rank.ACTION,
+                    other,
+                    "addresses or routes, " + other.addresses().configs(),
+                    "data");
         }
         // The last router has nobody to preempt, unless weights reorder them.
         boolean canPreempt = other.hasWeights() || !other.equals(Iterables.getLast(routers));
         if (canPreempt && !other.failback().equals(preferred.failback())) {
-            noteDifference(other, "rules for preemption", "failback");
+            noteDifference(Rank.INFO, other, "rules for preemption", "failback");
         }
     }
 
-    private void noteDifference(VrrpGroup other, String what, String key) {
+    private void noteDifference(Rank rank, VrrpGroup other, String what, String key) {
         to.note(
-                Rank.CHANGED,
+                rank,
                 name,
                 "%s has other %s. All servers get those of %s; check \"%s\""
                         .formatted(other.router(), what, preferred.router(), key));

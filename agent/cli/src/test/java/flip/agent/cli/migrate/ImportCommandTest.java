@@ -92,7 +92,8 @@ class ImportCommandTest {
         assertThat(said("keepalived", ROUTER, "--witness", "s3", "--arbiter", "c=192.0.2.3"))
                 .contains("leave --witness out");
 
-        assertThat(said("keepalived", ROUTER, "--witness", "s3")).contains("is written", "witness_s3.conf");
+        assertThat(said("keepalived", ROUTER, "--witness", "s3"))
+                .containsSubsequence("is written", "Copy the file", "witness_s3.conf");
         assertThat(Files.readString(result()).replace("\"", ""))
                 .contains("program: witness_s3", "gossip_interval: 500", "ping_timeout: 3000");
     }
@@ -152,6 +153,14 @@ class ImportCommandTest {
                         "id: 10.8.3.196/24",
                         "arp-cache",
                         "10.8.3.1/29");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plugins: [mail], To do", "plugins: [], Good to know", "colour: red, Good to know"})
+    void onlyAPluginOfVippyNeedsAction(String key, String heading) throws IOException {
+        String file = "{nodes: [a, b, c], vips: [[{ip: '192.0.2.50', interface: eth0}]], %s}".formatted(key);
+
+        assertThat(said("vippy", file)).contains(heading);
     }
 
     @Test
@@ -222,7 +231,7 @@ class ImportCommandTest {
                 .doesNotContain("\033");
         assertThat(said("vippy", refused)).doesNotContain("\033");
         assertThat(said("keepalived", hostile + " 1\n" + ROUTER, "--unsafe"))
-                .contains("is written. What", "x\\u001b[H")
+                .contains("is written", "x\\u001b[H")
                 .doesNotContain("\033");
     }
 

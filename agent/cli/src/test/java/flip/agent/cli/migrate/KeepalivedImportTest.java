@@ -47,8 +47,9 @@ class KeepalivedImportTest {
 
     /** The result of an import. The JSON has no quotes, and no blanks between its values. */
     private record Result(int exitCode, String output, String json) {
-        String changes() {
-            return output.replaceFirst("(?s)(To check|Not needed):.*", "");
+        /** The notes on which somebody must act. */
+        String actions() {
+            return output.replaceFirst("(?s)(Good to know|Not needed):.*", "");
         }
     }
 
@@ -111,6 +112,11 @@ class KeepalivedImportTest {
         return "/bin/sh " + write("logger", code + "\necho \"$*\" >>" + write("log", "") + "\nexit 1\n");
     }
 
+    private static void assertOnlyInforms(Result result, String note) {
+        assertThat(result.output()).containsSubsequence("Good to know:", note).doesNotContain("To do");
+        assertThat(result.exitCode()).isZero();
+    }
+
     private void awaitLog(String... lines) {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() ->
@@ -141,6 +147,7 @@ class KeepalivedImportTest {
             Result result = run(tracking("script /bin/true", weight), "--priority=h2=150");
 
             assertThat(result.json()).contains("failback:manual");
+            assertThat(result.output()).doesNotContain("same priority", "penalty");
             assertThat(result.exitCode()).isZero();
         }
     }
@@ -155,7 +162,7 @@ class KeepalivedImportTest {
         Result result = run(base(), "h4=192.0.2.4", "--priority=h2=100", "--priority=h4=100");
 
         assertThat(result.json()).contains("prefer:[h1,h2,h4]").doesNotContain("failback");
-        assertThat(result.changes()).contains("h2 and h4 have the same priority");
+        assertOnlyInforms(result, "h2 and h4 have the same priority");
     }
 
     @ParameterizedTest
@@ -187,10 +194,10 @@ class KeepalivedImportTest {
     }
 
     @Test
-    void aSearchThatWouldFindFlipIsAChange() throws IOException {
+    void aSearchThatWouldFindFlipNeedsAction() throws IOException {
         String script = write("check", "[ $(ps -C java --no-header | wc -l) -gt 0 ]");
 
-        assertThat(run(tracking("script " + script)).changes()).contains("it would find flip");
+        assertThat(run(tracking("script " + script)).actions()).contains("it would find flip");
     }
 
     @ParameterizedTest
@@ -301,7 +308,9 @@ class KeepalivedImportTest {
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.json()).contains("192.0.2.50/24");
-        assertThat(result.changes()).contains(note).doesNotContain("authentication");
+        assertThat(result.actions())
+                .containsSubsequence("To do before you start flip:", note)
+                .doesNotContain("authentication");
         assertThat(result.output()).contains("authentication").doesNotContain("secret");
     }
 
@@ -337,6 +346,30 @@ class KeepalivedImportTest {
         assertThat(result.exitCode()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            virtual_routes { 203.0.113.0/24 via 192.0.2.254 } | now come from 192.0.2.50
+            virtual_ipaddress { 192.0.2.51 label web }        | its label is left out
+            garp_master_refresh 60s                           | is read as 60
+            }                                                 | a } too many
+            """)
+    void aNoteThatIsOnlyGoodToKnowLeavesTheExitCode(String line, String note) throws IOException {
+        assertOnlyInforms(run(base(line)), note);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MASTER, MASTER, 'h1,h2'", "BACKUP, MASTER, 'h1,h2'", "BACKUP, BACKUP, 'h2,h1'"})
+    void theStateOfEachInstanceOfASyncGroupCounts(String first, String second, String order) throws IOException {
+        String web = base("priority 100", "state " + first);
+        String db = base("priority 100", "state " + second).replace("web", "db").replace(".50", ".51");
+
+        Result result = run("vrrp_sync_group both { group { web db } }\n" + web + db);
+
+        assertThat(result.output()).doesNotContain("left out");
+        assertThat(result.json()).contains("prefer:[" + order + "]");
+        assertThat(result.exitCode()).isZero();
+    }
+
     @Test
     void aScriptKeepsItsUser() throws IOException {
         String global = "global_defs { script_user nobody }\n";
@@ -361,15 +394,15 @@ class KeepalivedImportTest {
         "' # pkill keepalived', 0",
         "/etc/keepalived/nginx.sh stop, 0"
     })
-    void aCheckThatStopsKeepalivedIsAChange(String script, int exitCode) throws IOException {
+    void aCheckThatStopsKeepalivedNeedsAction(String script, int exitCode) throws IOException {
         assertThat(run(tracking("script " + write("check", script))).exitCode()).isEqualTo(exitCode);
     }
 
     @Test
-    void aCheckThatStopsItsArgumentIsAChange() throws IOException {
+    void aCheckThatStopsItsArgumentNeedsAction() throws IOException {
         String script = write("check", "pidof nginx || systemctl stop $1");
 
-        assertThat(run(tracking("script '" + script + " keepalived'")).changes())
+        assertThat(run(tracking("script '" + script + " keepalived'")).actions())
                 .contains("stop or query keepalived");
     }
 
@@ -378,15 +411,16 @@ class KeepalivedImportTest {
         Result result = run(tracking("script /bin/true", "fall 4", "weight -80 reverse"), "--priority=h2=100");
 
         assertThat(result.json()).contains("[/bin/sh,-c,! ", "rise:4,fall:1,penalty:80");
+        assertThat(result.output()).doesNotContain("unlike keepalived");
         assertThat(result.exitCode()).isZero();
     }
 
     @Test
-    void aWeightBelowTheGapOfThePrioritiesIsAChange() throws IOException {
+    void aWeightBelowTheGapOfThePrioritiesGetsANote() throws IOException {
         String file = tracking("script /bin/true", "weight 2");
 
-        assertThat(run(file, "--priority=h2=149").exitCode()).isZero();
-        assertThat(run(file, "--priority=h2=100").changes()).contains("flip chooses h2, unlike keepalived");
+        assertThat(run(file, "--priority=h2=149").output()).doesNotContain("unlike keepalived");
+        assertOnlyInforms(run(file, "--priority=h2=100"), "flip chooses h2, unlike keepalived");
     }
 
     @Test
@@ -395,13 +429,13 @@ class KeepalivedImportTest {
 
         Result guessed = run(file);
         assertThat(guessed.json()).contains("prefer:[h1,h2]", "failback:manual");
-        assertThat(guessed.changes()).contains("--priority h2:web=NUMBER");
+        assertOnlyInforms(guessed, "--priority h2:web=NUMBER");
         assertThat(run(file, "--priority=h2:web=200").json()).contains("prefer:[h2,h1]");
         assertThat(run(file, "--priority=h9=200").exitCode()).isOne();
 
         typed = "999\n200\n";
         Result asked = run(file);
-        assertThat(asked.output()).contains("Which has h2?");
+        assertThat(asked.output()).contains("Which has h2?").doesNotContain("is a guess");
         assertThat(asked.json()).contains("prefer:[h2,h1]");
         assertThat(asked.exitCode()).isZero();
     }
@@ -424,10 +458,10 @@ class KeepalivedImportTest {
     }
 
     @Test
-    void otherDifferencesBetweenRoutersAreChanges() throws IOException {
+    void otherAddressesOnAnotherRouterNeedAction() throws IOException {
         String second = base("priority 100", "virtual_ipaddress { 192.0.2.51 }");
 
-        assertThat(run(base(), write("h2.conf", second)).changes()).contains("h2 has other addresses", "192.0.2.51");
+        assertThat(run(base(), write("h2.conf", second)).actions()).contains("h2 has other addresses", "192.0.2.51");
     }
 
     @Test
@@ -445,7 +479,7 @@ class KeepalivedImportTest {
         Result result = run(first + first.replace("eth0", "eth1").replace(".50", ".51"));
 
         assertThat(result.json()).containsOnlyOnce("mac:");
-        assertThat(result.changes()).contains("use_vmac is left out");
+        assertThat(result.actions()).contains("use_vmac is left out");
     }
 
     @Test
@@ -566,7 +600,7 @@ class KeepalivedImportTest {
         "pidof nginx || systemctl start nginx, 0",
         "nginx -t 2>&1 # no start, 0"
     })
-    void aCheckThatStartsAServiceIsAChange(String script, int exitCode) throws IOException {
+    void aCheckThatStartsAServiceNeedsAction(String script, int exitCode) throws IOException {
         Result result = run(tracking("script " + write("check", script)));
 
         assertThat(result.output().contains("kills what a check leaves running"))
@@ -585,7 +619,7 @@ class KeepalivedImportTest {
     void neitherAWrapperNorAMissingBlankHidesAProblem(String command, String note) throws IOException {
         String script = command.replace("%s", write("check", "killall keepalived"));
 
-        assertThat(run(tracking("script \"" + script + "\"")).changes()).contains(note);
+        assertThat(run(tracking("script \"" + script + "\"")).actions()).contains(note);
     }
 
     @ParameterizedTest
@@ -597,7 +631,7 @@ class KeepalivedImportTest {
         Result result = run(base(kind + " { c }") + definition);
 
         assertThat(result.json()).contains("192.0.2.50").doesNotContain("health");
-        assertThat(result.changes()).contains("defined further down");
+        assertOnlyInforms(result, "defined further down");
     }
 
     @ParameterizedTest
