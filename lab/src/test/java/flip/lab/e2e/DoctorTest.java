@@ -1,6 +1,7 @@
 package flip.lab.e2e;
 
 import static flip.lab.e2e.ClusterExtension.FIRST;
+import static flip.lab.e2e.ClusterExtension.SECOND;
 import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -72,26 +73,19 @@ class DoctorTest {
     }
 
     @Test
-    void aPathMtuThatStrangersCanLowerIsNamedUntilItHasALimit() {
+    void onlyAStrangerThatHasAnAddressAlreadyIsAWarning() {
         fixture.documented(Timings.TOLERANT);
-
-        assertThat(doctor("flip1", "true", 0)).anyMatch(line -> line.matches("warn +path MTU .* 552.*min_pmtu=1280.*"));
-        assertThat(doctor("flip1", "echo 1280 >/proc/sys/net/ipv4/route/min_pmtu", 0))
-                .anyMatch(line -> line.matches("ok +path MTU .*"));
-    }
-
-    @Test
-    void aMachineThatHasAnAddressAlreadyIsNamed() {
-        fixture.documented(Timings.TOLERANT);
-        Netns other = fixture.host("flip2").namespace();
-        other.ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
+        Host stranger = fixture.lab().hosts().visitor("stranger", 201);
+        stranger.namespace().ip("address", "add", FIRST + "/32", "dev", Host.INTERFACE);
+        fixture.host("flip2").namespace().ip("address", "add", SECOND + "/32", "dev", Host.INTERFACE);
         fixture.host("flip1").namespace().ip("route", "replace", "192.168.0.0/24", "dev", Host.INTERFACE);
 
         assertThat(doctor("flip1", "true", 0))
+                .anyMatch(line -> line.matches("ok +address " + SECOND + " +server flip2 has it.*"))
                 .filteredOn(line -> line.matches("warn +address 192.*"))
                 .singleElement()
                 .asString()
-                .contains(FIRST, "the machine " + RivalHost.hardware(fixture.host("flip2")));
+                .contains(FIRST, "the machine " + RivalHost.hardware(stranger));
     }
 
     /** No ARP tells of these copies, so status may say healthy. Even the arbiter has one. */
@@ -134,6 +128,7 @@ class DoctorTest {
         String names =
                 """
                 %s one.example.org
+                fd00::1 one.example.org
                 %s two.example.org
                 %s two.example.org
                 """.formatted(fixture.host("flip").ip(), fixture.host("flip2").ip(), Hosts.NET + 200);

@@ -22,6 +22,7 @@ import flip.systems.catalog.SystemSpec;
 import flip.systems.catalog.Verb;
 import java.io.PrintWriter;
 import java.net.SocketException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -136,7 +137,7 @@ public final class DoctorCommand implements Callable<Integer> {
         findings.addAll(new SystemsCheck(systems, settings, agent).findings());
         findings.addAll(KernelCheck.findings(systems, settings.self()));
         if (agent.isEmpty()) { // An agent hears by itself who else has its addresses.
-            findings.addAll(NeighboursCheck.findings(systems));
+            findings.addAll(NeighboursCheck.findings(systems, settings));
         }
         findings.addAll(new MembersCheck(settings, StartSettings.inForce(settings), agent).findings());
         findings.addAll(StoreCheck.ofFile(server.config(), settings));
@@ -144,9 +145,7 @@ public final class DoctorCommand implements Callable<Integer> {
         agent.ifPresent(report -> findings.addAll(StoreCheck.ofAgent(report)));
         findings.addAll(AlertCheck.findings(server.config(), settings, testAlert));
         findings.addAll(GatewayCheck.findings(settings, agent));
-        if (!settings.isTrial()) {
-            findings.addAll(MtuCheck.findings());
-        }
+
         findings.add(new DiskCheck(
                         settings.dataDir(),
                         settings.clusterSpec().configuration().timing().guard())
@@ -181,6 +180,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 ? List.of(settings.adminSocket(), settings.dataDir().resolve("flip.sock"))
                 : List.of(Path.of(socket));
         String trouble = "";
+        boolean isOtherAgent = false;
         for (Path each : sockets) {
             try {
                 StatusReport report = new AdminClient(each).status();
@@ -189,14 +189,26 @@ public final class DoctorCommand implements Callable<Integer> {
                             "agent", "runs, as process " + report.agent().pid()));
                     return Optional.of(report);
                 }
+                isOtherAgent = true;
                 trouble = "the agent at " + each + " is that of " + report.server();
             } catch (CliException e) {
                 trouble = trouble.isEmpty() ? String.valueOf(e.getMessage()) : trouble;
             }
         }
-        findings.add(Finding.warn(
-                "agent", "does not run: " + trouble, "run this again while the agent runs: it knows more"));
+        findings.add(
+                !isOtherAgent && isUnused(settings.dataDir())
+                        ? Finding.ok("agent", "has not run here yet. Run this again after its start, for more checks")
+                        : Finding.warn(
+                                "agent",
+                                "does not run: " + trouble,
+                                "run this again while the agent runs: it knows more"));
         return Optional.empty();
+    }
+
+    /** An agent makes files in its data_dir as soon as it starts. */
+    private static boolean isUnused(Path dataDir) {
+        String[] names = dataDir.toFile().list();
+        return names == null ? Files.notExists(dataDir) : names.length == 0;
     }
 
     /** The folders in which programs are looked up, by scripts, too. */

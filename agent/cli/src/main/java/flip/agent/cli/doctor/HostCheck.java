@@ -4,11 +4,14 @@ import flip.agent.config.ResourceAgentReader;
 import flip.systems.catalog.ResourceAgent;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Checks the privileges, programs and interfaces of this host. */
 final class HostCheck {
@@ -112,6 +115,15 @@ final class HostCheck {
         return path.stream()
                 .map(folder -> folder.resolve(program))
                 .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+    }
+
+    /** The addresses of a host; none if its name is unknown. */
+    static Stream<InetAddress> addresses(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException reportedByMembersCheck) {
+            return Stream.empty();
+        }
     }
 
     /** The lines of a file; none if it does not exist, as on other systems than Linux. */

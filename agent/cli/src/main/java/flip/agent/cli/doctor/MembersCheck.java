@@ -117,7 +117,12 @@ final class MembersCheck {
                     .orElse(own.get(0));
             socket.bind(new InetSocketAddress(ListenAddress.source(listening, first), 0));
             List<InetAddress> others = HostNameResolver.SYSTEM.lookUp(host);
-            if (others.stream().distinct().count() > 1) {
+            // Java puts IPv4 first on every host. Only the order within one family may differ.
+            if (others.stream()
+                            .filter(it -> it.getClass() == others.get(0).getClass())
+                            .distinct()
+                            .count()
+                    > 1) {
                 return Optional.of(Finding.warn(
                         "source",
                         "%s has several addresses. Its packets may come from an unexpected one, and a flood may crowd them out"

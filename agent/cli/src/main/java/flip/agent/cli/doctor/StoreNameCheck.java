@@ -11,7 +11,6 @@ import flip.systems.catalog.ClusterSpec;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,16 +134,8 @@ record StoreNameCheck(Path root, int dnsPort) {
         Stream<InetAddress> ofPeer = spec.configuration().roster().servers().stream()
                 .filter(it -> it.voter() && !it.id().equals(settings.self()))
                 .flatMap(it -> it.hosts().stream())
-                .flatMap(StoreNameCheck::addresses);
+                .flatMap(HostCheck::addresses);
         return Stream.concat(moving, ofPeer).collect(Collectors.toSet());
-    }
-
-    private static Stream<InetAddress> addresses(String host) {
-        try {
-            return Stream.of(InetAddress.getAllByName(host));
-        } catch (UnknownHostException reportedByMembersCheck) {
-            return Stream.empty();
-        }
     }
 
     private List<InetAddress> nameServers(List<List<String>> resolvConf) {
@@ -153,7 +144,7 @@ record StoreNameCheck(Path root, int dnsPort) {
         Stream<String> asked = listed.contains(SYSTEMD_RESOLVED)
                 ? values(lines("run/systemd/resolve/resolv.conf"), "nameserver")
                 : listed.stream();
-        return asked.flatMap(it -> IpAddress.isLiteral(it) ? addresses(it) : Stream.empty())
+        return asked.flatMap(it -> IpAddress.isLiteral(it) ? HostCheck.addresses(it) : Stream.empty())
                 .toList();
     }
 

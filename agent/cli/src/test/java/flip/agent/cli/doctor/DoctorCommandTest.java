@@ -76,8 +76,15 @@ class DoctorCommandTest {
         assertThat(ended.about("data_dir").found()).contains("durable after");
         assertThat(ended.about("server flip2").found()).contains("there is a route");
         assertThat(ended.about("port").level()).isEqualTo(Level.OK);
-        assertThat(ended.about("agent").level()).isEqualTo(Level.WARN);
+        assertThat(ended.about("agent").level()).isEqualTo(Level.OK);
         assertThat(folder.resolve("data")).isEmptyDirectory();
+    }
+
+    @Test
+    void anAgentThatRanHereAndDoesNotAnswerIsAWarning() throws IOException {
+        Files.createFile(folder.resolve("data/events"));
+
+        assertThat(doctor(file(SCRIPTS, "{}")).about("agent").level()).isEqualTo(Level.WARN);
     }
 
     @Test
