@@ -58,6 +58,6 @@ sync "$draft" || fail "the folder cannot be written"
 
 # A link appears with its whole content, and never replaces a file. That also holds on NFS.
 error=$(ln "$draft" "$name" 2>&1) || [ -f "$name" ] || fail "no link can be made (${error##*: })"
-# Nobody may hear of a winner that a crash could take back.
+# The answer gives the casting vote, so it must be durable first: a crash must not take it back.
 sync . || fail "the folder cannot be written"
 [ $form = put ] || cat "$name"

@@ -161,7 +161,7 @@ class WitnessGuideTest {
         router.run("ip link set " + port + " nomaster");
         standby.awaitSuccess(HAS_ADDRESS);
         owner.run("! " + HAS_ADDRESS);
-        standby.awaitSuccess("flip status | grep 'decides alone'");
+        standby.awaitSuccess("flip status | grep 'has the casting vote'");
 
         router.run("ip link set " + port + " master br0");
         awaitReady();

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         versionProvider = Commands.VersionLine.class,
         footer = {
-            "  flip demo          shows three servers at work on this machine",
+            "  flip demo --pair   shows two servers and a witness at work on this machine",
             "  flip init          configures a cluster of your own",
             "  flip drain web1    empties a server; `flip undrain web1` fills it again",
             "  flip help status   explains a command, with an example"

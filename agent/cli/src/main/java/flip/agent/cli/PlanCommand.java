@@ -69,7 +69,7 @@ final class PlanCommand implements Callable<Integer> {
     @Mixin
     private AdminClient client = new AdminClient();
 
-    @Option(names = "--json", description = "Print JSON: {\"systems\": {NAME: {DATUM: [SERVER, ...]}}}.")
+    @Option(names = "--json", description = "Print JSON: {\"systems\": {NAME: {ADDRESS: [SERVER, ...]}}}.")
     private boolean json;
 
     @Override

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "1:The request was refused, or the cluster was not formed in time.",
             "3:No agent answers."
         },
-        footer = "  flip recover --lost web1 web2")
+        footer = {"  flip recover --lost web1", "  flip recover --lost web1 arbiter"})
 final class RecoverCommand implements Callable<Integer> {
     private static final String PATH = "/v1/recover";
 

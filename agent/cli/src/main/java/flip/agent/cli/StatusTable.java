@@ -78,9 +78,11 @@ final class StatusTable {
             case WitnessReport.READY -> textColors.good("ready");
             case WitnessReport.UNTESTED -> "its test is under way";
             case WitnessReport.DECIDED ->
-                witness.winner().isEmpty() ? "a server has yielded" : witness.winner() + " decides alone";
+                witness.winner().isEmpty()
+                        ? "a server has yielded the casting vote"
+                        : witness.winner() + " has the casting vote";
             case WitnessReport.UNREACHED -> textColors.bad("not reached");
-            case WitnessReport.SPLIT -> textColors.bad("names two winners");
+            case WitnessReport.SPLIT -> textColors.bad("gave two casting votes");
             default -> witness.state();
         };
         lines.add("");

@@ -215,6 +215,6 @@ class StatusTableTest {
 
         assertThat(shown()).doesNotContain("witness");
         assertThat(shown("\"witness\": null", gateway))
-                .contains("witness: gateway 10.0.0.1, flip1 decides alone\n  Two owners.");
+                .contains("witness: gateway 10.0.0.1, flip1 has the casting vote\n  Two owners.");
     }
 }

@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Runs three servers on this machine, so that you can break them and watch their addresses.",
-            "Prints the address of a page that shows them in your browser.",
+            "Runs a cluster on this machine, so that you can break it and watch its addresses.",
+            "It has three servers, or with --pair two and a witness. Prints the address of a page that shows them in your browser.",
             "As root, you see real addresses and cables, in network namespaces. Otherwise both are"
                     + " simulated. Leaves nothing behind."
         },
@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "0:You pressed q, or all failovers went as they should.",
             "1:The demo could not start, or a failover did not go as it should."
         },
-        footer = {"  flip demo", "  flip demo --script", "  flip demo --pair"})
+        footer = {"  flip demo --pair", "  flip demo --pair --script", "  flip demo"})
 public final class DemoCommand implements Callable<Integer> {
     /**
      * Cleans up after the demo: removes the folder, and restores the terminal. Without a last line the demo was killed,

@@ -60,7 +60,8 @@ final class StoreCheck {
 
     /** W2: the owner claims when half of its lease is left. */
     static Finding timed(String program, Duration took, Duration pingTimeout) {
-        String found = "%s keeps the first claim, and answers in %d ms".formatted(program, took.toMillis());
+        String found = "%s gives the casting vote to one server only, and answers in %d ms"
+                .formatted(program, took.toMillis());
         return took.compareTo(pingTimeout.dividedBy(2)) < 0
                 ? Finding.ok(CHECK, found)
                 : Finding.warn(

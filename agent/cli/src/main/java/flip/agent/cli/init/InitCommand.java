@@ -53,15 +53,15 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:The file is written.", "1:It could not be written, or is there already."},
         footer = {
-            "  flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 \\",
+            "  flip init web1=10.0.0.1 web2=10.0.0.2 --witness ssh \\",
             "      --address 10.0.0.50 --interface eth0",
-            "  flip init web1=10.0.0.1 web2=10.0.0.2 --witness s3 \\",
+            "  flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 \\",
             "      --address 10.0.0.50 --interface eth0",
             "  flip init app1=10.0.0.1 app2=10.0.0.2 app3=10.0.0.3 --elections-only"
         })
 public final class InitCommand implements Callable<Integer> {
     private static final String EXAMPLE =
-            "flip init web1=10.0.0.1 web2=10.0.0.2 arbiter=10.0.0.3 --address 10.0.0.50 --interface eth0";
+            "flip init web1=10.0.0.1 web2=10.0.0.2 --witness ssh --address 10.0.0.50 --interface eth0";
 
     private static final int PAIR = 2;
     private static final String WITNESS_QUESTION = """
@@ -230,8 +230,7 @@ public final class InitCommand implements Callable<Integer> {
         List<String> named = answer(
                 servers,
                 typed,
-                "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2"
-                        + " arbiter=10.0.0.3?"
+                "Which servers are there, as in web1=10.0.0.1 web2=10.0.0.2?"
                         + (electionsOnly || allHold ? "" : " Of three or more, the last one only votes."),
                 words -> checked(new Votes(words, Witness.NONE), List.of(), ""));
         Votes all = votes(named, typed);

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Writes a configuration from one of keepalived or vippy.",
             "Whatever has no counterpart is named, with what to do instead. Import once, and copy the result to all servers.",
-            "Two servers are no quorum. They need a witness, or a third server that only votes: an arbiter."
+            "Two servers need a third vote: a witness, or a third server that only votes: an arbiter."
         },
         exitCodeList = {
             "0:The file is written, and can be used. There may be notes that are good to know.",
@@ -51,15 +51,15 @@ import picocli.CommandLine.Spec;
             "2:The file is written, but you must act before you use it. The first notes say how."
         },
         footer = {
-            "  flip import keepalived lb1.conf lb2.conf \\",
-            "      lb1=10.0.0.1 lb2=10.0.0.2 --arbiter arbiter=10.0.0.3",
-            "  flip import vippy /etc/vippy.conf --witness gateway=10.0.0.254"
+            "  flip import keepalived web1.conf web2.conf \\",
+            "      web1=10.0.0.1 web2=10.0.0.2 --witness ssh",
+            "  flip import vippy /etc/vippy.conf --arbiter arbiter=10.0.0.3"
         })
 public final class ImportCommand implements Callable<Integer> {
     private static final int MIN_VOTERS = 3;
     private static final int ACTION_NEEDED = 2;
     private static final Pattern SERVER = Pattern.compile("([^=/]+)=(.*)");
-    private static final String NO_QUORUM = "with fewer than three servers, nothing fails over when one is lost";
+    private static final String NO_QUORUM = "without a third vote, nothing fails over when a server is lost";
 
     private enum Source {
         KEEPALIVED,
@@ -122,8 +122,8 @@ public final class ImportCommand implements Callable<Integer> {
             translation.useWitness(thirdVote);
         } else if (voters < MIN_VOTERS) {
             if (!unsafe) {
-                throw failed(NO_QUORUM + ". Which host can be the arbiter? Add --arbiter NAME=IP, or --witness "
-                        + WitnessOption.CHOICES + ", or --unsafe to go without");
+                throw failed(NO_QUORUM + ". Add --witness " + WitnessOption.CHOICES
+                        + ". Or add --arbiter NAME=IP, or --unsafe to go without");
             }
             translation.note(Rank.INFO, "--unsafe", NO_QUORUM + "; `flip recover` then has to be run by hand");
         }

@@ -54,7 +54,7 @@ final class KeepalivedFile {
         if (routers.size() < Math.max(2, paths.size())) {
             throw new IllegalArgumentException(
                     paths.get(0)
-                            + " does not name the routers: add all of them in the order of their files, as in lb1=10.0.0.1 lb2=10.0.0.2 --arbiter arbiter=10.0.0.3");
+                            + " does not name the routers: add all of them in the order of their files, as in web1=10.0.0.1 web2=10.0.0.2");
         }
         List<Directive> parsed = new ArrayList<>();
         List<List<VrrpGroup>> systems = new ArrayList<>();

@@ -118,7 +118,7 @@ final class Priorities {
                     to.note(
                             Rank.INFO,
                             higher.name(),
-                            "if checks with the weight %d fail on %s and %d on %s, flip chooses %s, unlike keepalived. The least sum of \"penalty\" wins, whatever the priorities; remove checks that must not move anything"
+                            "if checks with the weight %d fail on %s and %d on %s, flip chooses %s, unlike keepalived. It takes the least sum of \"penalty\", whatever the priorities; remove checks that must not move anything"
                                     .formatted(
                                             loss,
                                             higher.router(),

@@ -80,7 +80,7 @@ class ImportCommandTest {
 
     @Test
     void twoRoutersGetNoFileUnlessThatIsAskedFor() throws IOException {
-        assertThat(said("keepalived", ROUTER)).contains("Which host can be the arbiter?");
+        assertThat(said("keepalived", ROUTER)).contains("without a third vote", "Add --witness");
         assertThat(result()).doesNotExist();
 
         assertThat(said("keepalived", ROUTER, "--unsafe")).contains("is written");
