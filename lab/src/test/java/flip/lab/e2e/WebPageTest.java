@@ -68,6 +68,7 @@ class WebPageTest {
             drainsAfterAPreview(browser);
             showsAFailover(browser);
             saysWhenItHasLostItsAgent(browser);
+            drawsNoOwnerAfterAStartWithoutAQuorum(browser, ofArbiter);
 
             assertThat(browser.run("return 'isFirstLoad' in window").getAsBoolean())
                     .isTrue();
@@ -164,6 +165,17 @@ class WebPageTest {
         agent.kill();
         browser.awaitText(VERDICT, "Not live", "Lost the agent on flip2");
         browser.awaitText(button("Drain flip") + "[@disabled]", "Drain");
+    }
+
+    private void drawsNoOwnerAfterAStartWithoutAQuorum(Browser browser, ClusterFile ofArbiter) {
+        fixture.crash("flip");
+
+        fixture.agents().start(ARBITER, ARBITER, ofArbiter);
+
+        browser.awaitText(VERDICT, "Critical", "No quorum");
+        assertThat(browser.run("return document.querySelectorAll('.timeline .bar').length")
+                        .getAsInt())
+                .isZero();
     }
 
     private Path electionSocket() {

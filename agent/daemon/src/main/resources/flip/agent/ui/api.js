@@ -46,8 +46,8 @@ export class Api {
     return response.json();
   }
 
-  /** Yields the events after an id, until the stream ends. EventSource cannot send a token. */
-  async *events(afterId, signal) {
+  /** Calls the listener for each event after an id, until the stream ends. EventSource cannot send a token. */
+  async watchEvents(afterId, signal, listener) {
     const headers = { Accept: "text/event-stream", "Last-Event-ID": afterId };
     const response = await this.#send("v1/events", headers, { signal });
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -55,9 +55,7 @@ export class Api {
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       const lines = (rest + chunk.value).split("\n");
       rest = lines.pop();
-      for (const line of lines.filter((line) => line.startsWith("data:"))) {
-        yield JSON.parse(line.slice("data:".length));
-      }
+      lines.filter((line) => line.startsWith("data:")).forEach(() => listener());
     }
   }
 

@@ -2,7 +2,8 @@
 
 import { html, useMemo, useState } from "./lib.js";
 import { capitalize, names, plural } from "./format.js";
-import { byResource, historyOf, search } from "./model.js";
+import { failoversByKey } from "./history.js";
+import { byResource, search } from "./model.js";
 import { OrderButton } from "./orders.js";
 import { Axis, Legend, RangeSelect, Timeline, defaultRange } from "./timeline.js";
 import { Action, Dialog, Pending, Prose, Section, State, Table, usePage, usePaging, useRequest } from "./widgets.js";
@@ -13,7 +14,7 @@ export function Data() {
   const { status, cluster, failovers, query, setQuery } = usePage();
   const [chosenRange, setRange] = useState();
   const range = chosenRange ?? defaultRange(status.agent.uptime_ms);
-  const history = useMemo(() => historyOf(failovers), [failovers]);
+  const history = useMemo(() => failoversByKey(failovers), [failovers]);
   const found = search(cluster, query).sort((a, b) => !(a.outage || a.fault) - !(b.outage || b.fault));
   const [shown, pager] = usePaging(found, PAGE_SIZE, query);
 

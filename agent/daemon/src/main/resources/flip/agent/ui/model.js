@@ -5,7 +5,7 @@ import { byName } from "./format.js";
 /** Number of the classes `tint-N` in style.css. With more servers, a tint would name none of them. */
 const TINTS = 6;
 
-const keyOf = (system, datum) => `${system}/${datum}`;
+export const keyOf = (system, datum) => `${system}/${datum}`;
 
 /** Lists the servers and data of a status, sorted by name. */
 export function clusterOf(status) {
@@ -84,59 +84,6 @@ export function search({ data, servers }, query) {
     );
   }
   return found;
-}
-
-/** Maps the key of each datum to its failovers, oldest first. */
-export function historyOf(failovers) {
-  const history = new Map();
-  for (const failover of failovers) {
-    for (const key of failover.data.map((datum) => keyOf(failover.system, datum))) {
-      if (!history.has(key)) history.set(key, []);
-      history.get(key).push(failover);
-    }
-  }
-  return history;
-}
-
-/** Divides time into spans `{start, end}`. Each has `owners`, or the `failover` whose gap it is. */
-export function spansOf(datum, failovers) {
-  const spans = [];
-  let start = -Infinity;
-  for (const failover of failovers) {
-    const released = Date.parse(failover.started_at);
-    const acquired = failover.ended_at ? Date.parse(failover.ended_at) : Infinity;
-    spans.push({ start, end: released, owners: failover.from });
-    spans.push({ start: released, end: acquired, failover });
-    start = acquired;
-  }
-  const owners = datum.held.length > 0 ? datum.held : (failovers.at(-1)?.to ?? datum.intended);
-  // An outage without a failover has no known beginning.
-  return [...spans, { start, end: Infinity, owners: datum.outage?.certain ? [] : owners }];
-}
-
-/** Lists the spans in which the agent could not see the cluster: it did not run, or had no lease. */
-export function blindSpansOf(status, leaseEvents) {
-  const startedAt = Date.parse(status.time) - status.agent.uptime_ms;
-  const spans = [{ start: -Infinity, end: status.epoch > 0 ? startedAt : Infinity }];
-  for (const event of leaseEvents) {
-    const time = Date.parse(event.time);
-    if (time < startedAt) continue;
-    const last = spans.at(-1);
-    if (event.code === "lease_held") last.end = time;
-    else if (last.end < Infinity) spans.push({ start: time, end: Infinity });
-  }
-  // The journal drops events in a burst, so the end of a span may never come.
-  return status.lease.held ? spans.filter(({ end }) => end < Infinity) : spans;
-}
-
-/** Puts a blind span in the place of the owners of its time. Gaps stay. */
-export function overlay(spans, blind) {
-  const around = (span) =>
-    [
-      { ...span, end: Math.min(span.end, blind.start) },
-      { ...span, start: Math.max(span.start, blind.end) },
-    ].filter(({ start, end }) => start < end);
-  return [...spans.flatMap((span) => (span.owners ? around(span) : span)), blind];
 }
 
 /** Lists the data that a plan gives to other servers, as the preview of an order does. */

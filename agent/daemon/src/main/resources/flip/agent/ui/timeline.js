@@ -2,8 +2,8 @@
 
 import { html } from "./lib.js";
 import { Story, isFailure, route } from "./failovers.js";
-import { clock, names } from "./format.js";
-import { blindSpansOf, overlay, spansOf } from "./model.js";
+import { clock } from "./format.js";
+import { spansOf } from "./history.js";
 import { usePage } from "./widgets.js";
 
 const MINUTE_MS = 60_000;
@@ -44,21 +44,22 @@ export function Legend() {
     <ul class="legend">
       <li><span class="gap failure" />Gap after a failure</li>
       <li><span class="gap" />Planned move</li>
-      <li><span class="blind" />Not seen from here</li>
+      <li><span class="unserved" />Held, but not served</li>
+      <li><span class="unknown" />Not known here</li>
     </ul>
   `;
 }
 
 export function Timeline({ datum, failovers, range }) {
-  const { status, cluster, leaseEvents, open } = usePage();
+  const { status, cluster, events, open } = usePage();
   if (datum.type === "replicate") return html`<small>Copies do not move.</small>`;
   const begin = cluster.now - range.ms;
   const percent = (time) => 100 * Math.max(0, Math.min(1, (time - begin) / range.ms));
   const isVisible = ({ start, end }) => end > begin && start <= end && start < Infinity;
 
-  function draw({ start, end, owners, failover }) {
+  function draw({ kind, start, end, owner, failover }) {
     const style = { left: `${percent(start)}%`, width: `${percent(end) - percent(start)}%` };
-    if (failover) {
+    if (kind === "gap") {
       const label = `${clock(start)}: ${route(failover)}`;
       return html`
         <button
@@ -71,14 +72,11 @@ export function Timeline({ datum, failovers, range }) {
         />
       `;
     }
-    if (!owners?.length) return html`<span class="blind" style=${style} />`;
-    return html`
-      <span class="bar ${cluster.tints.get(owners[0]) ?? ""}" style=${style} title=${names(owners)}>
-        <span>${names(owners)}</span>
-      </span>
-    `;
+    if (kind === "unknown") return html`<span class="unknown" style=${style} title="Not known here" />`;
+    const [look, label] = kind === "held" ? [cluster.tints.get(owner) ?? "", owner] : [kind, `${owner}, not served`];
+    return html`<span class="bar ${look}" style=${style} title=${label}><span>${label}</span></span>`;
   }
 
-  const spans = blindSpansOf(status, leaseEvents).reduce(overlay, spansOf(datum, failovers));
+  const spans = spansOf(datum, failovers, status, events);
   return html`<div class="timeline">${spans.filter(isVisible).map(draw)}</div>`;
 }
