@@ -213,8 +213,26 @@ public record StatusReport(
      * @param resource what its data are
      * @param noQuorumPolicy freeze or stop
      * @param data by id
+     * @param healthChecks that each of its servers runs
      */
-    public record SystemReport(String type, Resource resource, String noQuorumPolicy, Map<String, DatumReport> data) {}
+    public record SystemReport(
+            String type,
+            Resource resource,
+            String noQuorumPolicy,
+            Map<String, DatumReport> data,
+            List<HealthCheckReport> healthChecks) {
+        public SystemReport {
+            healthChecks = Objects.requireNonNullElse(healthChecks, List.of()); // An older agent leaves it out.
+        }
+    }
+
+    /**
+     * Subject of one health check.
+     *
+     * @param kind key of the check in the configuration, such as http or process
+     * @param target URL, address, name, path or program. A query and arguments may have secrets, and are left out
+     */
+    public record HealthCheckReport(String kind, String target) {}
 
     /**
      * One datum: its planned owners, and its state on this server.

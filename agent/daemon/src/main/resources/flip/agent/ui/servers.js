@@ -148,14 +148,24 @@ function Awaited({ server: { awaited, suspected } }) {
 }
 
 function Checks({ server }) {
+  const { systems } = usePage().status;
   const checks = Object.entries(server.checks);
   if (server.state !== "up" || server.suspected) return muted("not known");
   if (checks.length === 0) return muted("none");
   return checks.map(([system, { fitness, reason, role }]) => {
     const state = role && role !== fitness ? `${role}, ${fitness}` : fitness;
     const text = `${system}: ${state}${reason ? `, ${reason}` : ""}`;
-    return html`<${State} tone=${["fit", "standby"].includes(fitness) ? "good" : "warn"}>${text}<//>`;
+    return html`
+      <${State} tone=${["fit", "standby"].includes(fitness) ? "good" : "warn"}>
+        ${text}<${Targets} checks=${systems[system]?.health_checks ?? []} />
+      <//>
+    `;
   });
+}
+
+function Targets({ checks }) {
+  if (checks.length === 0) return html`<small class="target">no health check</small>`;
+  return checks.map(({ kind, target }) => html`<small class="target">${kind} ${target}</small>`);
 }
 
 function Links({ server }) {

@@ -94,7 +94,8 @@ public final class Reports {
                                                 "exit code 1",
                                                 List.of("flip"),
                                                 Map.of(),
-                                                "")))),
+                                                "")),
+                                List.of())),
                 Map.of(
                         "ip_driver",
                         new DriverReport("gone", 3_000, 0, "", false, "driver ip_driver has ended, with exit code 1")),

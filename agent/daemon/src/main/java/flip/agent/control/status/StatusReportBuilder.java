@@ -13,6 +13,7 @@ import flip.agent.api.StatusReport.DatumReport;
 import flip.agent.api.StatusReport.Disk;
 import flip.agent.api.StatusReport.DriverReport;
 import flip.agent.api.StatusReport.Health;
+import flip.agent.api.StatusReport.HealthCheckReport;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.agent.api.StatusReport.Lease;
 import flip.agent.api.StatusReport.LinkReport;
@@ -30,6 +31,7 @@ import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.DatumName;
+import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.SystemSpec;
 import flip.systems.placement.Obstacles;
@@ -132,7 +134,7 @@ public final class StatusReportBuilder {
                 new Lease(status.leased(), status.leaseLeft().toMillis()),
                 status.waitingFor().orElse(""),
                 servers(status, agentPart),
-                systems(status, resources, faults),
+                systems(status, agentPart, resources, faults),
                 agentPart.drivers(),
                 Collections.unmodifiableMap(agentPart.layers()),
                 Collections.unmodifiableMap(counters),
@@ -265,23 +267,44 @@ public final class StatusReportBuilder {
     }
 
     private static Map<String, SystemReport> systems(
-            NodeStatus status, Map<String, Resource> resources, ServiceFaults faults) {
+            NodeStatus status, AgentPart agentPart, Map<String, Resource> resources, ServiceFaults faults) {
+        Map<String, List<HealthCheckReport>> checks = new TreeMap<>();
+        agentPart.systems().forEach(spec -> checks.put(spec.name(), healthChecks(spec)));
         Map<String, SystemReport> systems = new LinkedHashMap<>();
         status.systems()
-                .forEach((name, system) ->
-                        systems.put(name, system(name, system, resources.getOrDefault(name, Resource.DATUM), faults)));
+                .forEach((name, system) -> systems.put(
+                        name,
+                        system(
+                                name,
+                                system,
+                                resources.getOrDefault(name, Resource.DATUM),
+                                checks.getOrDefault(name, List.of()),
+                                faults)));
         return Collections.unmodifiableMap(systems);
     }
 
+    /** The status needs no token on loopback, so it has neither the query of a URL nor the arguments of a command. */
+    private static List<HealthCheckReport> healthChecks(SystemSpec spec) {
+        return spec.supervision().health().stream()
+                .map(it -> new HealthCheckReport(
+                        it.kind().key(),
+                        it.kind() == HealthCheck.Kind.HTTP ? it.target().replaceFirst("[?#].*", "") : it.target()))
+                .toList();
+    }
+
     private static SystemReport system(
-            String systemName, NodeStatus.SystemStatus system, Resource resource, ServiceFaults faults) {
+            String systemName,
+            NodeStatus.SystemStatus system,
+            Resource resource,
+            List<HealthCheckReport> checks,
+            ServiceFaults faults) {
         Map<String, DatumReport> data = new LinkedHashMap<>();
         system.groups()
                 .forEach((name, group) -> group.data()
                         .forEach((id, it) ->
                                 data.put(id, datum(name, group, it, faults.of(new DatumName(systemName, id), group)))));
         return new SystemReport(
-                lower(system.kind()), resource, lower(system.policy()), Collections.unmodifiableMap(data));
+                lower(system.kind()), resource, lower(system.policy()), Collections.unmodifiableMap(data), checks);
     }
 
     private static DatumReport datum(

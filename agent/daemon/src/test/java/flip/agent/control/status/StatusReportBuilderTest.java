@@ -258,6 +258,25 @@ class StatusReportBuilderTest {
     }
 
     @Test
+    void theStatusNamesEachHealthCheckWithoutItsSecrets() {
+        systems = new AgreedSpecReader(SELF).read("""
+                        {"servers": {"flip": {"ip": "127.0.0.1", "port": 1, "systems": ["ip"]}},
+                         "cluster": {"system": {"ip": {"alive": "up", "down": "down", "data": ["10.0.0.1"], "health": [
+                           {"http": "http://127.0.0.1/ok?token=secret"}, {"http": "http://127.0.0.1/#secret"},
+                           {"command": "/bin/probe --password secret"}, {"tcp": "127.0.0.1:80"}]}}}}
+                        """).systems().values().asList();
+
+        StatusReport report = report();
+
+        assertThat(report.systems().values())
+                .flatMap(StatusReport.SystemReport::healthChecks)
+                .map(it -> it.kind() + " " + it.target())
+                .containsExactly(
+                        "http http://127.0.0.1/ok", "http http://127.0.0.1/", "command /bin/probe", "tcp 127.0.0.1:80");
+        assertThat(report.toJson()).doesNotContain("secret");
+    }
+
+    @Test
     void aServerThatIsDownDegrades() {
         otherState = "down";
 
