@@ -10,6 +10,7 @@ import flip.client.Election;
 import flip.client.ElectionListener;
 import flip.client.ElectionOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The page in Chromium, served by the arbiter of a real cluster. */
+/** The page in Chromium, served by an agent of a real cluster. */
 @NeedsNamespaces
 @RunsAlone("Chromium takes all cores while it starts")
 class WebPageTest {
@@ -72,6 +73,41 @@ class WebPageTest {
 
             assertThat(browser.run("return 'isFirstLoad' in window").getAsBoolean())
                     .isTrue();
+        }
+    }
+
+    @Test
+    void aPairShowsItsWitnessItsChecksAndADeadService() throws IOException {
+        List<String> pair = List.of("web1", "web2");
+        ClusterFile file = fixture.cluster(pair, List.of(FIRST), hosts -> {
+            ClusterFile bare = ClusterFile.bare(Timings.TOLERANT);
+            pair.forEach(id -> bare.server(hosts.server(id), true));
+            bare.addresses().add("data", new Gson().toJsonTree(List.of(Map.of("id", FIRST, "prefer", "web1"))));
+            return bare.driver("ip_driver").policy("stop");
+        });
+        Path folder = fixture.agents().folder();
+        Path service = Files.createFile(folder.resolve("service"));
+        file.system(ClusterFile.SYSTEM)
+                .add("health", new Gson().toJsonTree(List.of(Map.of("file", service.toString()))));
+        file.json().add("witness", new Gson().toJsonTree(Map.of("program", "witness_dir")));
+        file.json().add("admin", new Gson().toJsonTree(Map.of("http", Map.of())));
+        Path claims = Files.createDirectory(folder.resolve("claims"));
+        String conf = fixture.script("witness.conf", "directory=" + claims + "\n", "rw-------");
+        try (Browser browser = new Browser(fixture.host("web2"), folder)) {
+            pair.forEach(id -> fixture.agents().startAfter(id, "export WITNESS_CONF=" + conf));
+            fixture.awaitStatus("web2", status -> status.failuresTolerated() == 1);
+            browser.open("http://127.0.0.1:2280/");
+            browser.awaitText(card("Witness"), "ready", "witness_dir", "no server has it");
+            browser.awaitText(card("web1"), FIRST, "ip: fit", "file " + service);
+
+            Files.delete(service);
+            browser.awaitText(VERDICT, "Critical", "1 address not served");
+            Files.createFile(service);
+            browser.awaitText(VERDICT, "Healthy");
+            browser.awaitText("//*[@class='bar unserved']", "not served");
+
+            fixture.crash("web1");
+            browser.awaitText(card("Witness"), "in use", "web2 has it");
         }
     }
 

@@ -2,7 +2,7 @@
 
 import { html } from "./lib.js";
 import { LeaderLoss } from "./elections.js";
-import { age, count, names, number } from "./format.js";
+import { age, capitalize, count, names, number } from "./format.js";
 import { byResource, conditionOf, movesOf } from "./model.js";
 import { Moves, OrderButton } from "./orders.js";
 import { Action, Dialog, Icon, Note, Pending, Section, State, usePage, useRequest } from "./widgets.js";
@@ -10,15 +10,24 @@ import { Action, Dialog, Icon, Note, Pending, Section, State, usePage, useReques
 const MAX_CARDS = 6;
 const MAX_CHIPS = 4;
 const MAX_TILE_CHARACTERS = 9;
+const WITNESS_STATES = {
+  ready: ["good", "ready"],
+  untested: ["idle", "being tested"],
+  decided: ["warn", "in use"],
+  unreached: ["bad", "not reached"],
+  split: ["bad", "gave two casting votes"],
+};
 
 export function Servers({ tools }) {
-  const { servers } = usePage().cluster;
-  const [layout, Item] = servers.length > MAX_CARDS ? ["tiles", Tile] : ["cards", Card];
+  const { status, cluster } = usePage();
+  const isTiled = cluster.servers.length > MAX_CARDS;
+  const all = (Item) => cluster.servers.map((server) => html`<${Item} key=${server.id} server=${server} />`);
+  const witness = status.witness && html`<${WitnessCard} witness=${status.witness} />`;
   return html`
     <${Section} title="Servers" tools=${tools}>
-      <ul class=${layout}>${servers.map((server) => html`<${Item} key=${server.id} server=${server} />`)}</ul>
+      ${isTiled && html`<ul class="tiles">${all(Tile)}</ul>`}
+      ${(!isTiled || witness) && html`<ul class="cards">${!isTiled && all(Card)}${witness}</ul>`}
       <${Versions} />
-      <${Witness} />
     <//>
   `;
 }
@@ -33,17 +42,24 @@ function Versions() {
   return html`<${Note} tone="idle" text="Versions of flip differ: ${groups.join("; ")}." />`;
 }
 
-function Witness() {
-  const { witness } = usePage().status;
-  if (!witness) return null;
-  const [tone, words] = {
-    ready: ["good", "ready"],
-    untested: ["idle", "its test is under way"],
-    decided: ["warn", witness.winner ? `${witness.winner} decides alone` : "a server has yielded"],
-    unreached: ["bad", "not reached"],
-    split: ["bad", "names two winners"],
-  }[witness.state];
-  return html`<${Note} tone=${tone} text="Witness: ${witness.kind} ${witness.name}, ${words}. ${witness.risk}" />`;
+function WitnessCard({ witness: { kind, name, state, winner, risk } }) {
+  const [tone, words] = WITNESS_STATES[state] ?? ["idle", state];
+  const holder = winner ? `${winner} has it` : state === "decided" ? "a server has yielded it" : null;
+  return html`
+    <li class="panel card ${tone}" aria-label="Witness">
+      <div class="heading">
+        <h3>Witness</h3>
+        <${State} tone=${tone}><b>${words}</b><//>
+      </div>
+      <dl class="facts">
+        <dt>${capitalize(kind)}</dt>
+        <dd>${name}</dd>
+        <dt>Casting vote</dt>
+        <dd>${holder ?? muted(["unreached", "split"].includes(state) ? "not known" : "no server has it")}</dd>
+        ${risk && html`<dt>Risk</dt><dd>${risk}</dd>`}
+      </dl>
+    </li>
+  `;
 }
 
 function Card({ server }) {
@@ -183,7 +199,7 @@ function WhatIf({ server: { id } }) {
   const { api, status, cluster } = usePage();
   const { answer, error } = useRequest(() => api.get("v1/plan", { down: id }), [id, status.epoch]);
   const { voter, reached } = status.servers[id] ?? {};
-  // The witness votes only with its winner.
+  // The vote of the witness is lost with the server that has the casting vote.
   const weight = status.witness?.winner === id ? 2 : 1;
   const left = status.quorum.have - (voter && reached ? weight : 0);
   const votes = `${count(left, "vote")} left, ${status.quorum.need} needed`;
