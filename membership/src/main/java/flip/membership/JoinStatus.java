@@ -17,7 +17,14 @@ import java.util.function.Predicate;
 final class JoinStatus {
     private final LocalServer self;
     private final Moment startedAt;
-    private String reason = "";
+    private Optional<Reason> reason = Optional.empty();
+
+    /** A reason, and the same in words that do not change while it counts down. */
+    private record Reason(String sentence, String steady) {
+        static Reason of(String sentence) {
+            return new Reason(sentence, sentence);
+        }
+    }
 
     JoinStatus(LocalServer self, Moment startedAt) {
         this.self = self;
@@ -26,30 +33,37 @@ final class JoinStatus {
 
     /** Present reason; empty when this server is part of the cluster. */
     Optional<String> reason() {
-        return Optional.of(reason).filter(it -> !it.isEmpty());
+        return reason.map(Reason::sentence);
+    }
+
+    /** Present reason without its countdown. */
+    Optional<String> steadyReason() {
+        return reason.map(Reason::steady);
     }
 
     /** Finds the present reason, and reports it if it is new. */
     void update(Moment now, Effects effects) {
         View known = self.knownView();
-        String next = known.isFormed()
-                ? amongStrangers(now).or(() -> untilAdmitted(known)).orElse("")
-                : untilFormed(now);
-        boolean countsDown = next.endsWith(" ms") && reason.endsWith(" ms");
-        if (!next.equals(reason) && !next.isEmpty() && !countsDown) {
-            effects.note(new Notice.Told(Notice.Code.JOIN_WAITING, "waiting: " + next));
+        Optional<Reason> next = known.isFormed()
+                ? amongStrangers(now).or(() -> untilAdmitted(known)).map(Reason::of)
+                : Optional.of(untilFormed(now));
+        if (next.isPresent() && !next.map(Reason::steady).equals(steadyReason())) {
+            effects.note(new Notice.Told(
+                    Notice.Code.JOIN_WAITING, "waiting: " + next.get().sentence()));
         }
         reason = next;
     }
 
-    private String untilFormed(Moment now) {
+    private Reason untilFormed(Moment now) {
+        Optional<String> obstacle = formationObstacle(now);
+        if (obstacle.isPresent()) {
+            return Reason.of(obstacle.get());
+        }
         Duration left = formationLeft(now);
-        return formationObstacle(now)
-                .orElseGet(() -> "every voter is there"
-                        + (order().isNone() ? "" : " that is not lost")
-                        + (left.isNegative()
-                                ? "; the cluster is being formed"
-                                : "; the cluster is formed in " + left.toMillis() + " ms"));
+        String start = "every voter is there" + (order().isNone() ? "" : " that is not lost") + "; the cluster is ";
+        return left.isNegative()
+                ? Reason.of(start + "being formed")
+                : new Reason(start + "formed in " + left.toMillis() + " ms", start + "formed soon");
     }
 
     /** Time until this voter has run for long enough to form a cluster; negative after that. */

@@ -416,8 +416,8 @@ public final class Membership {
         return recoveryProtocol.refusal(now, ImmutableSortedSet.copyOf(lost));
     }
 
-    /** Outcome of the last recovery; empty when there was none. */
-    public String recoveryOutcome() {
+    /** Outcome of the last recovery order. */
+    public RecoveryOutcome recoveryOutcome() {
         return recoveryProtocol.outcome();
     }
 
@@ -564,6 +564,11 @@ public final class Membership {
     /** Reason why this server is not in the cluster yet; empty when it is. */
     public Optional<String> waitingFor() {
         return joinStatus.reason();
+    }
+
+    /** The reason of {@link #waitingFor}, in words that stay the same during a countdown. */
+    public Optional<String> steadyWaitingFor() {
+        return joinStatus.steadyReason();
     }
 
     /** Last configuration that was in force here; that of the file if there was none. */

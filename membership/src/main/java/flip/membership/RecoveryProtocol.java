@@ -39,14 +39,13 @@ final class RecoveryProtocol {
     private RecoveryOrder order = RecoveryOrder.NONE;
     private Moment giveUpAt = Moment.FOREVER;
     private Optional<RecoveryOrder> followed = Optional.empty();
-    private String outcome = "";
+    private RecoveryOutcome outcome = RecoveryOutcome.NONE;
 
     RecoveryProtocol(LocalServer self) {
         this.self = self;
     }
 
-    /** Outcome as a sentence; empty when there was no order. */
-    String outcome() {
+    RecoveryOutcome outcome() {
         return outcome;
     }
 
@@ -195,11 +194,11 @@ final class RecoveryProtocol {
         agreed.clear();
         giveUpAt = now.plus(self.longestBinding().multipliedBy(4));
         boolean ordered = phase == Phase.ORDERING;
-        outcome = (ordered ? "the other voters are told" : "the other voters are asked")
+        String detail = (ordered ? "the other voters are told" : "the other voters are asked")
                 + " to go on without "
                 + names(order.lost());
-        effects.note(
-                new Notice.Told(Notice.Code.RECOVERY_ORDERED, "an operator says that voters are lost: " + outcome));
+        outcome = new RecoveryOutcome(RecoveryOutcome.State.ASKING, detail);
+        effects.note(new Notice.Told(Notice.Code.RECOVERY_ORDERED, "an operator says that voters are lost: " + detail));
         repeat(effects);
         advance(now, effects);
     }
@@ -235,7 +234,7 @@ final class RecoveryProtocol {
     private void failed(String reason, Effects effects) {
         String words =
                 phase == Phase.ORDERING ? reason + ". Other voters were told already, and may have followed" : reason;
-        outcome = "refused: " + words;
+        outcome = new RecoveryOutcome(RecoveryOutcome.State.REFUSED, words);
         phase = Phase.IDLE;
         effects.note(new Notice.Told(Notice.Code.RECOVERY_REFUSED, "a recovery order is refused: " + words));
     }
@@ -257,7 +256,8 @@ final class RecoveryProtocol {
     }
 
     private void follow(RecoveryOrder recovery) {
-        outcome = "agreed: the cluster is formed anew without " + names(recovery.lost());
+        outcome = new RecoveryOutcome(
+                RecoveryOutcome.State.AGREED, "the cluster is formed anew without " + names(recovery.lost()));
         if (self.stateTracker().current().recovery().isSameOrder(recovery)) {
             raise(recovery);
         } else {

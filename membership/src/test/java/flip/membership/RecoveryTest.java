@@ -113,9 +113,8 @@ final class RecoveryTest {
         cluster.recover("a", "c");
         cluster.runFor(SECOND);
 
-        assertThat(cluster.get("a").recoveryOutcome())
-                .isEqualTo(
-                        "refused: a reaches 2 voters, which are a quorum: the cluster goes on without the" + " others");
+        assertThat(refusalOf(cluster.get("a").recoveryOutcome()))
+                .isEqualTo("a reaches 2 voters, which are a quorum: the cluster goes on without the" + " others");
         assertThat(cluster.get("a").view().clusterId()).isEqualTo(before.clusterId());
     }
 
@@ -132,7 +131,7 @@ final class RecoveryTest {
         cluster.recover("a", "c", "d", "e");
         cluster.runFor(SECOND);
 
-        assertThat(cluster.get("a").recoveryOutcome()).startsWith("refused: c was heard by b ");
+        assertThat(refusalOf(cluster.get("a").recoveryOutcome())).startsWith("c was heard by b ");
         assertThat(cluster.get("a").view().clusterId())
                 .isEqualTo(cluster.get("c").view().clusterId());
     }
@@ -145,7 +144,7 @@ final class RecoveryTest {
 
         cluster.recover("a", "b", "c");
 
-        assertThat(cluster.get("a").recoveryOutcome()).startsWith("refused: b was heard by a ");
+        assertThat(refusalOf(cluster.get("a").recoveryOutcome())).startsWith("b was heard by a ");
     }
 
     @Test
@@ -155,7 +154,7 @@ final class RecoveryTest {
 
         cluster.recover("a", "c", "d", "e");
 
-        assertThat(cluster.get("a").recoveryOutcome()).startsWith("refused: b does not answer");
+        assertThat(refusalOf(cluster.get("a").recoveryOutcome())).startsWith("b does not answer");
     }
 
     @Test
@@ -167,8 +166,8 @@ final class RecoveryTest {
         cluster.recover("a", "c", "d", "e");
         cluster.runFor(SECOND);
 
-        assertThat(cluster.get("a").recoveryOutcome())
-                .isEqualTo("refused: the configuration file of b, version 2, is not that of a: make them"
+        assertThat(refusalOf(cluster.get("a").recoveryOutcome()))
+                .isEqualTo("the configuration file of b, version 2, is not that of a: make them"
                         + " equal, and reload both agents");
         assertThat(cluster.noticesWith("starts anew")).isEmpty();
     }
@@ -300,5 +299,10 @@ final class RecoveryTest {
 
         assertThat(cluster.get("a").view()).isEqualTo(cluster.get("b").view());
         assertThat(cluster.get("a").view().epoch()).isGreaterThan(5_000_000);
+    }
+
+    private static String refusalOf(RecoveryOutcome outcome) {
+        assertThat(outcome.state()).isEqualTo(RecoveryOutcome.State.REFUSED);
+        return outcome.detail();
     }
 }

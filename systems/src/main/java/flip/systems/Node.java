@@ -8,6 +8,7 @@ import flip.membership.Effect;
 import flip.membership.MemberStatus;
 import flip.membership.Membership;
 import flip.membership.Notice;
+import flip.membership.RecoveryOutcome;
 import flip.membership.Rules;
 import flip.membership.StaleState;
 import flip.membership.protocol.ClusterConfig;
@@ -517,9 +518,14 @@ public final class Node {
         return membership.whyNotPropose(now, next);
     }
 
-    /** Outcome of {@link Event.Recover} as a sentence; empty when there was none. */
-    public String recovery() {
+    /** Outcome of the last {@link Event.Recover}. */
+    public RecoveryOutcome recovery() {
         return membership.recoveryOutcome();
+    }
+
+    /** Reason why this server is not in the cluster yet, without a countdown; empty when it is. */
+    public Optional<String> steadyWaitingFor() {
+        return membership.steadyWaitingFor();
     }
 
     /** Returns whether a datum belongs to another server, and flip does not hold it here. */

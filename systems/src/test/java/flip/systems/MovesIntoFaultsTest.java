@@ -13,7 +13,6 @@ import flip.systems.catalog.Program;
 import flip.systems.catalog.Supervision;
 import flip.systems.catalog.Verb;
 import flip.systems.event.Event;
-import flip.systems.health.HostFacts;
 import flip.systems.health.Routing;
 import flip.systems.placement.DocumentDraft;
 import java.time.Duration;
@@ -163,7 +162,7 @@ class MovesIntoFaultsTest {
 
     @Test
     void aRouteThatNoServerCanSetIsNamedAndMovesNothingUntilOneCan() {
-        String reason = HostFacts.UNSET_ROUTE + " to the moon";
+        String reason = "this host cannot set the route to the moon";
         start(false);
 
         Stream.of("b", "a")

@@ -68,7 +68,7 @@ class NodeTest {
         assertThat(status.leaseLeft()).isPositive();
         assertThat(status.reachedVoters()).isEqualTo(3);
         assertThat(status.settled()).isEqualTo(status.view().epoch());
-        assertThat(status.servers().values()).allMatch(each -> each.state().equals("up"));
+        assertThat(status.servers().values()).allMatch(each -> each.isUp());
         assertThat(status.waitingFor()).isEmpty();
         assertThat(status.persistedBehind()).isZero();
         assertThat(status.systems().get("ip"))
@@ -94,7 +94,7 @@ class NodeTest {
         assertThat(status.voters()).isEqualTo(3);
         assertThat(status.leased()).isFalse();
         assertThat(status.settled()).isEqualTo(-1);
-        assertThat(status.servers().values()).allMatch(each -> each.state().equals("unknown"));
+        assertThat(status.servers().values()).allMatch(each -> each.state() == NodeStatus.AgreedState.UNKNOWN);
         assertThat(status.systems()).containsOnlyKeys("ip");
         assertThat(all.table()).isEmpty();
         assertThat(flip.runs).isEmpty();

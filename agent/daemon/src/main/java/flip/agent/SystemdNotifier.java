@@ -127,7 +127,7 @@ final class SystemdNotifier {
     static String statusLine(StatusReport report) {
         long held = report.systems().values().stream()
                 .flatMap(system -> system.data().values().stream())
-                .filter(datum -> datum.here().equals("alive"))
+                .filter(StatusReport.DatumReport::isHeldHere)
                 .count();
         int all = report.systems().values().stream()
                 .mapToInt(it -> it.data().size())

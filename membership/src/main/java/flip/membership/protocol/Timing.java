@@ -17,20 +17,39 @@ public record Timing(
     /** Clock rates of two servers differ by less than one part in this many, by assumption. */
     public static final int DRIFT_DIVISOR = 100;
 
+    /** A duration or number that is out of range. */
+    public static final class InvalidSettingException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        private final String key;
+
+        InvalidSettingException(String key, String rule, Object value) {
+            super(key + " " + rule + ", not " + value);
+            this.key = key;
+        }
+
+        /** Key of the setting in the configuration. */
+        public String key() {
+            return key;
+        }
+    }
+
     public Timing {
-        require(gossipInterval.toMillis() >= 10, "gossip_interval must be at least 10 ms", gossipInterval);
+        require(gossipInterval.toMillis() >= 10, "gossip_interval", "must be at least 10 ms", gossipInterval);
         require(
                 pingTimeout.compareTo(gossipInterval) > 0,
-                "ping_timeout must be longer than gossip_interval (" + gossipInterval.toMillis() + " ms)",
+                "ping_timeout",
+                "must be longer than gossip_interval (" + gossipInterval.toMillis() + " ms)",
                 pingTimeout);
         require(
                 guard.compareTo(pingTimeout.dividedBy(DRIFT_DIVISOR).multipliedBy(2)) >= 0 && guard.toMillis() >= 1,
-                "guard must be at least a fiftieth of ping_timeout, since clocks drift",
+                "guard",
+                "must be at least a fiftieth of ping_timeout, since clocks drift",
                 guard);
-        require(!mature.isNegative(), "mature must not be negative", mature);
+        require(!mature.isNegative(), "mature", "must not be negative", mature);
         if (pingPerInterval < 0 || pingPerInterval > Roster.MAX_SERVERS) {
-            throw new IllegalArgumentException(
-                    "ping_per_interval must be 0 to " + Roster.MAX_SERVERS + ", not " + pingPerInterval);
+            throw new InvalidSettingException(
+                    "ping_per_interval", "must be 0 to " + Roster.MAX_SERVERS, pingPerInterval);
         }
     }
 
@@ -42,9 +61,9 @@ public record Timing(
         return pingTimeout.plus(guard);
     }
 
-    private static void require(boolean holds, String sentence, Duration value) {
+    private static void require(boolean holds, String key, String rule, Duration value) {
         if (!holds) {
-            throw new IllegalArgumentException(sentence + ", not " + value.toMillis() + " ms");
+            throw new InvalidSettingException(key, rule, value.toMillis() + " ms");
         }
     }
 }

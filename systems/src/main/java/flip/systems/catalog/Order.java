@@ -155,20 +155,34 @@ public record Order(Kind kind, String server, String system, String group, Metad
 
     /** The order as a statement, without its note. */
     public String sentence(Collection<SystemSpec> systems) {
-        String what = systems.stream()
+        String subject = switch (kind) {
+            case DRAIN, REBOOT, BAN, DRAIN_STEP -> server + " is ";
+            case MOVE, DRILL -> label(systems) + " is ";
+            case PAUSE -> "flip is ";
+            case FAILBACK -> (system.isEmpty() ? "everything" : label(systems)) + " ";
+        };
+        return subject + predicate(systems);
+    }
+
+    /** What the order says about its subject, such as "drained for a reboot". */
+    public String predicate(Collection<SystemSpec> systems) {
+        return switch (kind) {
+            case DRAIN -> "drained";
+            case REBOOT -> "drained for a reboot";
+            case BAN -> "drained of " + label(systems);
+            case MOVE -> "moved to " + server;
+            case PAUSE -> "paused";
+            case FAILBACK -> "goes home";
+            case DRAIN_STEP -> "being drained of " + label(systems);
+            case DRILL -> "moved to " + server + " for a drill";
+        };
+    }
+
+    private String label(Collection<SystemSpec> systems) {
+        return systems.stream()
                 .filter(it -> it.name().equals(system))
                 .map(it -> it.label(group))
                 .findFirst()
                 .orElse(system);
-        return switch (kind) {
-            case DRAIN -> server + " is drained";
-            case REBOOT -> server + " is drained for a reboot";
-            case BAN -> server + " is drained of " + what;
-            case MOVE -> what + " is moved to " + server;
-            case PAUSE -> "flip is paused";
-            case FAILBACK -> (what.isEmpty() ? "everything" : what) + " goes home";
-            case DRAIN_STEP -> server + " is being drained of " + what;
-            case DRILL -> what + " is moved to " + server + " for a drill";
-        };
     }
 }

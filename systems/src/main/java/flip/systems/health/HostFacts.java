@@ -12,8 +12,6 @@ import java.util.TreeMap;
  * @param cutOff whether no interface towards the other servers has a carrier
  */
 public record HostFacts(long revision, boolean cutOff, ImmutableList<Defect> defects) {
-    /** Start of the reason of a {@link Kind#UNSET_ROUTE}. */
-    public static final String UNSET_ROUTE = "this host cannot set the route";
 
     /**
      * Something that a system needs, and that this host lacks.

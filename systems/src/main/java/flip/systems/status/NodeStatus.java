@@ -69,7 +69,7 @@ public record NodeStatus(
     public ImmutableList<ServerId> behind(long epoch) {
         boolean votes = view.voters().contains(self);
         return servers.entrySet().stream()
-                .filter(it -> it.getValue().state().equals("up"))
+                .filter(it -> it.getValue().isUp())
                 .filter(it -> it.getValue().settled() < epoch
                         || !it.getValue().leased()
                         || it.getValue().flags().contains(Header.Flag.OUTDATED_SETTINGS))
@@ -81,7 +81,7 @@ public record NodeStatus(
     /** Servers that are up, and hold data with other settings than those in force. */
     public ImmutableSet<ServerId> outdatedServers() {
         return ImmutableSet.copyOf(Maps.filterValues(
-                        servers, it -> it.state().equals("up") && it.flags().contains(Header.Flag.OUTDATED_SETTINGS))
+                        servers, it -> it.isUp() && it.flags().contains(Header.Flag.OUTDATED_SETTINGS))
                 .keySet());
     }
 
@@ -120,10 +120,21 @@ public record NodeStatus(
         ENDED
     }
 
+    /** State of a server in the view. */
+    public enum AgreedState {
+        UP,
+        /** Voted down. */
+        DOWN,
+        /** Has left, or has not come up yet. */
+        OUT,
+        /** The view does not name the server, as before a cluster is formed. */
+        UNKNOWN
+    }
+
     /**
      * State of one server, as agreed and as this node sees it.
      *
-     * @param state agreed state: up, down or out; unknown before there is a view
+     * @param state agreed state
      * @param since time since this node installed that state
      * @param sinceExact false if this node was away at the change, which may then be older
      * @param incarnation agreed incarnation
@@ -140,7 +151,7 @@ public record NodeStatus(
      * @param inOtherCluster whether the server is reached, and has a lease of another cluster
      */
     public record ServerStatus(
-            String state,
+            AgreedState state,
             Duration since,
             boolean sinceExact,
             long incarnation,
@@ -153,7 +164,11 @@ public record NodeStatus(
             long settled,
             Duration behind,
             boolean suspected,
-            boolean inOtherCluster) {}
+            boolean inOtherCluster) {
+        public boolean isUp() {
+            return state == AgreedState.UP;
+        }
+    }
 
     /**
      * State of one system.

@@ -1,6 +1,5 @@
 package flip.systems.status;
 
-import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
@@ -80,7 +79,7 @@ public final class NodeStatusBuilder {
         changedAt.keySet().retainAll(view.serverStates().keySet());
         witnessed.retainAll(changedAt.keySet());
         for (ServerId server : view.serverStates().keySet()) {
-            if (!stateName(view, server).equals(stateName(before, server))
+            if (!agreedState(view, server).equals(agreedState(before, server))
                     || !incarnation(view, server).equals(incarnation(before, server))) {
                 changedAt.put(server, now);
                 if (isTimely(before, view) || (server.equals(self) && isPresent(view))) {
@@ -205,7 +204,7 @@ public final class NodeStatusBuilder {
             servers.put(
                     server,
                     new ServerStatus(
-                            stateName(view, server),
+                            agreedState(view, server),
                             now.since(changed),
                             witnessed.contains(server),
                             agreed.map(state -> state.incarnation().number()).orElse(0L),
@@ -224,9 +223,13 @@ public final class NodeStatusBuilder {
         return servers.buildOrThrow();
     }
 
-    private static String stateName(View view, ServerId server) {
+    private static NodeStatus.AgreedState agreedState(View view, ServerId server) {
         return view.stateOf(server)
-                .map(serverState -> Ascii.toLowerCase(serverState.state().name()))
-                .orElse("unknown");
+                .map(it -> switch (it.state()) {
+                    case UP -> NodeStatus.AgreedState.UP;
+                    case DOWN -> NodeStatus.AgreedState.DOWN;
+                    case OUT -> NodeStatus.AgreedState.OUT;
+                })
+                .orElse(NodeStatus.AgreedState.UNKNOWN);
     }
 }

@@ -10,7 +10,6 @@ import flip.agent.cli.common.Terminal;
 import flip.agent.cli.common.TextColors;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** The elections of one server as text for people. */
 final class ElectionTable {
@@ -53,7 +52,7 @@ final class ElectionTable {
         }
         if (!report.clusterLocks().isEmpty()) {
             lines.add("");
-            lines.add(textColors.strong("locks of the cluster") + (isCutOff(report) ? " (unconfirmed)" : ""));
+            lines.add(textColors.strong("locks of the cluster") + (report.isCutOff() ? " (unconfirmed)" : ""));
             lines.addAll(locks(report).lines(textColors, columns));
         } else if (report.clusterLockCount() > report.locks()) {
             lines.add(textColors.faint(
@@ -83,7 +82,7 @@ final class ElectionTable {
                 table.add(
                         name,
                         id(leader.id()),
-                        isCutOff(report) ? textColors.warning(leader.server() + " (unconfirmed)") : leader.server(),
+                        report.isCutOff() ? textColors.warning(leader.server() + " (unconfirmed)") : leader.server(),
                         leader.token(),
                         here(path));
             }
@@ -105,10 +104,6 @@ final class ElectionTable {
                     lock.pid() == 0 ? "-" : Long.toString(lock.pid()));
         }
         return table;
-    }
-
-    private static boolean isCutOff(ElectionReport report) {
-        return Set.of("no_quorum", "not_up").contains(report.waitReason());
     }
 
     private static String id(String id) {

@@ -158,8 +158,7 @@ final class RecoverCommand implements Callable<Integer> {
             if (now.state().equals(RecoveryReport.REFUSED)) {
                 throw new CliException(ExitCode.FAILED, "refused: " + now.detail());
             }
-            // A countdown is shown once.
-            String words = now.detail().replaceAll(" in \\d+ ms$", " soon");
+            String words = now.detail();
             if (!words.equals(told)) {
                 out.println(words);
                 out.flush();

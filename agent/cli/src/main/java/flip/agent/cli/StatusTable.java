@@ -153,7 +153,7 @@ final class StatusTable {
                 + (report.health() == Health.HEALTHY
                         ? textColors.good(verdict)
                         : report.health() == Health.DEGRADED ? textColors.warning(verdict) : textColors.bad(verdict))
-                + (report.phase().equals("running") ? "" : ", " + report.phase())
+                + (report.isRunning() ? "" : ", " + report.phase())
                 + reach(reached, servers)
                 + (report.health() == Health.CRITICAL ? "" : ", tolerates " + failures(report.failuresTolerated()));
     }
@@ -254,7 +254,7 @@ final class StatusTable {
     }
 
     private static String since(ServerReport server) {
-        if (server.state().equals("up") && server.suspected()) {
+        if (server.isUp() && server.suspected()) {
             return DurationText.text(server.silentMs());
         }
         return (server.sinceExact() ? "" : "at least ") + DurationText.text(server.sinceMs());
@@ -275,12 +275,9 @@ final class StatusTable {
 
     /** One of five words. The page has the same. */
     private String state(String id, ServerReport server, StatusReport report) {
-        if (!server.state().equals("up")) {
-            boolean runs = id.equals(report.server())
-                    || (server.reached() && !server.state().equals("down"));
-            return runs
-                    ? textColors.warning("joining")
-                    : textColors.bad(server.state().equals("unknown") ? "unreachable" : "down");
+        if (!server.isUp()) {
+            boolean runs = id.equals(report.server()) || (server.reached() && !server.isDown());
+            return runs ? textColors.warning("joining") : textColors.bad(server.isUnknown() ? "unreachable" : "down");
         }
         if (server.suspected()) {
             return textColors.warning("unreachable");
@@ -332,7 +329,7 @@ final class StatusTable {
     /** Whether a server may still hold data of others: it has not yet settled the present view. */
     private static boolean isReleasing(ServerReport server, StatusReport report, boolean here) {
         long settled = here ? report.settled() : server.settled();
-        return server.state().equals("up") && (here || server.reached()) && settled < report.epoch();
+        return server.isUp() && (here || server.reached()) && settled < report.epoch();
     }
 
     private Table data(StatusReport report) {

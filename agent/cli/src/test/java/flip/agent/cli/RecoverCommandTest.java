@@ -74,8 +74,8 @@ class RecoverCommandTest {
         AdminService agent = agent(
                 BEFORE,
                 ASKING,
-                forming("every voter is there; the cluster is formed in 1875 ms"),
-                forming("every voter is there; the cluster is formed in 875 ms"),
+                forming("every voter is there; the cluster is formed soon"),
+                forming("every voter is there; the cluster is formed soon"),
                 AFTER);
 
         Ended ended = flip(agent, "--lost", "b", "c", "--yes");

@@ -29,9 +29,13 @@ public record ConfigReport(
 
     /** An order with who gave it, when, until when, and why. */
     public static String sentence(Order order, Collection<SystemSpec> systems) {
+        return order.sentence(systems) + circumstances(order);
+    }
+
+    /** The end of {@link #sentence}, from " since" on. */
+    static String circumstances(Order order) {
         Order.Metadata note = order.note();
-        return order.sentence(systems)
-                + " since "
+        return " since "
                 + time(note.atMillis())
                 + (note.untilMillis() == 0 ? "" : " until " + time(note.untilMillis()))
                 + ", by "

@@ -104,6 +104,16 @@ public record ElectionReport(
             boolean held,
             long reservedMs) {}
 
+    /** Returns whether this server enters no candidates because it reaches no quorum. */
+    public boolean lacksQuorum() {
+        return waitReason.equals("no_quorum");
+    }
+
+    /** Returns whether this server reaches no quorum, or is not up. Its list of locks then proves nothing. */
+    public boolean isCutOff() {
+        return lacksQuorum() || waitReason.equals("not_up");
+    }
+
     /** Finds the lock of a path in {@link #clusterLocks}. */
     public Optional<LockReport> lock(String path) {
         int index = search(path);

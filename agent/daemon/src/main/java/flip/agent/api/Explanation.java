@@ -151,9 +151,9 @@ public record Explanation(
         }
 
         private String obstacle(ServerId server) {
-            if (group.blockingOrder(server).isPresent()) {
-                return ConfigReport.sentence(group.blockingOrder(server).get(), List.of(spec))
-                        .substring((server + " is ").length());
+            Optional<Order> drain = group.blockingOrder(server);
+            if (drain.isPresent()) {
+                return drain.get().predicate(List.of(spec)) + ConfigReport.circumstances(drain.get());
             }
             HealthCondition health = conditions.getOrDefault(server, HealthCondition.FIT);
             String reason = health.isWaiting() && owners.contains(server) ? "" : health.reasonOf(server);

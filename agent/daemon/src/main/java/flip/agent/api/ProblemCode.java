@@ -63,8 +63,7 @@ public enum ProblemCode {
             Severity.CRITICAL,
             "Check the firewall and the routes of that server. If pings are blocked on purpose, write \"ping_check\": false in the system."),
     NOT_HELD(Severity.ERROR, "Wait for the move to end. If it lasts, read the log of that server."),
-    SCRIPT_FAILED(
-            Severity.ERROR, "Repair the cause. The log has the output of the script. flip tries again by itself."),
+    SCRIPT_FAILED(Severity.ERROR, remedyForFailed("script")),
     EXCLUDED(Severity.ERROR, "Repair the cause, which is in the log of that server. Then run `flip failback`."),
     OUTDATED_SETTINGS(Severity.ERROR, "Correct the new settings, or try them again with `flip failback`."),
     UNFIT(Severity.ERROR, "Repair what the check names. flip notices that by itself."),
@@ -152,6 +151,11 @@ public enum ProblemCode {
 
     public String remedy() {
         return remedy;
+    }
+
+    /** Remedy of {@link #SCRIPT_FAILED} for one kind of step: "script", "driver" or "job". */
+    public static String remedyForFailed(String step) {
+        return "Repair the cause. The log has the output of the " + step + ". flip tries again by itself.";
     }
 
     /** Writes the label. Reads an unknown one as null, as Gson does for other enums. */

@@ -33,10 +33,10 @@ public final class Readiness {
     public static Optional<String> obstacle(StatusReport report) {
         String id = report.server();
         ServerReport self = report.servers().get(id);
-        if (self == null || !self.state().equals("up")) {
+        if (self == null || !self.isUp()) {
             return Optional.of(id + " is not up" + (report.waitingFor().isEmpty() ? "" : ": " + report.waitingFor()));
         }
-        if (!report.phase().equals("running")) {
+        if (!report.isRunning()) {
             return Optional.of(id + " is " + report.phase());
         }
         if (!report.lease().held()) {
@@ -60,7 +60,7 @@ public final class Readiness {
     }
 
     private static Optional<String> obstacle(OrderReport order, String id) {
-        if (order.kind().equals("pause")) {
+        if (order.isPause()) {
             return Optional.of("flip is paused, so no server takes anything");
         }
         return order.isWholeDrain() && order.server().equals(id) ? Optional.of(id + " is drained") : Optional.empty();
@@ -83,7 +83,7 @@ public final class Readiness {
         return report.systems().values().stream()
                 .flatMap(system -> system.data().entrySet().stream())
                 .filter(it -> it.getValue().intended().contains(id))
-                .filter(it -> !it.getValue().here().equals("alive"))
+                .filter(it -> !it.getValue().isHeldHere())
                 .map(it -> id + " has not acquired " + it.getKey() + " yet");
     }
 }

@@ -1,7 +1,9 @@
 package flip.agent.api;
 
 import com.google.gson.JsonParseException;
-import flip.systems.status.NodeStatus;
+import flip.membership.RecoveryOutcome;
+import flip.membership.protocol.View;
+import java.util.Optional;
 
 /**
  * Answer to {@code /v1/recover}: the state of an operator's recovery order, as this server knows it.
@@ -18,27 +20,28 @@ public record RecoveryReport(String state, String detail, String clusterId, bool
     public static final String FORMING = "forming";
     public static final String FORMED = "formed";
 
-    private static final String REFUSAL = "refused: ";
-    private static final String AGREED = "agreed: ";
-
     /** Reports an order that this server refused before it asked the others. */
     public static RecoveryReport refused(String reason) {
         return new RecoveryReport(REFUSED, reason, "", false);
     }
 
-    /** Reports the outcome of an order. The node may have started anew since. */
-    public static RecoveryReport of(String outcome, NodeStatus status, boolean usesTokens) {
-        String clusterId = String.format("%016x", status.view().clusterId());
-        if (outcome.startsWith(REFUSAL)) {
-            return new RecoveryReport(REFUSED, outcome.substring(REFUSAL.length()), clusterId, usesTokens);
+    /**
+     * Reports the outcome of an order. The node may have started anew since.
+     *
+     * @param waitingFor why this server is in no cluster. It has no countdown, because a client prints each new detail
+     */
+    public static RecoveryReport of(
+            RecoveryOutcome outcome, View view, Optional<String> waitingFor, boolean usesTokens) {
+        String clusterId = String.format("%016x", view.clusterId());
+        if (outcome.state() == RecoveryOutcome.State.REFUSED) {
+            return new RecoveryReport(REFUSED, outcome.detail(), clusterId, usesTokens);
         }
-        if (!status.view().isFormed() || outcome.startsWith(AGREED)) {
-            String waiting = status.waitingFor().orElse("everything is released first");
-            return new RecoveryReport(FORMING, waiting, clusterId, usesTokens);
+        if (!view.isFormed() || outcome.state() == RecoveryOutcome.State.AGREED) {
+            return new RecoveryReport(
+                    FORMING, waitingFor.orElse("everything is released first"), clusterId, usesTokens);
         }
-        return outcome.isEmpty()
-                ? new RecoveryReport(status.view().isRecovered() ? FORMED : NONE, "", clusterId, usesTokens)
-                : new RecoveryReport(ASKING, outcome, clusterId, usesTokens);
+        String state = outcome.state() == RecoveryOutcome.State.ASKING ? ASKING : view.isRecovered() ? FORMED : NONE;
+        return new RecoveryReport(state, outcome.detail(), clusterId, usesTokens);
     }
 
     public String toJson() {

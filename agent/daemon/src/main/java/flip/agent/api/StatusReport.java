@@ -164,6 +164,25 @@ public record StatusReport(
         public ServerReport {
             version = Strings.nullToEmpty(version); // An older agent leaves it out.
         }
+
+        public boolean isUp() {
+            return state.equals("up");
+        }
+
+        /** Returns whether a quorum has voted the server down. */
+        public boolean isDown() {
+            return state.equals("down");
+        }
+
+        /** Returns whether the server has left, or has not come up yet. */
+        public boolean isOut() {
+            return state.equals("out");
+        }
+
+        /** Returns whether the view does not name the server, as before a cluster is formed. */
+        public boolean isUnknown() {
+            return state.equals("unknown");
+        }
     }
 
     /**
@@ -176,7 +195,12 @@ public record StatusReport(
      * @param penalty sum of the penalties of an avoided server; 0 if a cause has none
      * @param outOfService whether the server is unfit, or fails all its checks, whatever their penalties
      */
-    public record CheckReport(String fitness, String reason, String role, int penalty, boolean outOfService) {}
+    public record CheckReport(String fitness, String reason, String role, int penalty, boolean outOfService) {
+        /** Returns whether the server passes the role checks. */
+        public boolean isPrimary() {
+            return role.equals("primary");
+        }
+    }
 
     /**
      * A network path or an interface.
@@ -203,6 +227,10 @@ public record StatusReport(
         /** Returns whether the order empties its server. */
         public boolean isWholeDrain() {
             return kind.equals("drain") || kind.equals("reboot");
+        }
+
+        public boolean isPause() {
+            return kind.equals("pause");
         }
     }
 
@@ -267,6 +295,11 @@ public record StatusReport(
         public DatumReport {
             fault = Objects.requireNonNullElse(fault, "");
         }
+
+        /** Returns whether the reporting server has acquired the datum. */
+        public boolean isHeldHere() {
+            return here.equals("alive");
+        }
     }
 
     /**
@@ -283,6 +316,10 @@ public record StatusReport(
             String state, long sinceMs, long pid, String words, boolean hasLastWill, String trouble) {
         /** State of a driver that takes requests. */
         public static final String READY = "ready";
+
+        public boolean isReady() {
+            return state.equals(READY);
+        }
     }
 
     /**
@@ -324,7 +361,17 @@ public record StatusReport(
             return false;
         }
         DatumReport ofDatum = ofSystem.data().get(datum);
-        return ofDatum != null && ofDatum.here().equals("alive");
+        return ofDatum != null && ofDatum.isHeldHere();
+    }
+
+    /** Returns whether the agent has ended its start sweep, and has not begun to stop. */
+    public boolean isRunning() {
+        return phase.equals("running");
+    }
+
+    /** Returns whether the agent is releasing everything, because it was asked to stop. */
+    public boolean isLeaving() {
+        return phase.equals("leaving");
     }
 
     /**

@@ -316,7 +316,7 @@ final class AddressSystems {
             boolean everywhere = other.links.isEmpty();
             boolean reported = other.by.equals(use.by);
             if (!reported && (everywhere || !Collections.disjoint(other.links, use.links))) {
-                problems.error(
+                problems.duplicate(
                         datum.position(),
                         ProblemText.quoted(datum.value()) + " is " + other.by,
                         "See line "

@@ -154,7 +154,7 @@ final class DataReader {
     private boolean isNewGroupName(String name, SourcePosition position) {
         SourcePosition first = groupNames.putIfAbsent(name, position);
         if (first != null) {
-            problems.error(
+            problems.duplicate(
                     position,
                     ProblemText.quoted(name) + " is the name of two groups, or of a group and a datum",
                     "The other one is in line " + first.line() + ".");
@@ -213,7 +213,7 @@ final class DataReader {
         }
         SourcePosition first = seen.putIfAbsent(id, position);
         if (first != null) {
-            problems.error(
+            problems.duplicate(
                     position,
                     "datum " + ProblemText.quoted(id) + " is in system " + system + " twice",
                     "The first one is in line " + first.line() + ". Keep one of them.");

@@ -165,7 +165,7 @@ final class ServersReader {
         String endpoint = HostSyntax.canonical(ip) + " port " + port;
         SourcePosition first = endpoints.putIfAbsent(endpoint, position);
         if (first != null) {
-            problems.error(
+            problems.duplicate(
                     position,
                     "server " + id + " has the same ip and port as another server: " + endpoint,
                     "The other one is in line " + first.line() + ". Give each its own port.");

@@ -62,8 +62,9 @@ public final class TimingReader {
             Duration interval, Duration timeout, Duration guard, Duration mature, int pings, JsonFields file) {
         try {
             return Optional.of(new Timing(interval, timeout, guard, mature, pings));
-        } catch (IllegalArgumentException e) {
-            report(String.valueOf(e.getMessage()), file);
+        } catch (Timing.InvalidSettingException e) {
+            String remedy = e.key().equals("guard") ? "Leave it out for a quarter of ping_timeout." : "";
+            file.refuse(e.key(), String.valueOf(e.getMessage()), remedy);
         }
         // Sets a valid value, to find further errors.
         if (interval.compareTo(MIN_INTERVAL) < 0) {
@@ -72,12 +73,6 @@ public final class TimingReader {
             checked(interval, interval.plusMillis(1), guard, mature, pings, file);
         }
         return Optional.empty();
-    }
-
-    /** Reports an error. Each of these sentences begins with the key that it is about. */
-    private static void report(String sentence, JsonFields file) {
-        String key = sentence.substring(0, Math.max(0, sentence.indexOf(' ')));
-        file.refuse(key, sentence, key.equals("guard") ? "Leave it out for a quarter of ping_timeout." : "");
     }
 
     private static Timing profile(long interval, long timeout, long guard) {

@@ -31,8 +31,10 @@ import flip.agent.runtime.NodeGateway;
 import flip.agent.runtime.NodeSnapshot;
 import flip.agent.runtime.RunningNode;
 import flip.agent.telemetry.EventJournal;
+import flip.membership.RecoveryOutcome;
 import flip.membership.protocol.RecoveryOrder;
 import flip.membership.protocol.ServerId;
+import flip.systems.Node;
 import flip.systems.event.Event;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -190,15 +192,22 @@ public final class DefaultAdminService implements AdminService {
             }
             // In a task of its own: an error in a step must stop the agent.
             present.node().execute(() -> present.node().dispatch(new Event.Recover(ids, floor)));
-            return RecoveryReport.of("the order was taken", present.node().status(), usesTokens);
+            return report(
+                    new RecoveryOutcome(RecoveryOutcome.State.ASKING, "the order was taken"),
+                    present.node().node(),
+                    usesTokens);
         });
     }
 
     @Override
     public RecoveryReport recovery() {
         boolean usesTokens = usesTokens();
-        return link.query(present -> RecoveryReport.of(
-                present.node().node().recovery(), present.node().status(), usesTokens));
+        return link.query(present ->
+                report(present.node().node().recovery(), present.node().node(), usesTokens));
+    }
+
+    private static RecoveryReport report(RecoveryOutcome outcome, Node node, boolean usesTokens) {
+        return RecoveryReport.of(outcome, node.view(), node.steadyWaitingFor(), usesTokens);
     }
 
     private boolean usesTokens() {

@@ -76,7 +76,7 @@ public final class AlertHook implements AutoCloseable {
         schedule(POLL_PERIOD, () -> poll(policy)); // First, so that a bug does not end all alerts.
         try {
             StatusReport report = agent.status();
-            if (!report.phase().equals("leaving")) {
+            if (!report.isLeaving()) {
                 policy.check(new Moment(System.nanoTime()), report, agent.failovers(), !isSending)
                         .ifPresent(subject -> send(subject, statusText.apply(report), 0));
             }

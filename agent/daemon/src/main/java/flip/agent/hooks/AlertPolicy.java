@@ -112,7 +112,7 @@ final class AlertPolicy {
 
     private static boolean isAboutStoppedServer(Problem problem, StatusReport report) {
         return Optional.ofNullable(report.servers().get(problem.fields().getOrDefault("server", "")))
-                .filter(it -> it.state().equals("out"))
+                .filter(StatusReport.ServerReport::isOut)
                 .isPresent();
     }
 }

@@ -5,7 +5,6 @@ import com.google.common.collect.SetMultimap;
 import flip.agent.address.AddressSpec;
 import flip.agent.address.Route;
 import flip.agent.address.Subnet;
-import flip.systems.health.HostFacts;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -41,8 +40,8 @@ final class RouteCheck {
             for (Route route : address.options().routes()) {
                 Optional<String> obstacle = seen.add(route) ? obstacle(route, reached) : Optional.empty();
                 if (obstacle.isPresent()) {
-                    return Optional.of("%s \"%s\" of %s: %s"
-                            .formatted(HostFacts.UNSET_ROUTE, route.text(), address.datum(), obstacle.get()));
+                    return Optional.of("this host cannot set the route \"%s\" of %s: %s"
+                            .formatted(route.text(), address.datum(), obstacle.get()));
                 }
             }
         }

@@ -70,7 +70,7 @@ final class StatusMetrics {
                     state);
         }
         status.servers().forEach((id, server) -> {
-            out.add(Metric.SERVER_UP, server.state().equals("up"), id);
+            out.add(Metric.SERVER_UP, server.isUp(), id);
             if (server.reached() && server.roundTripUs() > 0) {
                 out.add(Metric.ROUND_TRIP_SECONDS, server.roundTripUs() / 1e6, id);
             }
@@ -83,7 +83,7 @@ final class StatusMetrics {
             return; // It was removed from the cluster.
         }
         self.checks().forEach((system, check) -> {
-            out.add(Metric.PRIMARY, check.role().equals("primary"), system);
+            out.add(Metric.PRIMARY, check.isPrimary(), system);
             out.add(Metric.PENALTY, check.penalty(), system);
         });
     }
@@ -96,7 +96,7 @@ final class StatusMetrics {
             String name = system.getKey();
             Collection<DatumReport> data = system.getValue().data().values();
             out.add(Metric.DATA, data.size(), name);
-            out.add(Metric.DATA_HELD, count(data, it -> it.here().equals("alive")), name);
+            out.add(Metric.DATA_HELD, count(data, DatumReport::isHeldHere), name);
             out.add(Metric.DATA_UNOWNED, certain.count(name), name);
             out.add(Metric.DATA_UNKNOWN, uncertain.count(name), name);
             out.add(Metric.DATA_UNFIT, count(data, it -> it.fault().equals(DatumReport.UNFIT)), name);

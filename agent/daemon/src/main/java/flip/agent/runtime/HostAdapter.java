@@ -74,6 +74,9 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     private boolean isScanning;
 
+    /** Defects of the last scan. Only on the event loop. */
+    private List<HostFacts.Defect> defects = List.of();
+
     /** Held addresses that were not here at the last scan. Only on the event loop. */
     private ImmutableSet<DatumName> gone = ImmutableSet.of();
 
@@ -153,6 +156,7 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
 
     private void judge(HostFacts facts) {
         Moment now = clock.now();
+        defects = facts.defects();
         fitness.scanned(now, facts).forEach((system, it) -> input.submit(new Event.Checked(system, it)));
         Event.CarrierChanged found = new Event.CarrierChanged(facts.isCarrierMissing(), facts.isUnplugged());
         if (!found.equals(carrier)) {
@@ -226,6 +230,11 @@ final class HostAdapter implements NodeAdapter, AutoCloseable {
             input.submit(new Event.Removed(name.system(), name.datum()));
         }
         removedNanos.values().removeIf(at -> System.nanoTime() - at > WARNING_RETENTION.toNanos());
+    }
+
+    /** What the last scan has found missing on this host. Only on the event loop. */
+    List<HostFacts.Defect> defects() {
+        return defects;
     }
 
     /** Keeps the scans frequent for a while. Any thread may call this. */

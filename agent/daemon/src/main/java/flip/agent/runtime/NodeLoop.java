@@ -293,6 +293,7 @@ public final class NodeLoop {
                 clusterSpec,
                 new NodeSnapshot.Probes(
                         node.healthProblems(),
+                        host.defects(),
                         node.links(),
                         node.linkProblems(),
                         List.copyOf(addresses.lostPaths()),

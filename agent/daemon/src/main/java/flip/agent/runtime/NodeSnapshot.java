@@ -8,6 +8,7 @@ import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.View;
 import flip.systems.catalog.ClusterSpec;
+import flip.systems.health.HostFacts;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public record NodeSnapshot(
      * What this server has found by itself, without a quorum.
      *
      * @param failingChecks by system
+     * @param hostDefects what the last scan has found missing on this host
      * @param links whether each probed interface works
      * @param silentLinks a sentence for each interface on which this server is not heard
      * @param lostPaths addresses of other servers from which nothing arrives
@@ -43,6 +45,7 @@ public record NodeSnapshot(
      */
     public record Probes(
             ImmutableListMultimap<String, HealthCondition> failingChecks,
+            List<HostFacts.Defect> hostDefects,
             Map<String, Boolean> links,
             List<String> silentLinks,
             List<NetworkPaths.LostPath> lostPaths,

@@ -11,6 +11,7 @@ import com.sun.jna.NativeLong;
 import com.sun.jna.Platform;
 import com.sun.jna.StringArray;
 import flip.agent.os.JnaLoader;
+import flip.agent.os.NativeLibraryException;
 import flip.membership.protocol.Moment;
 import java.io.File;
 import java.io.IOException;
@@ -65,11 +66,9 @@ public final class NativeKernel implements Kernel {
     public static Kernel load() throws IOException {
         // MIPS and SPARC number their errors and flags differently.
         if (!Platform.isLinux() || Platform.isMIPS() || Platform.isSPARC()) {
-            throw new IOException("the helper does not run on "
-                    + System.getProperty("os.name")
-                    + " for "
-                    + Platform.ARCH
-                    + ": use \"alive\": \"ip_up\", \"down\": \"ip_down\"");
+            throw new NativeLibraryException(
+                    "the helper does not run on " + System.getProperty("os.name") + " for " + Platform.ARCH,
+                    "use \"alive\": \"ip_up\", \"down\": \"ip_down\"");
         }
         try {
             JnaLoader.load();

@@ -83,12 +83,9 @@ public final class JnaLoader {
         try {
             loaded = Native.POINTER_SIZE > 0; // Initializes the class, which loads the library.
         } catch (LinkageError e) {
-            throw new IOException(
-                    "cannot load the native library "
-                            + folder.resolve(FILE)
-                            + " ("
-                            + e.getMessage()
-                            + "): install flip's package again",
+            throw new NativeLibraryException(
+                    "cannot load the native library " + folder.resolve(FILE) + " (" + e.getMessage() + ")",
+                    "install flip's package again",
                     e);
         }
     }
@@ -96,9 +93,9 @@ public final class JnaLoader {
     /** Returns a new private folder with the library, in the first parent that allows programs. */
     static Path unpack(List<Path> parents) throws IOException {
         byte[] library = read();
-        IOException failure = new IOException("cannot unpack the native library, as "
-                + parents
-                + " are read-only, full or noexec: install flip's package");
+        IOException failure = new NativeLibraryException(
+                "cannot unpack the native library, as " + parents + " are read-only, full or noexec",
+                "install flip's package");
         for (Path parent : parents) {
             try {
                 return unpack(library, parent);
@@ -130,8 +127,8 @@ public final class JnaLoader {
     private static byte[] read() throws IOException {
         try (InputStream in = Platform.class.getResourceAsStream(Platform.RESOURCE_PREFIX + "/" + FILE)) {
             if (in == null) {
-                throw new IOException(
-                        "flip has no native library for " + Platform.RESOURCE_PREFIX + ": use scripts on this host");
+                throw new NativeLibraryException(
+                        "flip has no native library for " + Platform.RESOURCE_PREFIX, "use scripts on this host");
             }
             return in.readAllBytes();
         }

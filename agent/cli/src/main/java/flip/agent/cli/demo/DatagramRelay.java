@@ -121,7 +121,7 @@ final class DatagramRelay implements DemoNetwork {
         return report.stream()
                 .flatMap(status -> status.systems().values().stream())
                 .flatMap(system -> system.data().entrySet().stream())
-                .filter(datum -> datum.getValue().here().equals("alive"))
+                .filter(datum -> datum.getValue().isHeldHere())
                 .map(Map.Entry::getKey)
                 .sorted()
                 .toList();

@@ -5,6 +5,7 @@ import flip.agent.api.ProblemCode;
 import flip.agent.kernel.ErrnoException;
 import flip.agent.kernel.Kernel;
 import flip.agent.kernel.NativeKernel;
+import flip.agent.os.NativeLibraryException;
 import java.io.IOException;
 import java.util.List;
 
@@ -26,12 +27,10 @@ final class HelperCheck {
         try {
             Kernel kernel = NativeKernel.load();
             return hasAddresses ? forAddresses(kernel, needed) : Finding.ok(NAME, "can run here");
+        } catch (NativeLibraryException e) {
+            return problem(needed, e.problem(), e.remedy());
         } catch (IOException e) {
-            String sentence = String.valueOf(e.getMessage());
-            int remedy = sentence.lastIndexOf(": "); // Each of these messages ends with one.
-            return remedy < 0
-                    ? problem(needed, sentence, "install flip again")
-                    : problem(needed, sentence.substring(0, remedy), sentence.substring(remedy + 2));
+            return problem(needed, String.valueOf(e.getMessage()), "install flip again");
         }
     }
 

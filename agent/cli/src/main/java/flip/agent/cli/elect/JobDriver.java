@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * just before the permit ends. If this process is killed, the driver ends the command, and then frees the lock.
  */
 final class JobDriver {
-    private static final Pattern ENDED = Pattern.compile("the job ended (by signal|with exit code) (\\d+)");
+    /** Line that only the driver of {@code flip elect} sends, before {@code finished}. */
+    private static final Pattern EXIT = Pattern.compile("exit (\\d{1,3})");
 
     /** Time from KILL to the end of the permit. The driver may be late, and a large process dies slowly. */
     private static final Duration KILL_MARGIN = Duration.ofMillis(150);
@@ -179,8 +180,7 @@ final class JobDriver {
     private void handle(DriverMessage message) throws IOException {
         if (isGone(message)) {
             gone = true;
-        } else if (message instanceof DriverMessage.Finished finished) {
-            exitCode = OptionalInt.of(parseExitCode(finished.how()));
+        } else if (message instanceof DriverMessage.Finished) {
             takeTerminalBack();
             channel.send(DOWN + " down elect command {}");
         } else if (message instanceof DriverMessage.Answer answer) {
@@ -210,7 +210,10 @@ final class JobDriver {
         List<DriverMessage> messages = new ArrayList<>();
         for (String line : channel.receive()) {
             DriverMessage message = DriverMessage.of(line);
-            if (message instanceof DriverMessage.Unknown) {
+            Matcher exit = EXIT.matcher(line);
+            if (exit.matches()) {
+                exitCode = OptionalInt.of(Integer.parseInt(exit.group(1)));
+            } else if (message instanceof DriverMessage.Unknown) {
                 log.warn(line);
             } else {
                 messages.add(message);
@@ -223,13 +226,5 @@ final class JobDriver {
         return message instanceof DriverMessage.Released
                 || (message instanceof DriverMessage.Answer answer
                         && (answer.number() == DOWN || answer.verdict() == DriverMessage.Verdict.UNLEASED));
-    }
-
-    private static int parseExitCode(String how) throws IOException {
-        Matcher ended = ENDED.matcher(how);
-        if (!ended.lookingAt()) {
-            throw new IOException("the driver of jobs names no exit code: " + how);
-        }
-        return Integer.parseInt(ended.group(2)) + (ended.group(1).equals("by signal") ? 128 : 0);
     }
 }

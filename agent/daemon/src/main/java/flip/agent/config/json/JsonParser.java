@@ -125,7 +125,7 @@ public final class JsonParser {
             if (first == null) {
                 members.add(new Json.Member(key, keyPlace, value));
             } else {
-                problems.error(
+                problems.duplicate(
                         keyPlace,
                         "\"" + key + "\" is given twice",
                         "The first one is in line " + first.line() + ". Keep one of them.");

@@ -15,6 +15,7 @@ import java.util.Locale;
  * @param caret index of the character in the excerpt to point at; -1 without an excerpt
  * @param what is wrong
  * @param remedy what would be right; empty if that is obvious
+ * @param remedyCitesLine whether the remedy names another line of the file
  */
 public record Problem(
         Severity severity,
@@ -23,7 +24,8 @@ public record Problem(
         String excerpt,
         int caret,
         String what,
-        String remedy) {
+        String remedy,
+        boolean remedyCitesLine) {
     /** Tells whether the configuration can be used. */
     public enum Severity {
         ERROR,
@@ -53,7 +55,7 @@ public record Problem(
 
     /** The same problem, where it stops nothing. */
     public Problem asWarning() {
-        return new Problem(Severity.WARNING, file, position, excerpt, caret, what, remedy);
+        return new Problem(Severity.WARNING, file, position, excerpt, caret, what, remedy, remedyCitesLine);
     }
 
     /** Text on one line, for a log. */

@@ -44,16 +44,21 @@ public final class Problems {
     }
 
     public void error(SourcePosition position, String what, String remedy) {
-        add(Problem.Severity.ERROR, position, what, remedy);
+        add(Problem.Severity.ERROR, position, what, remedy, false);
+    }
+
+    /** Reports something that the file has twice. The remedy names the line of the other one. */
+    public void duplicate(SourcePosition position, String what, String remedy) {
+        add(Problem.Severity.ERROR, position, what, remedy, true);
     }
 
     public void warning(SourcePosition position, String what, String remedy) {
-        add(Problem.Severity.WARNING, position, what, remedy);
+        add(Problem.Severity.WARNING, position, what, remedy, false);
     }
 
     /** Reports a setting that works, and opens the cluster to attackers. */
     public void unsafe(SourcePosition position, String what, String remedy) {
-        add(Problem.Severity.UNSAFE, position, what, remedy);
+        add(Problem.Severity.UNSAFE, position, what, remedy, false);
     }
 
     /** Reports an unknown key. It is an error, because the intended key may protect the data. */
@@ -82,9 +87,10 @@ public final class Problems {
         return ImmutableList.sortedCopyOf(comparing(Problem::position), new LinkedHashSet<>(found));
     }
 
-    private void add(Problem.Severity severity, SourcePosition position, String what, String remedy) {
+    private void add(
+            Problem.Severity severity, SourcePosition position, String what, String remedy, boolean citesLine) {
         if (found.size() < MAX_PROBLEMS || found.stream().noneMatch(other -> other.severity() == severity)) {
-            found.add(source.problem(severity, position, what, remedy));
+            found.add(source.problem(severity, position, what, remedy, citesLine));
         }
     }
 }

@@ -45,9 +45,9 @@ final class SourceText {
         return new SourcePosition(line + 1, offset - lineStarts[line] + 1, path);
     }
 
-    Problem problem(Problem.Severity severity, SourcePosition position, String what, String remedy) {
+    Problem problem(Problem.Severity severity, SourcePosition position, String what, String remedy, boolean citesLine) {
         if (position.line() == 0) {
-            return new Problem(severity, name, position, "", -1, what, remedy);
+            return new Problem(severity, name, position, "", -1, what, remedy, citesLine);
         }
         int start = lineStarts[position.line() - 1];
         int at = start + position.column() - 1;
@@ -62,7 +62,8 @@ final class SourceText {
                 shown(from, to).stripTrailing(),
                 shown(from, at).length(),
                 what,
-                remedy);
+                remedy,
+                citesLine);
     }
 
     private String shown(int from, int to) {

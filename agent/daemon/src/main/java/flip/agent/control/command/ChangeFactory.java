@@ -315,7 +315,7 @@ final class ChangeFactory {
                             + " ("
                             + it.position().path()
                             + ")"
-                            + (it.remedy().contains(" line ") ? "" : ". " + it.remedy()))
+                            + (it.remedyCitesLine() ? "" : ". " + it.remedy()))
                     .toList();
             throw new BadRequestException(
                     fieldOf(problems), ConfigDifferences.sentence(errors).strip());

@@ -188,7 +188,7 @@ final class HandoverMonitor {
 
     private Optional<End> endOfResignations(String server, ElectionReport elections) {
         // A server that is not up has an empty table, which proves nothing.
-        if (elections.coordinator().isEmpty() || elections.waitReason().equals("no_quorum")) {
+        if (elections.coordinator().isEmpty() || elections.lacksQuorum()) {
             return Optional.of(new End(
                     Optional.of("its leaders may still work: this server has lost its quorum, or its agent stops")));
         }

@@ -18,7 +18,7 @@ final class ElectionStalls {
     private ElectionStalls() {}
 
     static List<Problem> find(ElectionReport elections, Timing timing) {
-        if (elections.waitReason().equals("no_quorum")) {
+        if (elections.lacksQuorum()) {
             return List.of(); // That is the cause, and a problem of its own.
         }
         long limitMs = timing.longestBinding().plus(GRACE).toMillis();

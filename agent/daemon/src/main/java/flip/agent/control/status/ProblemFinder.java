@@ -1,7 +1,9 @@
 package flip.agent.control.status;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Streams;
 import flip.agent.api.ConfigReport;
 import flip.agent.api.Explanation;
@@ -20,6 +22,7 @@ import flip.membership.protocol.Header;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
 import flip.membership.protocol.ServerId;
+import flip.membership.protocol.ServiceRole;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Order;
@@ -33,6 +36,7 @@ import flip.systems.placement.Primaries;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
+import flip.systems.status.NodeStatus.AgreedState;
 import flip.systems.status.NodeStatus.DatumStatus;
 import flip.systems.status.NodeStatus.GroupStatus;
 import flip.systems.status.NodeStatus.Outage;
@@ -71,6 +75,10 @@ final class ProblemFinder {
     private final AgentPart agent;
     private final Map<String, Resource> resources;
     private final ServiceFaults faults;
+
+    /** Defects of this host, by system. */
+    private final ListMultimap<String, HostFacts.Defect> defects;
+
     private final Optional<WitnessReporter> witness;
     private final List<Problem> problems = new ArrayList<>();
     private final Map<ProblemCode, Integer> dataByCode = new TreeMap<>();
@@ -84,6 +92,7 @@ final class ProblemFinder {
         this.agent = agent;
         this.resources = resources;
         this.faults = faults;
+        defects = Multimaps.index(agent.probes().hostDefects(), HostFacts.Defect::system);
         witness = WitnessReporter.of(status, agent.probes().generationAge());
     }
 
@@ -216,7 +225,7 @@ final class ProblemFinder {
                     .withRemedy(OTHER_KEY_REMEDY)
                     .with("server", id)
                     .with("cause", "key"));
-        } else if (!server.state().equals("up")) {
+        } else if (!server.isUp()) {
             boolean isRefused = agent.probes().staleStates().stream()
                     .anyMatch(it -> it.server().equals(id));
             Problem problem = Problem.of(ProblemCode.SERVER_DOWN, id + " " + (isRefused ? "is down" : absence(server)))
@@ -240,7 +249,7 @@ final class ProblemFinder {
     }
 
     private static String absence(ServerStatus server) {
-        if (server.state().equals("down")) {
+        if (server.state() == AgreedState.DOWN) {
             return "is down";
         }
         if (server.reached()) {
@@ -356,7 +365,8 @@ final class ProblemFinder {
         return vacancies
                 .computeIfAbsent(name.system(), system -> vacancy(name))
                 .map(why -> problem(ProblemCode.NO_ELIGIBLE_SERVER, name, "is on no server: " + why.text())
-                        .withRemedy(why.remedy()))
+                        .withRemedy(why.remedy())
+                        .with("cause", RootCauses.NO_LEADER))
                 .orElseGet(() -> Problem.of(ProblemCode.NO_ELIGIBLE_SERVER, "nobody can hold " + describe(name))
                         .withDatum(name));
     }
@@ -494,7 +504,7 @@ final class ProblemFinder {
                             here.failures() == 1 ? "time" : "times",
                             here.lastFailure().map(why -> ": " + why).orElse(""));
             Problem problem = Problem.of(ProblemCode.SCRIPT_FAILED, message).withDatum(name);
-            addHere(problem.withRemedy(problem.remedy().replace("script", step)));
+            addHere(problem.withRemedy(ProblemCode.remedyForFailed(step)));
         } else if (here.outdated()) {
             String why = here.lastFailure()
                     .map(it -> ", because the new ones failed: " + it)
@@ -521,7 +531,7 @@ final class ProblemFinder {
                     .with("system", system)
                     .with("cause", "hold_down"));
         }
-        if (health.fitness() == Fitness.FIT && health.reason().startsWith(HostFacts.UNSET_ROUTE)) {
+        if (isFitWithUnsetRoute(health)) {
             add(Problem.of(ProblemCode.ADDRESS_UNROUTABLE, health.reasonOf(server))
                     .withRemedy(UNSET_ROUTE_REMEDY)
                     .with("server", server)
@@ -531,12 +541,33 @@ final class ProblemFinder {
             return; // The report only says whether the server is a leader or a primary.
         }
         ProblemCode code = health.isWaiting() ? ProblemCode.FAILBACK_WAITING : ProblemCode.UNFIT;
-        add(Problem.of(code, health.sentence(server, system))
+        Problem problem = Problem.of(code, health.sentence(server, system))
                 .withRemedy(remedy(code, health))
                 .with("server", server)
                 .with("system", system)
                 .with("fitness", health.word())
-                .with("reason", health.reasonOf(server)));
+                .with("reason", health.reasonOf(server));
+        add(ownDefect(server, system, health)
+                .flatMap(RootCauses::causeOf)
+                .map(it -> problem.with("cause", it))
+                .orElse(problem));
+    }
+
+    /** A standby, or a server that waits, reports the reason for that in place of the route. */
+    private static boolean isFitWithUnsetRoute(HealthCondition health) {
+        return health.fitness() == Fitness.FIT
+                && health.has(HealthCondition.Flag.UNSET_ROUTE)
+                && health.ready()
+                && health.role() != ServiceRole.STANDBY
+                && !health.reason().isEmpty();
+    }
+
+    /** Finds the defect of this host from which a condition was made. Of other hosts, no defect is known. */
+    private Optional<HostFacts.Kind> ownDefect(ServerId server, String system, HealthCondition health) {
+        return defects.get(system).stream()
+                .filter(it -> server.equals(self) && health.equals(health.withReason(it.reason())))
+                .map(HostFacts.Defect::kind)
+                .findFirst();
     }
 
     private static String remedy(ProblemCode code, HealthCondition health) {
@@ -544,7 +575,7 @@ final class ProblemFinder {
             return code.remedy();
         }
 
-        if (health.reason().startsWith(HostFacts.UNSET_ROUTE)) {
+        if (health.has(HealthCondition.Flag.UNSET_ROUTE)) {
             return UNSET_ROUTE_REMEDY;
         }
         return health.has(HealthCondition.Flag.NO_ROUTE) ? NO_ROUTE_REMEDY : code.remedy();
@@ -617,7 +648,7 @@ final class ProblemFinder {
     private void addDriver(String name, DriverReport driver) {
         boolean needed =
                 agent.layers().values().stream().anyMatch(it -> it.driver().equals(name));
-        if (needed && !driver.state().equals(DriverReport.READY)) {
+        if (needed && !driver.isReady()) {
             String why = driver.trouble().isEmpty() ? "" : ": " + driver.trouble();
             addHere(Problem.of(ProblemCode.DRIVER_NOT_READY, "driver " + name + " is " + driver.state() + why)
                     .with("driver", name));

@@ -26,7 +26,7 @@ public final class Redundancy {
             return 0;
         }
         if (status.servers().values().stream()
-                .anyMatch(it -> it.state().equals("up") && it.flags().contains(Header.Flag.OUTDATED_SETTINGS))) {
+                .anyMatch(it -> it.isUp() && it.flags().contains(Header.Flag.OUTDATED_SETTINGS))) {
             return 0; // The next owner would have only the settings that do not work.
         }
         long voters = status.servers().entrySet().stream()

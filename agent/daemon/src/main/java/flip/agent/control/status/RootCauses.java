@@ -4,11 +4,13 @@ import com.google.common.collect.Maps;
 import flip.agent.api.Problem;
 import flip.agent.api.StatusReport.LayersReport;
 import flip.membership.protocol.ServerId;
+import flip.systems.health.HostFacts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Puts each problem that follows from another one below that. So a reader sees one problem for one cause.
@@ -22,6 +24,15 @@ final class RootCauses {
 
     /** Field {@code cause} of an address whose owner has no route for it. */
     static final String NO_ROUTE = "no_route";
+
+    /** Field {@code cause} of an address or job that follows a leader or a primary, while there is none. */
+    static final String NO_LEADER = "no_leader";
+
+    /** Field {@code cause} of this server's unfitness, if an interface has no carrier. */
+    private static final String NO_CARRIER = "no_carrier";
+
+    /** Field {@code cause} of this server's unfitness, if a driver does not start. */
+    private static final String DRIVER_FAILED = "driver_failed";
 
     private enum Kind {
         /** This server cannot talk to any other. */
@@ -45,8 +56,16 @@ final class RootCauses {
 
     /** What holds for a server, with the system, datum or reason that it is about. Either may be empty. */
     private record Condition(Kind kind, String server, String subject) {
-        Condition(Kind kind) {
-            this(kind, "", "");
+        static Condition of(Kind kind) {
+            return new Condition(kind, "", "");
+        }
+
+        static Condition ofServer(Kind kind, String server) {
+            return new Condition(kind, server, "");
+        }
+
+        static Condition anyServerIsUnfit(String system) {
+            return new Condition(Kind.UNFIT, "", system);
         }
     }
 
@@ -71,6 +90,15 @@ final class RootCauses {
      */
     static List<Problem> arrange(List<Problem> problems, ServerId self, Map<String, LayersReport> layers) {
         return new RootCauses(problems, self, layers).arrange();
+    }
+
+    /** Returns the field {@code cause} for a defect of this host; empty if no other problem depends on it. */
+    static Optional<String> causeOf(HostFacts.Kind defect) {
+        return switch (defect) {
+            case NO_CARRIER -> Optional.of(NO_CARRIER);
+            case DRIVER_FAILED -> Optional.of(DRIVER_FAILED);
+            default -> Optional.empty();
+        };
     }
 
     private List<Problem> arrange() {
@@ -110,21 +138,24 @@ final class RootCauses {
     private List<Condition> shows(Problem problem) {
         String server = field(problem, "server");
         String system = field(problem, "system");
-        Condition hindered = new Condition(Kind.HINDERED, server, "");
+        Condition hindered = Condition.ofServer(Kind.HINDERED, server);
         return switch (problem.code()) {
-            case NO_CARRIER, LISTEN_ADDRESS_LOST -> List.of(new Condition(Kind.CUT_OFF));
-            case DATA_DIR_STALE -> List.of(server.equals(self) ? new Condition(Kind.CUT_OFF) : hindered);
-            case NO_QUORUM -> List.of(new Condition(Kind.NO_QUORUM));
-            case SERVER_DOWN, SERVER_SUSPECTED -> List.of(new Condition(Kind.ABSENT, server, ""));
+            case NO_CARRIER, LISTEN_ADDRESS_LOST -> List.of(Condition.of(Kind.CUT_OFF));
+            case DATA_DIR_STALE -> List.of(server.equals(self) ? Condition.of(Kind.CUT_OFF) : hindered);
+            case NO_QUORUM -> List.of(Condition.of(Kind.NO_QUORUM));
+            case SERVER_DOWN, SERVER_SUSPECTED -> List.of(Condition.ofServer(Kind.ABSENT, server));
             case DISK_FAILED -> List.of(hindered);
-            case PATH_LOST -> field(problem, "cause").equals(LONG_MESSAGES) ? List.of(hindered) : List.of();
-            case UNFIT ->
-                List.of(
+            case PATH_LOST -> hasCause(problem, LONG_MESSAGES) ? List.of(hindered) : List.of();
+            case UNFIT -> {
+                List<Condition> shown = new ArrayList<>(List.of(
                         new Condition(Kind.UNFIT, server, system),
-                        new Condition(Kind.UNFIT, "", system),
-                        new Condition(Kind.REASON, server, field(problem, "reason")),
-                        new Condition(
-                                Kind.NO_CARRIER, field(problem, "reason").contains(" no carrier ") ? server : "", ""));
+                        Condition.anyServerIsUnfit(system),
+                        new Condition(Kind.REASON, server, field(problem, "reason"))));
+                if (hasCause(problem, NO_CARRIER)) {
+                    shown.add(Condition.ofServer(Kind.NO_CARRIER, server));
+                }
+                yield shown;
+            }
             case PROGRAM_MISSING, PRIVILEGE_MISSING -> List.of(new Condition(Kind.NO_TOOL, server, system));
             case DRIVER_NOT_READY ->
                 Maps.filterValues(layers, it -> it.driver().equals(field(problem, "driver"))).keySet().stream()
@@ -138,9 +169,9 @@ final class RootCauses {
     private List<Condition> explainedBy(Problem problem) {
         String server = field(problem, "server");
         String system = field(problem, "system");
-        Condition cutOff = new Condition(Kind.CUT_OFF);
-        Condition noQuorum = new Condition(Kind.NO_QUORUM);
-        Condition hindered = new Condition(Kind.HINDERED, server, "");
+        Condition cutOff = Condition.of(Kind.CUT_OFF);
+        Condition noQuorum = Condition.of(Kind.NO_QUORUM);
+        Condition hindered = Condition.ofServer(Kind.HINDERED, server);
         Condition noTool = new Condition(Kind.NO_TOOL, server, system);
         Condition failed = new Condition(Kind.FAILED, server, datum(problem));
         // With thousands of systems, the view has no room for reasons.
@@ -148,28 +179,27 @@ final class RootCauses {
                 new Condition(Kind.REASON, field(problem, "reason").isEmpty() ? "" : server, field(problem, "reason"));
         return switch (problem.code()) {
             case NO_QUORUM, NO_CLUSTER, PATH_LOST, WITNESS_UNREACHED -> List.of(cutOff);
-            case LINK_SILENT -> List.of(cutOff, new Condition(Kind.NO_CARRIER, server, ""));
+            case LINK_SILENT -> List.of(cutOff, Condition.ofServer(Kind.NO_CARRIER, server));
             case SERVER_DOWN, NOT_JOINED -> server.equals(self) ? List.of(cutOff, hindered) : List.of(hindered);
             case SERVER_SUSPECTED -> List.of(cutOff, hindered);
             case SERVER_BEHIND, NO_LEASE -> List.of(cutOff, hindered, noQuorum);
             case OUTAGE, NOT_HELD ->
-                List.of(cutOff, noQuorum, new Condition(Kind.ABSENT, server, ""), hindered, noTool, failed);
+                List.of(cutOff, noQuorum, Condition.ofServer(Kind.ABSENT, server), hindered, noTool, failed);
             case OWNER_UNFIT -> List.of(new Condition(Kind.UNFIT, server, system));
             case NO_ANSWER ->
-                field(problem, "cause").equals(NO_ROUTE)
-                        ? List.of(new Condition(Kind.UNFIT, server, system))
-                        : List.of();
+                hasCause(problem, NO_ROUTE) ? List.of(new Condition(Kind.UNFIT, server, system)) : List.of();
             // Data without a leader or primary have a remedy of their own.
             case NO_ELIGIBLE_SERVER ->
-                problem.remedy().equals(problem.code().remedy())
-                        ? List.of(new Condition(Kind.UNFIT, "", system))
-                        : List.of();
-            case UNFIT ->
-                field(problem, "reason").contains("because driver ") ? List.of(noTool, reason) : List.of(reason);
+                hasCause(problem, NO_LEADER) ? List.of() : List.of(Condition.anyServerIsUnfit(system));
+            case UNFIT -> hasCause(problem, DRIVER_FAILED) ? List.of(noTool, reason) : List.of(reason);
             case SCRIPT_FAILED, KERNEL_LEASE_MISSING -> List.of(noTool);
             case EXCLUDED -> List.of(noTool, failed);
             default -> List.of();
         };
+    }
+
+    private static boolean hasCause(Problem problem, String cause) {
+        return field(problem, "cause").equals(cause);
     }
 
     private static String datum(Problem problem) {

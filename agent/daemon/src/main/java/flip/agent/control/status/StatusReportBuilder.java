@@ -218,7 +218,7 @@ public final class StatusReportBuilder {
 
     private static List<LinkReport> paths(ServerId id, NodeStatus.ServerStatus server, AgentPart agentPart) {
         // Two servers without a vote seldom talk, so silence alone means nothing.
-        boolean answers = server.reached() || (server.state().equals("up") && !server.suspected());
+        boolean answers = server.reached() || (server.isUp() && !server.suspected());
         List<InetAddress> lost = agentPart.probes().lostPaths().stream()
                 .filter(it -> it.server().equals(id))
                 .map(NetworkPaths.LostPath::from)
@@ -243,7 +243,7 @@ public final class StatusReportBuilder {
             NodeStatus status,
             AgentPart agentPart) {
         return new ServerReport(
-                server.state(),
+                lower(server.state()),
                 server.since().toMillis(),
                 server.sinceExact(),
                 server.incarnation(),

@@ -40,9 +40,11 @@ import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Order;
 import flip.systems.catalog.Step;
 import flip.systems.catalog.SystemSpec;
+import flip.systems.health.HostFacts;
 import flip.systems.reconciler.HoldingState;
 import flip.systems.status.AddressPings;
 import flip.systems.status.NodeStatus;
+import flip.systems.status.NodeStatus.AgreedState;
 import flip.systems.status.NodeStatus.DatumStatus;
 import flip.systems.status.NodeStatus.GroupStatus;
 import flip.systems.status.NodeStatus.ServerStatus;
@@ -84,7 +86,10 @@ class StatusReportBuilderTest {
     private long settled = 9;
     private int reached = 2;
     private boolean leased = true;
-    private String otherState = "up";
+    private static final String REASON = "this host has no carrier on interface eth0";
+
+    private List<HostFacts.Defect> hostDefects = List.of();
+    private AgreedState otherState = AgreedState.UP;
     private List<Order> orders = List.of();
     private List<SystemSpec> systems = List.of();
     private boolean suspected;
@@ -113,7 +118,10 @@ class StatusReportBuilderTest {
                 Duration.ofMillis(700),
                 9,
                 ImmutableSortedMap.of(
-                        SELF, server("up", false, ImmutableSet.of()), OTHER, server(otherState, suspected, told)),
+                        SELF,
+                        server(AgreedState.UP, false, ImmutableSet.of()),
+                        OTHER,
+                        server(otherState, suspected, told)),
                 ImmutableSortedMap.of(
                         "ip",
                         new SystemStatus(
@@ -147,6 +155,7 @@ class StatusReportBuilderTest {
                         ownProblems,
                         new NodeSnapshot.Probes(
                                 ImmutableListMultimap.of(),
+                                hostDefects,
                                 Map.of(),
                                 List.of(),
                                 List.of(),
@@ -181,7 +190,7 @@ class StatusReportBuilderTest {
                 .with(exclusions, conditions);
     }
 
-    private ServerStatus server(String state, boolean suspected, ImmutableSet<Header.Flag> problems) {
+    private ServerStatus server(AgreedState state, boolean suspected, ImmutableSet<Header.Flag> problems) {
         return new ServerStatus(
                 state,
                 since,
@@ -278,7 +287,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aServerThatIsDownDegrades() {
-        otherState = "down";
+        otherState = AgreedState.DOWN;
 
         assertThat(report().health()).isEqualTo(Health.DEGRADED);
         assertThat(report().problems()).extracting(Problem::message).containsExactly("flip1 is down");
@@ -536,7 +545,7 @@ class StatusReportBuilderTest {
     }
 
     private void becomes(ServerId server, Fitness fitness, String... systems) {
-        HealthCondition condition = HealthCondition.of(fitness, "this host has no carrier on interface eth0");
+        HealthCondition condition = HealthCondition.of(fitness, REASON);
         conditions.put(
                 server,
                 new ServerConditions(
@@ -625,7 +634,7 @@ class StatusReportBuilderTest {
 
     @Test
     void aServerThatLongMessagesDoNotReachIsDownForThatReason() {
-        otherState = "down";
+        otherState = AgreedState.DOWN;
         brokenPaths = ImmutableSetMultimap.of(OTHER, SELF);
 
         assertThat(tree()).isEqualTo("path_lost -server_down");
@@ -635,7 +644,7 @@ class StatusReportBuilderTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anOldDataDirIsToBeEmptiedOnlyIfAQuorumCanLetItInAgain(boolean hasQuorum) {
-        otherState = "down";
+        otherState = AgreedState.DOWN;
         staleStates = List.of(new StaleState(OTHER, SELF, hasQuorum));
 
         assertThat(tree()).isEqualTo("data_dir_stale -server_down");
@@ -655,7 +664,29 @@ class StatusReportBuilderTest {
         becomes(SELF, Fitness.UNFIT, "mail");
         ownProblems = List.of(Problem.of(ProblemCode.LINK_SILENT, "nobody hears this host"));
 
+        assertThat(tree()).as("whatever a check prints").isEqualTo("unfit link_silent");
+
+        hostDefects = List.of(new HostFacts.Defect("mail", HostFacts.Kind.NO_CARRIER, REASON));
         assertThat(tree()).isEqualTo("unfit -link_silent");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DRIVER_FAILED, driver_not_ready -unfit", "NO_INTERFACE, unfit driver_not_ready"})
+    void anUnfitServerIsAnEffectOfItsDriverOnlyIfThatIsTheDefect(HostFacts.Kind defect, String tree) {
+        drivers = Map.of("d", new DriverReport("gone", 1, 0, "", false, "it has ended"));
+        layers = Map.of("mail", new LayersReport("d", false, ""));
+        becomes(SELF, Fitness.UNFIT, "mail");
+        hostDefects = List.of(new HostFacts.Defect("mail", defect, REASON));
+
+        assertThat(tree()).isEqualTo(tree);
+    }
+
+    @Test
+    void aRouteThatCannotBeSetIsKnownByItsFlag() {
+        reports(OTHER, HealthCondition.of(Fitness.FIT, "no gateway").with(HealthCondition.Flag.UNSET_ROUTE, true));
+
+        assertThat(tree()).isEqualTo("address_unroutable");
+        assertThat(report().problems().get(0).line()).startsWith("no gateway. Correct `routes`");
     }
 
     @Test
@@ -816,7 +847,7 @@ class StatusReportBuilderTest {
 
     @Test
     void nobodyIsToldToStartAnAgentThatAnswers() {
-        otherState = "out";
+        otherState = AgreedState.OUT;
 
         assertThat(report().problems().get(0).line()).contains("is joining", "Its agent runs");
     }

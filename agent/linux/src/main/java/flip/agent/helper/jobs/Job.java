@@ -29,8 +29,13 @@ final class Job {
         GONE
     }
 
-    /** The words of an {@code alive}. The name is "SYSTEM DATUM". */
-    record Request(String id, String system, String name, JobSpec spec) {}
+    /**
+     * The words of an {@code alive}.
+     *
+     * @param name "SYSTEM DATUM"
+     * @param wantsExitCode whether the line {@code exit CODE} is sent when the job ends by itself
+     */
+    record Request(String id, String system, String name, JobSpec spec, boolean wantsExitCode) {}
 
     private final Kernel kernel;
     private final LineChannel agent;
@@ -206,6 +211,9 @@ final class Job {
     private void reportExit(int waitStatus) throws ErrnoException {
         forwardOutput();
         int signal = waitStatus & 0x7f; // WTERMSIG of wait(2)
+        if (request.wantsExitCode()) {
+            agent.send("exit " + (signal == 0 ? waitStatus >> 8 : 128 + signal));
+        }
         String how = signal == 0 ? "with exit code " + (waitStatus >> 8) : "by signal " + signal;
         String said = output.lastLine().isEmpty()
                 ? ""

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * has the process id.
  *
  * <p>{@code flip elect} has two more lines. {@code deadline MILLISECONDS} names the moment of KILL at the latest, on
- * the clock of {@code renew}. {@code lock JSON} is for the {@link LockReleaser}.
+ * the clock of {@code renew}. {@code lock JSON} is for the {@link LockReleaser}. It also gets one more: {@code exit
+ * CODE} comes before {@code finished}, and has the exit code as a shell reports it.
  *
  * <p>A second thread launches the jobs, so a slow start delays no end.
  */
@@ -249,7 +250,7 @@ public final class JobSupervisor {
                         new Job(
                                 kernel,
                                 agent,
-                                new Job.Request(id, system, name, spec),
+                                new Job.Request(id, system, name, spec, releaser != null),
                                 launch(spec),
                                 urgentGrace,
                                 logRate));
