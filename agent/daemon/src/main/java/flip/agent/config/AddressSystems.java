@@ -296,7 +296,7 @@ final class AddressSystems {
                         ProblemText.quoted(prefix)
                                 + " is not a prefix length for "
                                 + InetAddresses.toAddrString(address),
-                        "Write 1 to " + longest + ", in the datum or as \"prefix\" in its config.");
+                        "Write 1 to " + longest + ", after the address or as \"prefix\" in its config.");
             }
         }
     }
@@ -321,8 +321,7 @@ final class AddressSystems {
                         ProblemText.quoted(datum.value()) + " is " + other.by,
                         "See line "
                                 + other.position.line()
-                                + ". Write an address that no server has for itself, and no other"
-                                + " datum.");
+                                + ". Write an address that is used nowhere else in this file.");
                 return;
             }
         }

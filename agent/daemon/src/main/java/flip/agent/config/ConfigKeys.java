@@ -114,9 +114,9 @@ record ConfigKeys(String of, ImmutableSortedSet<String> known, ImmutableSortedSe
             "ca_file",
             "insecure");
 
-    static final ConfigKeys DATUM = keys("a datum", "id", "prefer", "config", "group");
+    static final ConfigKeys DATUM = keys("an entry of \"data\"", "id", "prefer", "config", "group");
 
-    static final ConfigKeys GROUP_MEMBER = keys("a datum of a group", "id", "config");
+    static final ConfigKeys GROUP_MEMBER = keys("a member of a group", "id", "config");
 
     static final ConfigKeys ADMIN =
             new ConfigKeys("admin", ImmutableSortedSet.of("socket", "http"), ImmutableSortedSet.of("group"));

@@ -70,7 +70,10 @@ final class DataReader {
                         .flatMap(this::dataGroup)
                         .ifPresent(groups::add);
             } else {
-                problems.error(item.position(), "a datum must be a string or an object, not " + item.kind(), EXAMPLE);
+                problems.error(
+                        item.position(),
+                        "an entry of \"data\" must be a string or an object, not " + item.kind(),
+                        EXAMPLE);
             }
         }
         return kind == SystemSpec.Kind.SINGLETON ? asOne(groups.build()) : groups.build();
@@ -89,8 +92,8 @@ final class DataReader {
                     "group",
                     "only a shard system can have groups",
                     kind == SystemSpec.Kind.SINGLETON
-                            ? "All data of a singleton move together anyway."
-                            : "All data of a replicated system are everywhere anyway.");
+                            ? "All addresses or jobs of a singleton move together anyway."
+                            : "A replicated system is on each of its servers anyway.");
             return Optional.empty();
         }
         ScriptConfig shared = within(config, fields);
@@ -131,7 +134,7 @@ final class DataReader {
         if (preferred.size() > 1) {
             problems.error(
                     seen.firstEntry().getValue(),
-                    "data of singleton "
+                    "the addresses or jobs of singleton "
                             + system
                             + " prefer different servers: "
                             + preferred.stream()
@@ -156,7 +159,7 @@ final class DataReader {
         if (first != null) {
             problems.duplicate(
                     position,
-                    ProblemText.quoted(name) + " is the name of two groups, or of a group and a datum",
+                    ProblemText.quoted(name) + " is the name of two groups, or of a group and an address or job",
                     "The other one is in line " + first.line() + ".");
         }
         return first == null;
@@ -168,8 +171,8 @@ final class DataReader {
         if (written.isPresent() && kind == SystemSpec.Kind.REPLICATE) {
             fields.refuse(
                     "prefer",
-                    "data of a replicated system cannot prefer a server",
-                    "Remove it: they are on every server of the system.");
+                    "a replicated system cannot prefer a server",
+                    "Remove it: such a system is on each of its servers.");
             return ImmutableList.of();
         }
         return written.stream()
@@ -215,7 +218,7 @@ final class DataReader {
         if (first != null) {
             problems.duplicate(
                     position,
-                    "datum " + ProblemText.quoted(id) + " is in system " + system + " twice",
+                    ProblemText.quoted(id) + " is in system " + system + " twice",
                     "The first one is in line " + first.line() + ". Keep one of them.");
             return Optional.empty();
         }
@@ -225,7 +228,8 @@ final class DataReader {
     private boolean isName(String name, SourcePosition position) {
         String fault = NameSyntax.fault(name);
         if (!fault.isEmpty()) {
-            problems.error(position, "a datum's name " + fault, "Scripts get it as their first argument.");
+            problems.error(
+                    position, "the name of an address or job " + fault, "Scripts get it as their first argument.");
         }
         return fault.isEmpty();
     }

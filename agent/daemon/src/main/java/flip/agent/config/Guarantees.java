@@ -68,7 +68,7 @@ public record Guarantees(ImmutableList<String> sentences) {
 
     private static String agreement(ClusterConfig configuration) {
         if (hasWitness(configuration)) {
-            return "Nothing moves unless both voters agree, or the witness lets one decide alone; any one of the three can be lost.";
+            return "Nothing moves unless both voters agree, or the witness gives one the casting vote; any one of the three can be lost.";
         }
         int voters = configuration.roster().voters().size();
         int spare = voters - configuration.quorum();
@@ -116,7 +116,7 @@ public record Guarantees(ImmutableList<String> sentences) {
         Timing timing = configuration.timing();
         Duration spare = timing.pingTimeout().dividedBy(2);
         return List.of(
-                "A claim may take %s when the standby is lost. After that, the owner has no lease until the witness answers. A claim longer than %s delays a failover."
+                "The witness may take %s to answer when the standby is lost. After that, the owner has no lease until the answer comes. An answer later than %s delays a failover."
                         .formatted(Durations.spelled(spare), Durations.spelled(timing.guard())));
     }
 
@@ -198,8 +198,8 @@ public record Guarantees(ImmutableList<String> sentences) {
         boolean stops = spec.policy() == SystemSpec.NoQuorumPolicy.STOP;
         if (spec.steps().size() > 1 && spec.groups().size() > 1) {
             lines.add(
-                    "Each group, and each datum outside a group, gets its own scripts and job, so several servers run them at once."
-                            + " \"type\": \"singleton\" keeps all data together.");
+                    "Each group, and each address outside a group, gets its own scripts and job, so several servers run them at once."
+                            + " \"type\": \"singleton\" keeps them all together.");
         }
         if (spec.isLaterStep(Step.SCRIPTS)) {
             lines.add(

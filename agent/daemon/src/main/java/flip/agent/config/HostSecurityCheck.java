@@ -91,7 +91,7 @@ final class HostSecurityCheck {
                 .unsafe(
                         name.position(),
                         ProblemText.quoted(name.value()) + " is not listed in \"programs\"",
-                        "List it there on every server, or put it into scripts_dir. Whoever has the key can run it with any datum.");
+                        "List it there on every server, or put it into scripts_dir. Whoever has the key can run it with any argument.");
     }
 
     /** All problems of the file. A cluster on loopback is a trial: nothing is unsafe there. */

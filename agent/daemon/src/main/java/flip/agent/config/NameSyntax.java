@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 final class NameSyntax {
     private NameSyntax() {}
 
-    /** Says what is wrong with a name, to follow "a datum's name"; empty if it is valid. */
+    /** Says what is wrong with a name, to follow "a system's name"; empty if it is valid. */
     static String fault(String name) {
         if (name.isEmpty()) {
             return "must have at least one character";

@@ -124,12 +124,12 @@ public final class ResourceAgentReader {
         String alternative = isDriver() || fields.has("run")
                 ? "\"/bin/true\" if there is nothing to do."
                 : "a \"driver\" in place of \"alive\" and \"down\".";
-        fields.require(key, "Write the name of the script that " + verb + " a datum, or " + alternative);
+        fields.require(key, "Write the name of the script that " + verb + " an address, or " + alternative);
         String name = name(key, "Write the name of a script.");
         if (isDriver() && AddressSystems.isShipped(name)) {
             fields.refuse(
                     key,
-                    name + " cannot run beside a driver, which holds the datum itself",
+                    name + " cannot run beside a driver, which holds the address itself",
                     "Remove \"alive\" and \"down\", or name scripts of your own there.");
         }
         return name;

@@ -38,7 +38,7 @@ final class SupervisionReader {
 
     Supervision read(SystemSpec.Kind kind) {
         if (kind == SystemSpec.Kind.REPLICATE && !failback().isZero()) {
-            fields.refuse("failback", "replicated data do not move, and so do not return", "Remove it.");
+            fields.refuse("failback", "nothing moves in a replicated system, so nothing returns", "Remove it.");
         }
         Supervision usual = Supervision.NONE;
         Supervision written = new Supervision(
@@ -91,12 +91,12 @@ final class SupervisionReader {
         if (kind == SystemSpec.Kind.REPLICATE) {
             fields.refuse(
                     "follow",
-                    "replicated data are on every server, so they cannot follow a leader",
+                    "a replicated system is on every server, so it cannot follow a leader",
                     "Remove \"follow\" or \"type\".");
         }
         requireForFollow("no_quorum_policy", "stop", "a server without a lease has no leader");
-        requireForFollow("when_all_fail", "release", "only a fit leader has the data");
-        requireForFollow("failback", "auto", "the data go to each new leader at once");
+        requireForFollow("when_all_fail", "release", "only a fit leader holds the system");
+        requireForFollow("failback", "auto", "the system goes to each new leader at once");
         return path;
     }
 
@@ -239,7 +239,9 @@ final class SupervisionReader {
         }
         if (fields.has("follow")) {
             check.refuse(
-                    "role", "data cannot follow both an election and a role check", "Remove \"follow\" or \"role\".");
+                    "role",
+                    "a system cannot follow both an election and a role check",
+                    "Remove \"follow\" or \"role\".");
         }
         return true;
     }

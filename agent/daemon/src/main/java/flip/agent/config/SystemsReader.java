@@ -114,7 +114,7 @@ final class SystemsReader {
         if (carriers.isEmpty()) {
             problems.warning(
                     member.position(),
-                    "no server carries system " + name + ", so no server can hold its data",
+                    "no server carries system " + name + ", so no server can hold its addresses or jobs",
                     "Add " + ProblemText.quoted(name) + " to the \"systems\" of some servers.");
         }
         ResourceAgentReader agentReader = new ResourceAgentReader(fields);
@@ -144,8 +144,8 @@ final class SystemsReader {
                 && groups.stream().anyMatch(it -> !it.preferred().isEmpty())) {
             fields.refuse(
                     "follow",
-                    "data that follow a leader cannot prefer a server",
-                    "Remove \"prefer\" from the data of system " + name + ".");
+                    "a system that follows a leader cannot prefer a server",
+                    "Remove \"prefer\" from the \"data\" of system " + name + ".");
         }
         SystemSpec.NoQuorumPolicy policy = fields.choice("no_quorum_policy", POLICIES)
                 .orElse(

@@ -93,7 +93,7 @@ final class VirtualMacCheck {
             refuse(
                     use,
                     "would not move to server " + server + " with " + use.user(),
-                    "Write \"mac\" in the config of the datum or group, and not in that of a server.");
+                    "Write \"mac\" in the config of the address or group, and not in that of a server.");
         } else if (WatchedAddresses.isLoopback(text(config, "interface"))) {
             refuse(use, "cannot be on a loopback", "Remove \"mac\", or choose an Ethernet interface.");
         } else if (config.find("label").isPresent()) {
@@ -114,7 +114,7 @@ final class VirtualMacCheck {
             refuse(
                     use,
                     "could be on two servers at once, with " + both,
-                    "Write another \"mac\" in the config of each datum, or put both into one \"group\".");
+                    "Write another \"mac\" in the config of each address, or put both into one \"group\".");
         } else if (!first.interfaces().equals(use.interfaces())) {
             refuse(use, "would be on two interfaces, with " + both, "Write another \"mac\" for each interface.");
         }

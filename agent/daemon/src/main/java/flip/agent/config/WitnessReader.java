@@ -142,7 +142,9 @@ final class WitnessReader {
         }
         if (ownAddresses().anyMatch(gateway.get().inetAddress()::equals)) {
             witness.refuse(
-                    "gateway", "the gateway " + gateway.get() + " is a server or a datum of this cluster", remedy);
+                    "gateway",
+                    "the gateway " + gateway.get() + " is a server or a virtual address of this cluster",
+                    remedy);
         }
         return new Witness.Gateway(gateway.get().toString());
     }
@@ -164,7 +166,7 @@ final class WitnessReader {
             if (spec.policy() == SystemSpec.NoQuorumPolicy.FREEZE && spec.kind() != SystemSpec.Kind.REPLICATE) {
                 witness.refuse(
                         "gateway",
-                        "beside a gateway as witness, the system \"%s\" must release its data without a quorum"
+                        "beside a gateway as witness, the system \"%s\" must release its addresses without a quorum"
                                 .formatted(spec.name()),
                         "Write \"no_quorum_policy\": \"stop\" there.");
             }
@@ -174,7 +176,7 @@ final class WitnessReader {
                 && systems.stream().allMatch(it -> WatchedAddresses.of(it).isEmpty())) {
             witness.refuse(
                     "gateway",
-                    "a gateway as witness needs an address among the data, with an \"interface\" that is no loopback",
+                    "a gateway as witness needs a virtual address with an \"interface\" that is no loopback",
                     USE_A_STORE);
         }
     }

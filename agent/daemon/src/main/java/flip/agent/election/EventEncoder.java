@@ -70,7 +70,7 @@ final class EventEncoder {
             case SILENT -> "the connection was silent for its ttl";
             case NO_LEASE -> "this server has lost its lease";
             case DRAINED -> "this server is drained";
-            case UNFIT -> "this server cannot hold the data that follow the path, and another candidate's can";
+            case UNFIT -> "this server cannot hold the system that follows the path, and another candidate's can";
             case MAX_TTL -> "its ttl is above the cluster's max_ttl, which was lowered";
             case NOT_UP -> "this server has left the cluster, or was voted down";
         };

@@ -97,8 +97,8 @@ final class Routes {
         StatusReport report = service.status();
         StatusReport.DatumReport datum = Optional.ofNullable(report.systems().get(request.text("system")))
                 .flatMap(system -> Optional.ofNullable(system.data().get(request.text("datum"))))
-                .orElseThrow(() ->
-                        new HttpException(404, "not_found", "no such datum is configured; write /health/SYSTEM/DATUM"));
+                .orElseThrow(() -> new HttpException(
+                        404, "not_found", "no such address or job is configured; write /health/SYSTEM/DATUM"));
         boolean serves = report.serves(request.text("system"), request.text("datum"));
         return verdict(request, serves, Map.of("here", datum.here()), datum);
     }

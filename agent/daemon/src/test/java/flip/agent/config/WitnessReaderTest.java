@@ -69,7 +69,7 @@ class WitnessReaderTest {
     void aGatewayIsAnotherHost() {
         for (String own : List.of("10.0.0.11", "10.0.0.50")) {
             assertThat(Fixtures.problems(GATEWAY.replace("\"10.0.0.1\"", '"' + own + '"')))
-                    .contains("is a server or a datum");
+                    .contains("is a server or a virtual address");
         }
         for (String wrong : List.of("router", "127.0.0.1", "10.0.0.1/24")) {
             assertThat(Fixtures.problems(GATEWAY.replace("\"10.0.0.1\"", '"' + wrong + '"')))
@@ -84,13 +84,13 @@ class WitnessReaderTest {
                 .contains("\"run\" needs one owner");
         assertThat(Fixtures.problems(GATEWAY.replace("\"driver\"", "\"follow\": \"/db\", \"driver\"")))
                 .contains("\"follow\" needs one owner");
-        assertThat(Fixtures.problems(GATEWAY.replace("eth0", "lo"))).contains("needs an address among the data");
+        assertThat(Fixtures.problems(GATEWAY.replace("eth0", "lo"))).contains("needs a virtual address");
     }
 
     @Test
     void aGatewayIsRefusedBesideDataThatStayWithoutAQuorum() {
         assertThat(Fixtures.problems(GATEWAY.replace("\"driver\"", "\"no_quorum_policy\": \"freeze\", \"driver\"")))
-                .contains("the system \"ip\" must release its data", "\"no_quorum_policy\": \"stop\"");
+                .contains("the system \"ip\" must release its addresses", "\"no_quorum_policy\": \"stop\"");
     }
 
     @Test
@@ -107,7 +107,7 @@ class WitnessReaderTest {
     @Test
     void validateSaysWhatEachWitnessPromises() {
         assertThat(guarantees(STORE))
-                .contains("Failover, when a server is lost: at most 1.375 s", "A claim may take 500 ms")
+                .contains("Failover, when a server is lost: at most 1.375 s", "The witness may take 500 ms")
                 .doesNotContain("There is no failover", "each voter keeps", Guarantees.GATEWAY_RISK);
         assertThat(guarantees(GATEWAY)).contains(Guarantees.GATEWAY_RISK, "Apart from that");
     }

@@ -119,7 +119,7 @@ class AdminServerTest {
                 .contains("exit code 1");
         assertThat(get(well, "/health/ip/192.168.0.9"))
                 .startsWith("HTTP/1.1 404")
-                .contains("no such datum");
+                .contains("no such address or job");
         assertThat(get(well, "/health/ip")).startsWith("HTTP/1.1 404");
     }
 

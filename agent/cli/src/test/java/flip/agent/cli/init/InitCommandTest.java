@@ -249,7 +249,7 @@ class InitCommandTest {
                 "a=10.0.0.1 b=10.0.0.2 --witness nfs --address 10.0.0.50 | is no witness: write s3, ssh",
                 "a=10.0.0.1 b=10.0.0.2 --witness gateway --address 10.0.0.50 | as in gateway=10.0.0.254",
                 "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.2 --address 10.0.0.50 | is no gateway",
-                "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.50 --address 10.0.0.50 | a server or a datum",
+                "a=10.0.0.1 b=10.0.0.2 --witness gateway=10.0.0.50 --address 10.0.0.50 | a server or a virtual address",
                 "a=10.0.0.1 b=10.0.0.2 c=10.0.0.3 --witness s3 --address 10.0.0.50 | leave --witness out",
                 "a=10.0.0.1 b c=10.0.0.3 --address 10.0.0.50 | \"b\" is no server: write NAME=IP",
                 "a=10.0.0.1 =10.0.0.2 c=10.0.0.3 --address 10.0.0.50 | id has 1 to 64 bytes",
