@@ -23,6 +23,13 @@
     </dependency>
     <dependency>
       <groupId>io.flip</groupId>
+      <artifactId>flip-membership</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.flip</groupId>
       <artifactId>flip-systems</artifactId>
     </dependency>
     <dependency>

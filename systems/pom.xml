@@ -16,5 +16,12 @@
       <groupId>io.flip</groupId>
       <artifactId>flip-membership</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.flip</groupId>
+      <artifactId>flip-membership</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -45,7 +45,7 @@ final class ClusterSwitch {
         }
         if (self.knownView().isFormed() && !foreignViews.isEmpty()) {
             Optional<View> successor = foreignViews.successor(now);
-            if (self.rules().has(Rule.SUCCESSOR_IS_FOLLOWED) && successor.isPresent()) {
+            if (successor.isPresent()) {
                 begin(
                         "an operator said that this server, or others of its cluster, were lost, and a"
                                 + " new cluster was formed without them",

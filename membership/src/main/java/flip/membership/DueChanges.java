@@ -34,11 +34,13 @@ final class DueChanges {
      * candidate needs a new view, too (R21).
      */
     boolean isRepairDue(Moment now) {
-        return self.knownConfigs().isCandidateStuck(now)
-                || isPlacementDue()
-                || (self.rules().has(Rule.REPAIR_UNCHOSEN)
-                        && self.stateTracker().current().accepted().epoch()
-                                > self.knownView().epoch());
+        return self.knownConfigs().isCandidateStuck(now) || isPlacementDue() || hasUnchosenView();
+    }
+
+    /** R9: returns whether this voter has accepted a view that is not known to be chosen. */
+    private boolean hasUnchosenView() {
+        return self.stateTracker().current().accepted().epoch()
+                > self.knownView().epoch();
     }
 
     /**

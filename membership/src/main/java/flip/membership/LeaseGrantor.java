@@ -26,8 +26,7 @@ final class LeaseGrantor {
      */
     LeaseGrant grant(Moment now, ServerId to, Incarnation incarnation, Moment echoed) {
         Duration length = length();
-        boolean heard = !self.rules().has(Rule.GRANT_NEEDS_ECHO) // R10: the holder must hear this voter.
-                || now.since(echoed).compareTo(length) <= 0;
+        boolean heard = now.since(echoed).compareTo(length) <= 0; // R10: the holder must hear this voter.
         if (!heard || length.compareTo(Duration.ZERO) <= 0 || !mayGrant(to, incarnation)) {
             return LeaseGrant.NONE;
         }
@@ -64,10 +63,8 @@ final class LeaseGrantor {
         if (accepted.generation() > known.generation()) {
             return false;
         }
-        // R8: the accepted view counts, chosen or not. With the rule off, only the known view
-        // counts.
-        boolean ahead = accepted.epoch() > known.epoch() && self.rules().has(Rule.PROPOSED_DOWN_GETS_NO_GRANT);
-        View newest = ahead ? accepted : known;
+        // R8: the accepted view counts, chosen or not.
+        View newest = accepted.epoch() > known.epoch() ? accepted : known;
         return newest.isUp(to, incarnation) && !self.proposedDowns().has(to, incarnation);
     }
 }

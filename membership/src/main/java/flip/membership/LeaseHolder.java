@@ -66,7 +66,7 @@ final class LeaseHolder {
 
     /** R13: keeps the lease of the old generation until it ends by itself, under its own N and Q. */
     void generationEnds(View ended, Incarnation incarnation) {
-        if (ended.isUp(self.id(), incarnation) && self.rules().has(Rule.LEASE_CARRIES_OVER)) {
+        if (ended.isUp(self.id(), incarnation)) {
             carriedUntil = Moment.later(carriedUntil, ofPresentGeneration(ended));
         }
         until.clear();

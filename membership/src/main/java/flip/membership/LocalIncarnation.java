@@ -252,7 +252,7 @@ final class LocalIncarnation {
 
     /** R17: ends this incarnation, because its last will may have been sent. */
     void lastWillMayBeSent(Effects effects) {
-        if (lastWillIssued > number && self.rules().has(Rule.INCARNATION_ENDS_WITH_ITS_DRIVER)) {
+        if (lastWillIssued > number) {
             leaseHolder.forfeit();
             if (isLiving()) {
                 end("the driver that had its last will is gone", effects);

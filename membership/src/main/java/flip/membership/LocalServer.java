@@ -29,7 +29,6 @@ import java.util.random.RandomGenerator;
  *
  * @param id this server
  * @param version software of this server
- * @param rules rules in force
  * @param random the only source of randomness
  * @param stateTracker state that must survive a restart
  * @param members the other servers
@@ -42,7 +41,6 @@ import java.util.random.RandomGenerator;
 record LocalServer(
         ServerId id,
         AgentVersion version,
-        Rules rules,
         RandomGenerator random,
         StateTracker stateTracker,
         Members members,

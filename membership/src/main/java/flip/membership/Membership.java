@@ -61,7 +61,6 @@ public final class Membership {
      * @param reader reader for configuration texts; refuses with IllegalArgumentException
      * @param persistentState state from the disk; empty for a new server or a lost disk
      * @param random only source of random numbers
-     * @param rules {@link Rules#ALL} in production
      */
     public Membership(
             ServerId id,
@@ -71,19 +70,17 @@ public final class Membership {
             Placer placer,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
-            Moment now,
-            Rules rules) {
+            Moment now) {
         StateTracker stateTracker = StateTracker.of(persistentState, random);
         self = new LocalServer(
                 id,
                 new AgentVersion(AgentVersion.LEVEL, version),
-                rules,
                 random,
                 stateTracker,
                 new Members(id, now),
                 new KnownConfigs(reader, file, persistentState),
                 new SequenceNumbers(stateTracker),
-                new ProposedDowns(rules),
+                new ProposedDowns(),
                 new ExclusionRequests(),
                 new WriteLatency());
         startedAt = now;

@@ -51,18 +51,13 @@ final class PrepareReplies {
      *
      * @param voters N
      * @param quorum Q; at least so many have replied
-     * @param rules without R3 the highest ballot is taken, as in plain Paxos
      */
-    Message.Promised base(int voters, int quorum, Rules rules) {
+    Message.Promised base(int voters, int quorum) {
         List<Message.Promised> sorted = answers.values().stream()
                 .map(Answer::promised)
                 .sorted(Comparator.comparing(Message.Promised::acceptedBallot))
                 .toList();
-        int at = sorted.size() - 1;
-        if (rules.has(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN)) {
-            at = Math.min(at, voters - quorum);
-        }
-        return sorted.get(at);
+        return sorted.get(Math.min(sorted.size() - 1, voters - quorum)); // R3.
     }
 
     /** Returns the identity with which each voter replied. */

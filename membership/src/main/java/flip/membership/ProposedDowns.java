@@ -15,17 +15,10 @@ final class ProposedDowns {
     private record ProposedDown(Incarnation incarnation, long proposedEpoch, long knownEpoch) {}
 
     private final TreeMap<ServerId, ProposedDown> proposed = new TreeMap<>();
-    private final Rules rules;
 
-    ProposedDowns(Rules rules) {
-        this.rules = rules;
-    }
-
-    /** Notes the incarnations that end in a view which this voter is asked to accept. */
+    /** R8: notes the incarnations that end in a view which this voter is asked to accept. */
     void asked(View view, View known) {
-        if (!rules.has(Rule.PROPOSED_DOWN_GETS_NO_GRANT)) {
-            return;
-        }
+
         view.serverStates().forEach((id, serverState) -> {
             ServerState before = known.serverStates().get(id);
             if (serverState.state() == ServerState.State.DOWN

@@ -258,7 +258,7 @@ final class Proposer {
             return;
         }
         View known = self.knownView();
-        Message.Promised base = replies.base(voters.size() + (known.hasWitness() ? 1 : 0), quorum, self.rules());
+        Message.Promised base = replies.base(voters.size() + (known.hasWitness() ? 1 : 0), quorum);
         if (!known.isSupported()) {
             reset(); // A reply has brought this view.
             wakeAt = Moment.FOREVER;
@@ -277,24 +277,24 @@ final class Proposer {
             wakeAt = Moment.earlier(againAt, startedAt.plus(self.roundTripBound()));
             return;
         }
-        if (unchosen && self.rules().has(Rule.CHANGE_ONLY_ON_CHOSEN)) {
+        if (unchosen) {
             // R4: a view that may have been chosen is proposed again unchanged. Changes wait.
             changes = ImmutableList.of();
             propose(now, latest, effects);
             return;
         }
-        if (agreed.isEmpty() && dueChanges.isBound(now) && self.rules().has(Rule.UNCHOSEN_DOWN_IS_UNDONE)) {
+        if (agreed.isEmpty() && dueChanges.isBound(now)) {
             // R9: this voter withholds grants because of a view that was not chosen, and too few
             // agree to that view by now. A view without changes frees all voters that do so.
             changes = ImmutableList.of();
-            propose(now, new ViewBuilder(known, self.rules()).placed(self.knownConfigs(), placer), effects);
+            propose(now, new ViewBuilder(known).placed(self.knownConfigs(), placer), effects);
             return;
         }
         if (agreed.isEmpty()) {
             schedulePrepareRetry(now);
             return;
         }
-        ViewBuilder builder = new ViewBuilder(latest, self.rules());
+        ViewBuilder builder = new ViewBuilder(latest);
         agreed.forEach(change -> builder.make(change, self.knownConfigs()));
         if (builder.made().isEmpty()) {
             failed(now, true);

@@ -143,9 +143,7 @@ final class RecoveryProtocol {
         if (!about) {
             return Optional.of(self.id() + " belongs to another cluster; run the command there");
         }
-        if (!self.rules().has(Rule.RECOVERY_ONLY_WITHOUT_QUORUM)) {
-            return Optional.empty();
-        }
+
         if (self.reachesQuorum(now)) {
             return Optional.of(self.id()
                     + " reaches "
@@ -214,9 +212,7 @@ final class RecoveryProtocol {
     }
 
     private ImmutableList<ServerId> awaited() {
-        return self.rules().has(Rule.RECOVERY_BY_ALL)
-                ? Sets.difference(others(order.lost()), agreed).immutableCopy().asList()
-                : ImmutableList.of();
+        return Sets.difference(others(order.lost()), agreed).immutableCopy().asList();
     }
 
     /** Asks silent voters again, once in a gossip interval. */

@@ -34,7 +34,6 @@ import java.util.random.RandomGenerator;
 /** Builds the next view from a base and agreed changes. It decides nothing. */
 final class ViewBuilder {
     private final View base;
-    private final Rules rules;
     private final TreeMap<ServerId, ServerState> serverStates;
     private final TreeSet<Exclusion> exclusions;
     private final TreeMap<ServerId, ServerConditions> conditions;
@@ -46,9 +45,8 @@ final class ViewBuilder {
     private RecoveryHistory recoveryHistory;
     private long witness;
 
-    ViewBuilder(View base, Rules rules) {
+    ViewBuilder(View base) {
         this.base = base;
-        this.rules = rules;
         serverStates = new TreeMap<>(base.serverStates());
         exclusions = new TreeSet<>(base.exclusions());
         conditions = new TreeMap<>(base.conditions());
@@ -203,8 +201,8 @@ final class ViewBuilder {
                 admit.identity() == admit.formerIdentity()
                         ? serverState.withVoter(seat)
                         : new ServerState(new Incarnation(admit.identity(), 0), ServerState.State.OUT, seat));
-        if (seat && rules.has(Rule.VOTERS_CHANGE_BY_GENERATION)) {
-            generation++;
+        if (seat) {
+            generation++; // R12: a voter is added.
         }
         return true;
     }
@@ -219,7 +217,7 @@ final class ViewBuilder {
             serverStates.replaceAll((id, was) -> was.withVoter(staying.contains(id)));
             quorum = configuration.quorumOf(staying.size());
             witness = configuration.witnessOf(staying.size());
-            generation += rules.has(Rule.VOTERS_CHANGE_BY_GENERATION) ? 1 : 0;
+            generation++; // R12: the voters or their quorum change.
         }
         for (Server server : configuration.roster().servers()) {
             // A new server gets its vote in a later generation. A removed one stays in the

@@ -48,9 +48,9 @@ final class ViewLag {
         }
     }
 
-    /** Returns whether this server must speak like one that holds nothing and only votes. */
+    /** R20: returns whether this server must speak like one that holds nothing and only votes. */
     boolean isTooOld() {
-        return isTooOld && self.rules().has(Rule.WHO_IS_BEHIND_GIVES_WAY);
+        return isTooOld;
     }
 
     private String reason() {

@@ -119,12 +119,9 @@ final class VotePolicy {
     /** Adds the waits that R5 checks again at every accept: for grants, and for running time. */
     private void waitForGrants(Moment now, ServerId server, Waits waits) {
         waits.until(leaseGrantor.bindsFor(now, server), Reason.GRANTED);
-        if (self.rules().has(Rule.WAIT_AFTER_RESTART)) {
-            waits.until(self.longestBinding().minus(now.since(startedAt)), Reason.STARTED);
-        }
-        if (self.rules().has(Rule.WAIT_AFTER_GENERATION)) {
-            waits.until(self.longestBinding().minus(now.since(generationAt)), Reason.STARTED);
-        }
+        // R6: this voter forgets its grants at a restart, and does not know those of a voter that it replaced.
+        waits.until(self.longestBinding().minus(now.since(startedAt)), Reason.STARTED);
+        waits.until(self.longestBinding().minus(now.since(generationAt)), Reason.STARTED);
     }
 
     private Vote up(Moment now, Change.Up up) {
@@ -247,9 +244,7 @@ final class VotePolicy {
             return opposed(Reason.FORMING);
         }
         Duration left = joinStatus.formationLeft(now);
-        return left.isNegative() || !self.rules().has(Rule.FORMATION_WAITS)
-                ? AGREED
-                : new Vote.NotYet(left.plusNanos(1), Reason.STARTED);
+        return left.isNegative() ? AGREED : new Vote.NotYet(left.plusNanos(1), Reason.STARTED);
     }
 
     /**
@@ -259,9 +254,7 @@ final class VotePolicy {
      * never be finished.
      */
     Optional<String> objection(Moment now, View view) {
-        if (!self.rules().has(Rule.LOOK_AGAIN_AT_ACCEPT)) {
-            return Optional.empty();
-        }
+
         for (var entry : view.serverStates().entrySet()) {
             ServerState serverState = entry.getValue();
             ServerState before = self.knownView().serverStates().get(entry.getKey());

@@ -16,8 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
 
     private boolean isLeased(String id) {
         return cluster.isLeased(id);
@@ -172,7 +171,7 @@ final class ClusterTest {
     @Test
     void aTotalPartitionHealsWithoutAMoveWhicheverLinkComesFirst() {
         for (int pause = 1; pause < 150; pause += 7) {
-            MembershipCluster three = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+            MembershipCluster three = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
             three.start("a", "b", "c").runFor(SECOND).isolate("a").isolate("b").isolate("c");
             three.runFor(SECOND.plusMillis(pause * 3L));
             long epoch = three.get("a").view().epoch();
@@ -203,7 +202,7 @@ final class ClusterTest {
     @Test
     void theOthersPromiseWhileAServerReleasesItsData() {
         for (String leaver : List.of("a", "b", "c")) {
-            MembershipCluster three = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+            MembershipCluster three = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
             three.start("a", "b", "c").runFor(SECOND);
             String other = leaver.equals("b") ? "a" : "b";
 
@@ -283,7 +282,7 @@ final class ClusterTest {
 
     @Test
     void aServerThatIsNoVoterIsAdmittedAndHoldsALease() {
-        MembershipCluster four = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
+        MembershipCluster four = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c", "n");
         four.start("a", "b", "c").runFor(SECOND).start("n").runFor(SECOND);
 
         assertThat(four.view("a")).as(String.join("\n", four.notices())).isEqualTo("a up, b up, c up, n up");
@@ -295,7 +294,7 @@ final class ClusterTest {
 
     @Test
     void aQuorumOfFiveSurvivesWhenTheOtherVotersCrashTogether() {
-        MembershipCluster five = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "d", "e");
+        MembershipCluster five = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c", "d", "e");
         five.start("a", "b", "c", "d", "e").runFor(SECOND).crash("a", "b");
 
         five.runFor(Duration.ofMillis(220));

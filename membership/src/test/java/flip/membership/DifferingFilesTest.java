@@ -18,7 +18,7 @@ class DifferingFilesTest {
     }
 
     private static MembershipCluster three() {
-        return new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        return new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
     }
 
     private static AtomicInteger prepares(MembershipCluster cluster) {
@@ -95,7 +95,7 @@ class DifferingFilesTest {
 
     @Test
     void twoRivalsAreNotProposedWithoutEnd() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), 3, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         AtomicInteger prepares = prepares(cluster);
 

@@ -20,8 +20,7 @@ final class ExclusionsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Exclusion OF_C = new Exclusion(new ServerId("c"), "ip", "1");
 
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
 
     @BeforeEach
     void allAreUp() {
@@ -158,6 +157,6 @@ final class ExclusionsTest {
                 view.serverStates(),
                 ImmutableSortedSet.of(OF_C));
 
-        assertThat(new ViewBuilder(keeping, Rules.ALL).view().exclusions()).isEmpty();
+        assertThat(new ViewBuilder(keeping).view().exclusions()).isEmpty();
     }
 }

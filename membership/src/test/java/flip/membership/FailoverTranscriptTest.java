@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
  * after the last pings. So the last leases end at 51, and the guard at 101.
  */
 final class FailoverTranscriptTest {
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
 
     /** Runs a cluster of a, b and c until just before the next probe period. */
     private MembershipCluster formed() {

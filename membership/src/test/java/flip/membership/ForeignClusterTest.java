@@ -14,8 +14,7 @@ class ForeignClusterTest {
     private static final ClusterConfig TWELFTH = Files.of(12, MembershipCluster.quick(), "a", "b", "c", "n");
     private static final ClusterConfig WITH_X = Files.of(2, MembershipCluster.quick(), "a", "b", "c", "n", "x");
 
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c", "n");
 
     /** Only the disk of n is left of the old cluster. */
     private void loseTheOldCluster() {

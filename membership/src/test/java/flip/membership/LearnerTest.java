@@ -41,13 +41,12 @@ final class LearnerTest {
         return new LocalServer(
                 Samples.FLIP,
                 AgentVersion.UNKNOWN,
-                Rules.ALL,
                 new SplittableRandom(1),
                 stateTracker,
                 new Members(Samples.FLIP, NOW),
                 new KnownConfigs(text -> file, file, persistentState),
                 new SequenceNumbers(stateTracker),
-                new ProposedDowns(Rules.ALL),
+                new ProposedDowns(),
                 new ExclusionRequests(),
                 new WriteLatency());
     }

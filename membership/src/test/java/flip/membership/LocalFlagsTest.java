@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 class LocalFlagsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
 
     @BeforeEach
     void aClusterForms() {

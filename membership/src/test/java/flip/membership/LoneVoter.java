@@ -64,8 +64,7 @@ final class LoneVoter {
                 (former, before, configuration, next) -> Owners.DEFAULT,
                 Optional.empty(),
                 new SplittableRandom(1),
-                now,
-                Rules.ALL);
+                now);
         perform(membership.tick(now));
         perform(membership.released(now));
         passes(L.plus(GUARD).multipliedBy(2));

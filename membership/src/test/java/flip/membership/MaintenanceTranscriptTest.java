@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
  * after the last pings.
  */
 final class MaintenanceTranscriptTest {
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
 
     /** Runs a cluster of a, b and c until just before the next probe period. */
     private MembershipCluster formed() {
@@ -225,7 +224,7 @@ final class MaintenanceTranscriptTest {
      */
     @Test
     void anOperatorGivesUpALostVoter() {
-        MembershipCluster all = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, 3, "a", "b", "c");
+        MembershipCluster all = new MembershipCluster(MembershipCluster.quick(), 3, "a", "b", "c");
         all.start("a", "b", "c").runFor(Duration.ofMillis(999));
         all.crash("c").runFor(Duration.ofMillis(500));
 

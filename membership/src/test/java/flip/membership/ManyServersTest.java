@@ -32,7 +32,7 @@ final class ManyServersTest {
     @Test
     @Tag("slow")
     void aConfigurationWithTooManyServersForAViewIsRefusedWithAReason() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         for (int version = 2; version <= 5; version++) {
             int expected = version;
@@ -62,7 +62,7 @@ final class ManyServersTest {
         String[] ids = Stream.concat(
                         Stream.of("a", "b", "c"), IntStream.range(0, 30).mapToObj(number -> "n" + number))
                 .toArray(String[]::new);
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), ids);
         cluster.start(ids);
 
         cluster.runUntil(
@@ -74,7 +74,7 @@ final class ManyServersTest {
     /** 45 such servers kept five voters from forming their cluster for 20 s. */
     @Test
     void aServerWithoutAVoteRepeatsNoPingBeforeTheClusterIsFormed() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c", "n");
         Set<Message> sent = new HashSet<>();
         cluster.lose(letter -> {
             sent.add(letter.message());

@@ -39,7 +39,6 @@ final class MembershipCluster {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
 
     private final ClusterConfig configuration;
-    private final Rules rules;
     private final Violations violations = new Violations();
     private final TreeMap<String, ClusterConfig> files = new TreeMap<>();
     final Texts texts = new Texts();
@@ -66,17 +65,16 @@ final class MembershipCluster {
     /** Steps since time last passed. */
     private int stepsWithoutTime;
 
-    MembershipCluster(Timing timing, Rules rules, String... ids) {
-        this(Files.of(1, timing, ids), rules);
+    MembershipCluster(Timing timing, String... ids) {
+        this(Files.of(1, timing, ids));
     }
 
-    MembershipCluster(Timing timing, Rules rules, int quorum, String... ids) {
-        this(Files.of(1, timing, quorum, ids), rules);
+    MembershipCluster(Timing timing, int quorum, String... ids) {
+        this(Files.of(1, timing, quorum, ids));
     }
 
-    MembershipCluster(ClusterConfig configuration, Rules rules) {
+    MembershipCluster(ClusterConfig configuration) {
         this.configuration = configuration;
-        this.rules = rules;
         texts.write(configuration);
     }
 
@@ -106,8 +104,7 @@ final class MembershipCluster {
                     (former, before, configuration, next) -> Owners.DEFAULT,
                     Optional.ofNullable(disks.get(name)),
                     new SplittableRandom(name.hashCode() * 31L + process),
-                    now,
-                    rules);
+                    now);
             running.put(name, membership);
             durable.put(name, 0L);
             waiting.removeAll(name);

@@ -16,7 +16,7 @@ final class ProposalBackoffTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Timing TIMING = MembershipCluster.quick();
 
-    private final MembershipCluster cluster = new MembershipCluster(TIMING, Rules.ALL, "a", "b", "c", "n");
+    private final MembershipCluster cluster = new MembershipCluster(TIMING, "a", "b", "c", "n");
     private final List<InFlightMessage> prepares = new ArrayList<>();
 
     /** Server n wants to be up, and a is the only voter that reaches it. */

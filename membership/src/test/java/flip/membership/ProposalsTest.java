@@ -13,8 +13,7 @@ class ProposalsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final ClusterConfig FIRST = file(1, "a", "b", "c");
 
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
 
     private static ClusterConfig file(long version, String... ids) {
         return Files.of(version, MembershipCluster.quick(), ids);

@@ -21,7 +21,7 @@ class ProtocolLevelTest {
         View later = Samples.extended(voter.view(2, NX), AgentVersion.LEVEL);
 
         assertThat(voter.isAskedToAccept(later)).anyMatch(Message.Accepted.class::isInstance);
-        assertThat(new ViewBuilder(later, Rules.ALL).view().extensions()).isEqualTo(later.extensions());
+        assertThat(new ViewBuilder(later).view().extensions()).isEqualTo(later.extensions());
     }
 
     @Test

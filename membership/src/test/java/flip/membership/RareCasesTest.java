@@ -31,7 +31,7 @@ final class RareCasesTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static MembershipCluster of(String... ids) {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), ids);
         return cluster.start(ids).runFor(SECOND);
     }
 
@@ -60,7 +60,7 @@ final class RareCasesTest {
     @Test
     void aLostAckIsAskedForAgainBeforeTheLeaseEnds() {
         Timing usual = new Timing(SECOND, Duration.ofMillis(1500), Duration.ofMillis(375), Duration.ZERO, 3);
-        MembershipCluster cluster = new MembershipCluster(usual, Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(usual, "a", "b", "c");
         cluster.start("a").runFor(Duration.ofMillis(1)); // So b and c ping just after a.
         cluster.start("b", "c").runFor(SECOND.multipliedBy(5));
         Set<String> lost = new TreeSet<>();
@@ -113,7 +113,7 @@ final class RareCasesTest {
         Timing timing =
                 new Timing(Duration.ofMillis(100), Duration.ofMillis(150), Duration.ofMillis(50), Duration.ZERO, 1);
         String[] ids = {"a", "b", "c", "n1", "n2", "n3", "n4", "n5", "n6"};
-        MembershipCluster cluster = new MembershipCluster(timing, Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(timing, ids);
         cluster.start(ids).runFor(SECOND.multipliedBy(2));
         int before = cluster.noticesWith("suspected").size();
 
@@ -126,7 +126,7 @@ final class RareCasesTest {
     void aLongTimeoutHasRoomForRetriesThroughRelays() {
         Timing timing =
                 new Timing(Duration.ofMillis(10), Duration.ofMillis(300), Duration.ofMillis(50), Duration.ZERO, 3);
-        MembershipCluster cluster = new MembershipCluster(timing, Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(timing, "a", "b", "c");
         cluster.start("a", "b", "c").runFor(SECOND);
         assertThat(cluster.view("a")).isEqualTo("a up, b up, c up");
 
@@ -188,7 +188,7 @@ final class RareCasesTest {
     @Test
     void aProposedDownDoesNotConcernAnotherIdentity() {
         ServerId x = new ServerId("x");
-        ProposedDowns proposedDowns = new ProposedDowns(Rules.ALL);
+        ProposedDowns proposedDowns = new ProposedDowns();
 
         proposedDowns.asked(
                 view(2, x, new ServerState(new Incarnation(1, 5), ServerState.State.DOWN, true)),
@@ -256,7 +256,7 @@ final class RareCasesTest {
 
     @Test
     void anUnchosenFirstViewIsNotReplacedByOneWithoutVotes() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         List<InFlightMessage> accepts = new ArrayList<>();
         cluster.lose(letter -> letter.body() instanceof Message.Accept && accepts.add(letter));
         cluster.start("a", "b", "c").runUntil(() -> !accepts.isEmpty());
@@ -295,8 +295,8 @@ final class RareCasesTest {
     void aBallotStandsForOneView() {
         MembershipCluster cluster = of("a", "b", "c");
         View known = cluster.get("a").view();
-        View one = new ViewBuilder(known, Rules.ALL).view();
-        View other = new ViewBuilder(one, Rules.ALL).view();
+        View one = new ViewBuilder(known).view();
+        View other = new ViewBuilder(one).view();
         Round round = new Round(known.clusterId(), known.generation(), new Ballot(1000, "c"));
         List<InFlightMessage> answers = new ArrayList<>();
         cluster.lose(
@@ -337,7 +337,7 @@ final class RareCasesTest {
 
     @Test
     void aPingThatWasRecordedBeforeTheLastRestartGetsNoAnswer() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         List<Message> recorded = new ArrayList<>();
         cluster.start("a", "b", "c").runFor(Duration.ofSeconds(1));
         cluster.lose(letter -> letter.to().equals("a")
@@ -351,7 +351,7 @@ final class RareCasesTest {
 
     @Test
     void aRecordedPingOfAnEarlierIdentityTakesNoAnswerFromThePresentOne() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         List<Message> pings = new ArrayList<>();
         cluster.lose(letter ->
                 letter.to().equals("a") && letter.body() instanceof Message.Ping && pings.add(letter.message()));
@@ -366,7 +366,7 @@ final class RareCasesTest {
 
     @Test
     void aFewServersFallIntoStep() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         Duration period = MembershipCluster.quick().gossipInterval();
         List.of("a", "b", "c").forEach(it -> cluster.start(it).runFor(period.dividedBy(3)));
         cluster.runFor(period.multipliedBy(50).plus(period.dividedBy(2)));

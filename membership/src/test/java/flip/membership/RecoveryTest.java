@@ -15,7 +15,7 @@ final class RecoveryTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static MembershipCluster formed(String... ids) {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, ids);
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), ids);
         return cluster.start(ids).runFor(SECOND);
     }
 
@@ -139,7 +139,7 @@ final class RecoveryTest {
     /** No view names its identity yet, and it has proven none. */
     @Test
     void aFirstRecoveryIsRefusedWhileALostVoterIsHeard() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         cluster.cut("a", "b").start("a", "b").runFor(SECOND);
 
         cluster.recover("a", "b", "c");
@@ -174,7 +174,7 @@ final class RecoveryTest {
 
     @Test
     void aClusterCanFormBeforeAllItsVotersExist() {
-        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+        MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
         cluster.start("a", "b").runFor(SECOND);
         assertThat(cluster.get("a").view().isFormed()).isFalse();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
+import flip.mutant.Rule;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,8 +18,8 @@ final class RuleControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LEASE = MembershipCluster.quick().pingTimeout();
 
-    private static MembershipCluster formed(Rules rules, String... servers) {
-        return new MembershipCluster(MembershipCluster.quick(), rules, servers)
+    private static MembershipCluster formed(String... servers) {
+        return new MembershipCluster(MembershipCluster.quick(), servers)
                 .start(servers)
                 .runFor(SECOND);
     }
@@ -49,8 +50,8 @@ final class RuleControlsTest {
      * Server a is cut off from three of five voters. The proposer b asks c to accept that a is down, and dies before it
      * asks the others. At that moment the link heals.
      */
-    private static MembershipCluster oneVoterAccepted(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c", "d", "e");
+    private static MembershipCluster oneVoterAccepted() {
+        MembershipCluster all = formed("a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
         all.lose(letter -> letter.body() instanceof Message.Relay
@@ -61,12 +62,14 @@ final class RuleControlsTest {
 
     @Test
     void withoutR3AProposalThatOneVoterAcceptedTakesDownAHealthyServer() {
-        MembershipCluster off = oneVoterAccepted(Rules.without(Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN));
-        assertThat(off.get("a").incarnation().number())
-                .as("its first life ended")
-                .isGreaterThan(1);
+        Rule.BASE_IS_LOWEST_POSSIBLY_CHOSEN.verifyWithout(() -> {
+            MembershipCluster off = oneVoterAccepted();
+            assertThat(off.get("a").incarnation().number())
+                    .as("its first life ended")
+                    .isGreaterThan(1);
+        });
 
-        MembershipCluster on = oneVoterAccepted(Rules.ALL);
+        MembershipCluster on = oneVoterAccepted();
         assertThat(on.get("a").incarnation().number()).isEqualTo(1);
         assertThat(on.view("a")).isEqualTo("a up, b down, c up, d up, e up");
         assertThat(on.isLeased("a")).isTrue();
@@ -76,8 +79,8 @@ final class RuleControlsTest {
      * Voters a and b accept the view that admits c again and ends the generation. The last answer to the proposer a is
      * late. Meanwhile b asks for an exclusion.
      */
-    private static MembershipCluster anAnswerIsLate(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c").crash("c");
+    private static MembershipCluster anAnswerIsLate() {
+        MembershipCluster all = formed("a", "b", "c").crash("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).loseDisk("c");
         all.hold(letter -> letter.from().equals("b")
                 && letter.to().equals("a")
@@ -90,17 +93,17 @@ final class RuleControlsTest {
 
     @Test
     void withoutR4TwoViewsOfOneEpochAreChosenInTwoGenerations() {
-        assertThat(anAnswerIsLate(Rules.without(Rule.CHANGE_ONLY_ON_CHOSEN)).violations())
-                .anyMatch(broken -> broken.startsWith("I1: "));
+        Rule.CHANGE_ONLY_ON_CHOSEN.verifyWithout(
+                () -> assertThat(anAnswerIsLate().violations()).anyMatch(broken -> broken.startsWith("I1: ")));
 
-        MembershipCluster on = anAnswerIsLate(Rules.ALL);
+        MembershipCluster on = anAnswerIsLate();
         assertThat(on.violations()).isEmpty();
         assertThat(on.view("a")).isEqualTo("a up, b down, c up");
     }
 
     /** Server a is cut off, and b accepts that it is down. The message to c is late, and a reaches b again. */
-    private static MembershipCluster aQuestionIsLate(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c");
+    private static MembershipCluster aQuestionIsLate() {
+        MembershipCluster all = formed("a", "b", "c");
         long epoch = nextEpoch(all);
         all.isolate("a");
         all.hold(letter -> letter.to().equals("c") && letter.body() instanceof Message.Accept);
@@ -112,15 +115,14 @@ final class RuleControlsTest {
 
     @Test
     void withoutR8AVoterGrantsToAnIncarnationThatItAgreedToEnd() {
-        assertThat(aQuestionIsLate(Rules.without(Rule.PROPOSED_DOWN_GETS_NO_GRANT))
-                        .violations())
-                .anyMatch(broken -> broken.startsWith("I10: a "));
-        assertThat(aQuestionIsLate(Rules.ALL).violations()).isEmpty();
+        Rule.PROPOSED_DOWN_GETS_NO_GRANT.verifyWithout(
+                () -> assertThat(aQuestionIsLate().violations()).anyMatch(broken -> broken.startsWith("I10: a ")));
+        assertThat(aQuestionIsLate().violations()).isEmpty();
     }
 
     /** Voters a and b accept the view that admits c again. They do not hear each other's answers until c is gone. */
-    private static MembershipCluster nobodyKnowsThatItIsChosen(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c").crash("c");
+    private static MembershipCluster nobodyKnowsThatItIsChosen() {
+        MembershipCluster all = formed("a", "b", "c").crash("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).loseDisk("c");
         long epoch = nextEpoch(all);
         all.lose(letter -> letter.body() instanceof Message.Accepted);
@@ -131,15 +133,17 @@ final class RuleControlsTest {
 
     @Test
     void withoutR9AnUnchosenViewBlocksGrantsForEver() {
-        MembershipCluster off = nobodyKnowsThatItIsChosen(Rules.without(Rule.REPAIR_UNCHOSEN));
-        assertThat(List.of(off.isLeased("a"), off.isLeased("b"))).containsOnly(false);
-        assertThat(off.view("a")).isEqualTo("a up, b up, c down");
-        assertThat(off.get("a").members(off.now()))
-                .extractingByKey(new ServerId("b"))
-                .extracting(MemberStatus::reached)
-                .isEqualTo(true);
+        Rule.REPAIR_UNCHOSEN.verifyWithout(() -> {
+            MembershipCluster off = nobodyKnowsThatItIsChosen();
+            assertThat(List.of(off.isLeased("a"), off.isLeased("b"))).containsOnly(false);
+            assertThat(off.view("a")).isEqualTo("a up, b up, c down");
+            assertThat(off.get("a").members(off.now()))
+                    .extractingByKey(new ServerId("b"))
+                    .extracting(MemberStatus::reached)
+                    .isEqualTo(true);
+        });
 
-        MembershipCluster on = nobodyKnowsThatItIsChosen(Rules.ALL);
+        MembershipCluster on = nobodyKnowsThatItIsChosen();
         assertThat(List.of(on.isLeased("a"), on.isLeased("b"))).containsOnly(true);
     }
 
@@ -147,8 +151,8 @@ final class RuleControlsTest {
      * Server a is cut off from three of five voters. Voters b and c accept that it is down. Nobody else is asked, and
      * the links heal. So d and e, which reach a, refuse for ever.
      */
-    private static MembershipCluster anEndIsHalfAccepted(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c", "d", "e");
+    private static MembershipCluster anEndIsHalfAccepted() {
+        MembershipCluster all = formed("a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
         all.lose(letter -> letter.body() instanceof Message.Relay
@@ -160,18 +164,20 @@ final class RuleControlsTest {
 
     @Test
     void withoutR9VotersStayBoundByADownThatTheOthersRefuse() {
-        MembershipCluster off = anEndIsHalfAccepted(Rules.without(Rule.UNCHOSEN_DOWN_IS_UNDONE));
-        off.notices().clear();
-        off.runFor(SECOND);
-        assertThat(off.noticesWith("vote on Down[server=a"))
-                .as("it is asked for still")
-                .isNotEmpty();
-        off.crash("d").runFor(LEASE);
-        assertThat(off.noticesWith(" a: no lease"))
-                .as("b and c grant it nothing")
-                .isNotEmpty();
+        Rule.UNCHOSEN_DOWN_IS_UNDONE.verifyWithout(() -> {
+            MembershipCluster off = anEndIsHalfAccepted();
+            off.notices().clear();
+            off.runFor(SECOND);
+            assertThat(off.noticesWith("vote on Down[server=a"))
+                    .as("it is asked for still")
+                    .isNotEmpty();
+            off.crash("d").runFor(LEASE);
+            assertThat(off.noticesWith(" a: no lease"))
+                    .as("b and c grant it nothing")
+                    .isNotEmpty();
+        });
 
-        assertUndone(anEndIsHalfAccepted(Rules.ALL));
+        assertUndone(anEndIsHalfAccepted());
     }
 
     private static void assertUndone(MembershipCluster all) {
@@ -189,7 +195,7 @@ final class RuleControlsTest {
      * again, some messages never arrive.
      */
     private static MembershipCluster anEndIsAcceptedBy(String last, Predicate<InFlightMessage> never) {
-        MembershipCluster all = formed(Rules.ALL, "a", "b", "c", "d", "e");
+        MembershipCluster all = formed("a", "b", "c", "d", "e");
         long epoch = nextEpoch(all);
         all.cutBoth("a", "b").cutBoth("a", "c").cutBoth("a", "d");
         all.lose(letter -> letter.body() instanceof Message.Relay || isAccept(letter, last));
@@ -227,7 +233,7 @@ final class RuleControlsTest {
 
     @Test
     void r9FinishesAHalfAcceptedDownOfADeadServer() {
-        MembershipCluster all = formed(Rules.ALL, "a", "b", "c", "d", "e").crash("a");
+        MembershipCluster all = formed("a", "b", "c", "d", "e").crash("a");
         long epoch = nextEpoch(all, "b");
         all.lose(letter -> letter.body() instanceof Message.Accept);
         all.runUntil(() -> hasAccepted(all, "b", epoch)).runFor(SECOND);

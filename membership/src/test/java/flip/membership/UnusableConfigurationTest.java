@@ -14,8 +14,7 @@ class UnusableConfigurationTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final ClusterConfig FIRST = file(1, 2, "a", "b", "c");
 
-    private final MembershipCluster cluster =
-            new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c");
+    private final MembershipCluster cluster = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c");
     private final AtomicInteger prepares = new AtomicInteger();
     private final AtomicInteger wanted = new AtomicInteger();
 
@@ -150,7 +149,7 @@ class UnusableConfigurationTest {
     /** The file has one voter, and the view three. No quorum agreed to that file. */
     @Test
     void oneVoterOfAnotherClusterDoesNotTakeAServerOutOfItsOwn() {
-        MembershipCluster both = new MembershipCluster(MembershipCluster.quick(), Rules.ALL, "a", "b", "c", "n")
+        MembershipCluster both = new MembershipCluster(MembershipCluster.quick(), "a", "b", "c", "n")
                 .file("a'", file(9, 1, "a", "n"))
                 .isolate("a'");
         both.start("a", "b", "c", "n", "a'").runFor(SECOND).crash("n").runFor(SECOND);

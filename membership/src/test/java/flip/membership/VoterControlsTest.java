@@ -3,6 +3,7 @@ package flip.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.protocol.Message;
+import flip.mutant.Rule;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -11,8 +12,8 @@ final class VoterControlsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration LEASE = MembershipCluster.quick().pingTimeout();
 
-    private static MembershipCluster formed(Rules rules, String... servers) {
-        return new MembershipCluster(MembershipCluster.quick(), rules, servers)
+    private static MembershipCluster formed(String... servers) {
+        return new MembershipCluster(MembershipCluster.quick(), servers)
                 .start(servers)
                 .runFor(SECOND);
     }
@@ -26,8 +27,8 @@ final class VoterControlsTest {
      * The voter c is cut off, and another machine replaces it. Then b is cut off from both other voters. It reaches
      * only the old c, which never hears of its successor.
      */
-    private static MembershipCluster aReplacedVoterStillGrants(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c").isolate("c");
+    private static MembershipCluster aReplacedVoterStillGrants() {
+        MembershipCluster all = formed("a", "b", "c").isolate("c");
         all.runUntil(() -> all.view("a").endsWith("c down")).start("c'");
         all.runUntil(() -> all.view("b").equals("a up, b up, c up")).runFor(SECOND);
         all.heal().cutBoth("a", "c").cutBoth("a", "b").cutBoth("b", "c'").cutBoth("b", "c");
@@ -38,14 +39,14 @@ final class VoterControlsTest {
 
     @Test
     void withoutR12TheGrantOfAReplacedVoterCountsBesideItsSuccessorsVote() {
-        Rules off = Rules.without(Rule.VOTERS_CHANGE_BY_GENERATION);
-        assertThat(aReplacedVoterStillGrants(off).violations()).anyMatch(broken -> broken.startsWith("I10: b "));
-        assertThat(aReplacedVoterStillGrants(Rules.ALL).violations()).isEmpty();
+        Rule.VOTERS_CHANGE_BY_GENERATION.verifyWithout(() ->
+                assertThat(aReplacedVoterStillGrants().violations()).anyMatch(broken -> broken.startsWith("I10: b ")));
+        assertThat(aReplacedVoterStillGrants().violations()).isEmpty();
     }
 
     /** A voter loses its disk, and comes back as a new voter in the next generation. */
-    private static MembershipCluster aVoterIsReplaced(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c").crash("c").loseDisk("c");
+    private static MembershipCluster aVoterIsReplaced() {
+        MembershipCluster all = formed("a", "b", "c").crash("c").loseDisk("c");
         all.runUntil(() -> all.view("a").endsWith("c down"));
         long generation = all.get("a").view().generation();
         all.notices().clear();
@@ -55,26 +56,28 @@ final class VoterControlsTest {
 
     @Test
     void withoutR13AllServersReleaseTheirDataWhenTheVotersChange() {
-        MembershipCluster off = aVoterIsReplaced(Rules.without(Rule.LEASE_CARRIES_OVER));
-        assertThat(off.noticesWith(" a: no lease")).isNotEmpty();
-        assertThat(off.noticesWith(" b: no lease")).isNotEmpty();
+        Rule.LEASE_CARRIES_OVER.verifyWithout(() -> {
+            MembershipCluster off = aVoterIsReplaced();
+            assertThat(off.noticesWith(" a: no lease")).isNotEmpty();
+            assertThat(off.noticesWith(" b: no lease")).isNotEmpty();
+        });
 
-        assertThat(aVoterIsReplaced(Rules.ALL).noticesWith("no lease")).isEmpty();
+        assertThat(aVoterIsReplaced().noticesWith("no lease")).isEmpty();
     }
 
     /** All voters lose their disks together, while n is cut off and still has their grants. */
-    private static MembershipCluster allVotersBeginAnew(Rules rules) {
-        MembershipCluster all = formed(rules, "a", "b", "c", "n").isolate("n").crash("a", "b", "c");
+    private static MembershipCluster allVotersBeginAnew() {
+        MembershipCluster all = formed("a", "b", "c", "n").isolate("n").crash("a", "b", "c");
         all.loseDisk("a").loseDisk("b").loseDisk("c").start("a", "b", "c");
         return all.runFor(SECOND);
     }
 
     @Test
     void withoutTheWaitANewClusterFormsBeforeTheOldLeasesEnd() {
-        assertThat(allVotersBeginAnew(Rules.without(Rule.FORMATION_WAITS)).violations())
-                .contains("I3: a and n hold leases of two clusters at once");
+        Rule.FORMATION_WAITS.verifyWithout(() -> assertThat(allVotersBeginAnew().violations())
+                .contains("I3: a and n hold leases of two clusters at once"));
 
-        MembershipCluster on = allVotersBeginAnew(Rules.ALL);
+        MembershipCluster on = allVotersBeginAnew();
         assertThat(on.violations()).isEmpty();
         assertThat(on.isLeased("a")).isTrue();
     }

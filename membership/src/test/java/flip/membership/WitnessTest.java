@@ -33,7 +33,7 @@ final class WitnessTest {
     private static final Witness STORE = new Witness.Store(ImmutableList.of("store"));
     private static final ClusterConfig PAIR = Files.of(1, TIMING, "a", "b").with(STORE);
 
-    private final MembershipCluster cluster = new MembershipCluster(PAIR, Rules.ALL);
+    private final MembershipCluster cluster = new MembershipCluster(PAIR);
     private final WriteOnceStore store = cluster.store;
 
     @BeforeEach

@@ -9,7 +9,6 @@ import flip.membership.MemberStatus;
 import flip.membership.Membership;
 import flip.membership.Notice;
 import flip.membership.RecoveryOutcome;
-import flip.membership.Rules;
 import flip.membership.StaleState;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fence;
@@ -96,7 +95,6 @@ public final class Node {
      * @param persistentState state from the disk; empty for a new server, or one whose disk was lost
      * @param random only source of random numbers
      * @param now moment of the start
-     * @param rules {@link Rules#ALL} in production
      * @throws IllegalArgumentException when the configuration in the persistent state cannot be read
      */
     public Node(
@@ -106,14 +104,12 @@ public final class Node {
             ClusterSpecReader reader,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
-            Moment now,
-            Rules rules) {
+            Moment now) {
         this.self = self;
         lastStep = now;
         catalogCache = new ClusterSpecCache(reader, file);
         reconciler = new Reconciler(
                 self,
-                rules,
                 file,
                 StartSweep.of(catalogCache, persistentState),
                 persistentState
@@ -130,8 +126,7 @@ public final class Node {
                         catalogCache.read(former.text()), before, catalogCache.read(configuration.text()), next),
                 persistentState,
                 random,
-                now,
-                rules);
+                now);
         report = new NodeStatusBuilder(self, file.configuration(), membership, reconciler, now);
         startingDrivers.addAll(file.driversOf(self));
         if (!startingDrivers.isEmpty()) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
 import flip.systems.catalog.ClusterSpec;
@@ -74,7 +73,7 @@ class FitnessTest {
 
         become(Fitness.UNFIT, "b", "a", "c");
         crash("a");
-        all.testNode("a").starts(clusterSpec, NONE, Rules.ALL);
+        all.testNode("a").starts(clusterSpec, NONE);
         become(Fitness.UNFIT, "a");
 
         assertOn("c");
@@ -208,7 +207,7 @@ class FitnessTest {
 
         all.cut("c");
         all.testNode("a").gets = body -> !(body instanceof Message.Prepare);
-        all.testNode("a").starts(clusterSpec, NONE, Rules.ALL);
+        all.testNode("a").starts(clusterSpec, NONE);
         all.until(() -> all.testNode("b").node().dueFences().isEmpty());
         all.heal();
         crash("a");

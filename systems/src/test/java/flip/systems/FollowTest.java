@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
@@ -249,7 +248,7 @@ class FollowTest {
 
     private void restart(String server) {
         all.testNode(server).dies();
-        all.testNode(server).starts(file, this::read, Rules.ALL);
+        all.testNode(server).starts(file, this::read);
         all.passes(A_WHILE);
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
-import flip.membership.Rules;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Roster;
@@ -50,7 +49,7 @@ class GroupStateTrackerTest {
     void aServerThatStartsWithoutAQuorumIsAStandby() {
         all = new NodeCluster(configure(Given.group("x")), this::read);
 
-        all.testNode("a").starts(versions.get(0), this::read, Rules.ALL);
+        all.testNode("a").starts(versions.get(0), this::read);
         all.passes(Duration.ofMinutes(1));
 
         assertThat(told("a")).containsExactly("standby");

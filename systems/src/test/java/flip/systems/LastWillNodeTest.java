@@ -7,7 +7,6 @@ import static flip.systems.Given.stopping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Header;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Verb;
@@ -158,12 +157,9 @@ class LastWillNodeTest {
     void aRestartedServerHasAnIncarnationAboveItsLastWill() {
         isReady();
         isKilled();
-        owner.starts(
-                DRIVEN,
-                text -> {
-                    throw new IllegalArgumentException("there is no other");
-                },
-                Rules.ALL);
+        owner.starts(DRIVEN, text -> {
+            throw new IllegalArgumentException("there is no other");
+        });
         all.until(() -> all.table().equals(ALL_UP));
 
         assertThat(owner.status().incarnation().number())

@@ -3,7 +3,6 @@ package flip.systems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
@@ -68,7 +67,7 @@ class ManySystemsTest {
         home.dies();
         all.until(() -> !all.testNode("b").node().view().isUp(home.id));
         all.testNode("b").runs.clear();
-        home.starts(clusterSpec, NONE, Rules.ALL);
+        home.starts(clusterSpec, NONE);
         turnUnfit();
         all.until(() -> all.testNode("b").node().plan().view().isUp(home.id));
         assertThat(all.testNode("b").runs).isEmpty();

@@ -3,7 +3,6 @@ package flip.systems;
 import static flip.systems.Given.documented;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,7 @@ class MaturityTest {
         NodeCluster fresh = new NodeCluster(clusterSpec, MaturityTest::refuse);
         fresh.testNode("flip").held.add("192.168.0.1");
         for (String server : List.of("flip1", "flip2", "flip")) {
-            fresh.testNode(server).starts(clusterSpec, MaturityTest::refuse, Rules.ALL);
+            fresh.testNode(server).starts(clusterSpec, MaturityTest::refuse);
             fresh.passes(MATURE.dividedBy(2));
         }
 
@@ -112,6 +111,6 @@ class MaturityTest {
     }
 
     private void start(String server) {
-        all.testNode(server).starts(clusterSpec, MaturityTest::refuse, Rules.ALL);
+        all.testNode(server).starts(clusterSpec, MaturityTest::refuse);
     }
 }

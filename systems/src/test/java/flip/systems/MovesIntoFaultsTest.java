@@ -3,7 +3,6 @@ package flip.systems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.systems.catalog.ClusterSpec;
@@ -102,7 +101,7 @@ class MovesIntoFaultsTest {
     }
 
     private void restart(String server) {
-        all.testNode(server).starts(file, this::read, Rules.ALL);
+        all.testNode(server).starts(file, this::read);
     }
 
     private void setRoute(String server, boolean present) {

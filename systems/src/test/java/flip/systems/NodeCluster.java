@@ -3,7 +3,6 @@ package flip.systems;
 import static flip.systems.Given.at;
 
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
@@ -85,9 +84,9 @@ final class NodeCluster {
             this.id = Given.id(name.replace("'", ""));
         }
 
-        void starts(ClusterSpec file, ClusterSpecReader reader, Rules rules) {
+        void starts(ClusterSpec file, ClusterSpecReader reader) {
             node = Optional.of(new Node(
-                    id, "1.2.3", file, reader, disk, new SplittableRandom(name.hashCode() + 31L * starts), now, rules));
+                    id, "1.2.3", file, reader, disk, new SplittableRandom(name.hashCode() + 31L * starts), now));
             step(new Event.Ticked());
         }
 
@@ -271,11 +270,7 @@ final class NodeCluster {
     }
 
     void allStart() {
-        allStart(Rules.ALL);
-    }
-
-    void allStart(Rules rules) {
-        testNodes.values().forEach(testNode -> testNode.starts(file, reader, rules));
+        testNodes.values().forEach(testNode -> testNode.starts(file, reader));
     }
 
     void cut(String name) {

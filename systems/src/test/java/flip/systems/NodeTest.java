@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
@@ -84,7 +83,7 @@ class NodeTest {
         NodeCluster all = new NodeCluster(documented(), NodeTest::read);
         NodeCluster.TestNode flip = all.testNode("flip");
 
-        flip.starts(documented(), NodeTest::read, Rules.ALL);
+        flip.starts(documented(), NodeTest::read);
         all.passes(Duration.ofSeconds(30));
 
         NodeStatus status = flip.status();
@@ -172,7 +171,7 @@ class NodeTest {
         Duration takeover = all.until(() -> all.table().equals(FLIP_HAS_BOTH));
 
         assertThat(takeover).isLessThan(Duration.ofMillis(2200));
-        all.testNode("flip1").starts(documented(), NodeTest::read, Rules.ALL);
+        all.testNode("flip1").starts(documented(), NodeTest::read);
         all.until(() -> all.table().equals(ALL_UP));
         assertThat(all.mostHolders.values()).containsOnly(1);
     }
@@ -266,9 +265,9 @@ class NodeTest {
         ClusterSpecReader older = text -> {
             throw new IllegalArgumentException("a key of a later version");
         };
-        all.testNode("flip").starts(documented(), NodeTest::read, Rules.ALL);
-        all.testNode("flip1").starts(documented(), older, Rules.ALL);
-        all.testNode("flip2").starts(documented(), NodeTest::read, Rules.ALL);
+        all.testNode("flip").starts(documented(), NodeTest::read);
+        all.testNode("flip1").starts(documented(), older);
+        all.testNode("flip2").starts(documented(), NodeTest::read);
         all.until(() -> all.table().equals(ALL_UP));
 
         all.testNode("flip").proposes("configuration 1");
@@ -367,8 +366,7 @@ class NodeTest {
                         NodeTest::read,
                         Optional.of(persistentState),
                         new SplittableRandom(1),
-                        Given.at(0),
-                        Rules.ALL))
+                        Given.at(0)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 1 is no configuration");
     }

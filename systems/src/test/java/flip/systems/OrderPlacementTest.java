@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Document;
@@ -78,7 +77,7 @@ class OrderPlacementTest {
     }
 
     private void restart(String server) {
-        all.testNode(server).starts(DocumentDraft.first(file), this::read, Rules.ALL);
+        all.testNode(server).starts(DocumentDraft.first(file), this::read);
         all.passes(A_WHILE.multipliedBy(2));
     }
 
@@ -237,7 +236,7 @@ class OrderPlacementTest {
         untilWithoutOutage(() -> all.table().contains("x c"));
 
         all.testNode("a").held.clear();
-        all.testNode("a").starts(inForce, this::read, Rules.ALL);
+        all.testNode("a").starts(inForce, this::read);
         untilWithoutOutage(() -> all.table().contains("x a"));
     }
 
@@ -325,7 +324,7 @@ class OrderPlacementTest {
         start(Duration.ZERO);
         crash("a");
 
-        all.testNode("a").starts(inForce, this::read, Rules.ALL);
+        all.testNode("a").starts(inForce, this::read);
         all.passes(A_WHILE);
 
         assertThat(all.testNode("a").status().servers().values())

@@ -3,7 +3,6 @@ package flip.systems;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
-import flip.membership.Rules;
 import flip.membership.protocol.ClusterConfig;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Moment;
@@ -75,7 +74,7 @@ class PlannedMoveTest {
     }
 
     private void restart(String name) {
-        node(name).starts(file, text -> file, Rules.ALL);
+        node(name).starts(file, text -> file);
     }
 
     @Test

@@ -5,8 +5,7 @@ import static flip.systems.Given.documented;
 import static flip.systems.Given.stopping;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rule;
-import flip.membership.Rules;
+import flip.mutant.Rule;
 import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
@@ -27,9 +26,9 @@ class ReleaseControlsTest {
     }
 
     /** Makes a cluster in which flip has taken over a datum of its dead owner. */
-    private static NodeCluster takenOver(Rules rules) {
+    private static NodeCluster takenOver() {
         NodeCluster all = new NodeCluster(STOPPING, ReleaseControlsTest::read);
-        all.allStart(rules);
+        all.allStart();
         all.until(() -> all.table().equals(ALL_UP));
         all.testNode("flip1").dies();
         all.testNode("flip1").held.clear();
@@ -40,42 +39,40 @@ class ReleaseControlsTest {
     }
 
     /** Has the owner come back. */
-    private static NodeCluster givenBack(Rules rules) {
-        NodeCluster all = takenOver(rules);
-        all.testNode("flip1").starts(STOPPING, ReleaseControlsTest::read, rules);
+    private static NodeCluster givenBack() {
+        NodeCluster all = takenOver();
+        all.testNode("flip1").starts(STOPPING, ReleaseControlsTest::read);
         all.until(() -> all.table().equals(ALL_UP));
         return all;
     }
 
     @Test
     void withoutTheExactEpochAnOldSettledCountsForALaterOwner() {
-        assertThat(givenBack(Rules.without(Rule.RELEASE_OF_EXACT_EPOCH)).mostHolders)
-                .as("I3")
-                .containsEntry(DATUM, 2);
-        assertThat(givenBack(Rules.ALL).mostHolders).containsEntry(DATUM, 1);
+        Rule.RELEASE_OF_EXACT_EPOCH.verifyWithout(
+                () -> assertThat(givenBack().mostHolders).as("I3").containsEntry(DATUM, 2));
+        assertThat(givenBack().mostHolders).containsEntry(DATUM, 1);
     }
 
     /**
      * The holder is cut off just after its lease was extended. Another machine with its id starts and hears the others.
      * Then the owner comes back.
      */
-    private static NodeCluster anotherMachineSpeaks(Rules rules) {
-        NodeCluster all = takenOver(rules);
+    private static NodeCluster anotherMachineSpeaks() {
+        NodeCluster all = takenOver();
         Duration nearlyWhole = Given.TIMING.pingTimeout().minus(Duration.ofMillis(100));
         all.until(() -> all.testNode("flip").status().leaseLeft().compareTo(nearlyWhole) > 0);
         all.cut("flip");
-        all.build("flip'").starts(STOPPING, ReleaseControlsTest::read, rules);
+        all.build("flip'").starts(STOPPING, ReleaseControlsTest::read);
         all.passes(Given.TIMING.gossipInterval().minus(Duration.ofMillis(100)));
-        all.testNode("flip1").starts(STOPPING, ReleaseControlsTest::read, rules);
+        all.testNode("flip1").starts(STOPPING, ReleaseControlsTest::read);
         all.until(() -> all.testNode("flip1").held.contains(DATUM));
         return all;
     }
 
     @Test
     void withoutTheIncarnationAnotherMachineWithTheIdCanRelease() {
-        assertThat(anotherMachineSpeaks(Rules.without(Rule.RELEASE_OF_INCARNATION)).mostHolders)
-                .as("I3")
-                .containsEntry(DATUM, 2);
-        assertThat(anotherMachineSpeaks(Rules.ALL).mostHolders).containsEntry(DATUM, 1);
+        Rule.RELEASE_OF_INCARNATION.verifyWithout(
+                () -> assertThat(anotherMachineSpeaks().mostHolders).as("I3").containsEntry(DATUM, 2));
+        assertThat(anotherMachineSpeaks().mostHolders).containsEntry(DATUM, 1);
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck;
@@ -82,7 +81,7 @@ class RoleAndPenaltyTest {
         all.passes(A_WHILE);
         pass("b", ROLE);
 
-        all.testNode("a").starts(file, this::read, Rules.ALL);
+        all.testNode("a").starts(file, this::read);
         pass("a", ROLE);
         all.passes(A_WHILE);
 
@@ -99,7 +98,7 @@ class RoleAndPenaltyTest {
         pass("a", ROLE);
 
         crash("a");
-        all.testNode("a").starts(file, this::read, Rules.ALL);
+        all.testNode("a").starts(file, this::read);
         all.passes(A_WHILE);
 
         assertThat(acquisitions("a") + acquisitions("b")).isOne();

@@ -2,7 +2,6 @@ package flip.systems;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.StaleState;
 import flip.membership.protocol.PersistentState;
 import flip.systems.catalog.ClusterSpec;
@@ -28,7 +27,7 @@ class StaleStateTest {
     private void restart(Optional<PersistentState> disk) {
         restored.dies();
         restored.disk = disk;
-        restored.starts(file, NONE, Rules.ALL);
+        restored.starts(file, NONE);
         all.passes(A_WHILE);
     }
 

@@ -5,7 +5,6 @@ import static flip.systems.Given.documented;
 import static flip.systems.Given.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.systems.catalog.ClusterSpec;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +31,7 @@ class SweepAfterChangeTest {
         all.until(() -> flip1.disk.orElseThrow().knownView().configVersion().version() == 1);
         assertThat(all.table()).contains("192.168.0.1 flip1");
         flip1.dies();
-        flip1.starts(WITHOUT_FLIP1, SweepAfterChangeTest::read, Rules.ALL);
+        flip1.starts(WITHOUT_FLIP1, SweepAfterChangeTest::read);
         all.passes(Duration.ofSeconds(30));
 
         assertThat(all.mostHolders.values()).containsOnly(1);

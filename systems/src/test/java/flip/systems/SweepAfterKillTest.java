@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.membership.Rules;
 import flip.membership.protocol.Ballot;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.PossibleHoldings;
@@ -90,7 +89,7 @@ class SweepAfterKillTest {
         int before = flip1.runs.size();
 
         flip1.dies();
-        flip1.starts(documented(), this::read, Rules.ALL);
+        flip1.starts(documented(), this::read);
         all.passes(Duration.ofSeconds(1));
 
         assertThat(released(flip1, before)).containsExactly("192.168.0.1{}");
@@ -106,13 +105,13 @@ class SweepAfterKillTest {
         all.testNode("flip").step(new Event.Leave());
         all.until(() -> all.table().equals(List.of("192.168.0.1 flip1", "192.168.0.2 flip1")));
         all.passes(Duration.ofSeconds(5));
-        all.testNode("flip").starts(documented(), this::read, Rules.ALL);
+        all.testNode("flip").starts(documented(), this::read);
         all.until(() -> all.table().equals(List.of("192.168.0.1 flip1", "192.168.0.2 flip")));
         all.passes(Duration.ofSeconds(1));
         int before = flip1.runs.size();
 
         flip1.dies();
-        flip1.starts(documented(), this::read, Rules.ALL);
+        flip1.starts(documented(), this::read);
         all.passes(Duration.ofSeconds(1));
 
         assertThat(released(flip1, before)).containsExactly("192.168.0.1{}");
@@ -129,7 +128,7 @@ class SweepAfterKillTest {
         all.until(() -> !flip1.nodeExits.isEmpty());
         int before = flip1.runs.size();
 
-        flip1.starts(documented(), this::read, Rules.ALL);
+        flip1.starts(documented(), this::read);
         all.until(() -> all.table().contains("192.168.0.1 flip1"));
 
         assertThat(released(flip1, before)).isEmpty();
@@ -156,7 +155,7 @@ class SweepAfterKillTest {
         flip.dies();
         flip.runOutcomes.clear();
         int before = flip.runs.size();
-        flip.starts(last, this::read, Rules.ALL);
+        flip.starts(last, this::read);
         all.until(() -> all.table().equals(List.of("4 flip")));
 
         assertThat(released(flip, before)).containsExactly("1/eth0", "2/eth1", "3/eth2", "4/eth3");
@@ -176,7 +175,7 @@ class SweepAfterKillTest {
         flip.dies();
         flip.runOutcomes.clear();
         int before = flip.runs.size();
-        flip.starts(moved, this::read, Rules.ALL);
+        flip.starts(moved, this::read);
         all.until(() -> flip.runs.stream().skip(before).anyMatch(run -> run.verb() == Verb.ALIVE));
 
         assertThat(released(flip, before)).contains("1/eth0");

@@ -3,7 +3,6 @@ package flip.systems;
 import static flip.systems.Given.documented;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.ClusterSpecReader;
@@ -32,7 +31,7 @@ class UnfitHostTest {
         all.until(() -> all.table().equals(both));
         int runs = all.testNode("flip").runs.size();
 
-        all.testNode("flip1").starts(clusterSpec, NONE, Rules.ALL);
+        all.testNode("flip1").starts(clusterSpec, NONE);
         all.testNode("flip1").step(new Event.Checked("ip", Fitness.UNFIT, "no carrier"));
         all.passes(Duration.ofSeconds(30));
 

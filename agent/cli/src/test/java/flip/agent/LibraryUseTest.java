@@ -77,14 +77,4 @@ class LibraryUseTest {
                 .because("a plugin may block that pool")
                 .check(SHELL);
     }
-
-    /** Rules are switched off only by tests in the lab. The agent always runs with all of them. */
-    @Test
-    void noShippedClassSwitchesARuleOff() {
-        noClasses()
-                .should()
-                .callMethod("flip.membership.Rules", "without", "[Lflip.membership.Rule;")
-                .because("each rule stops a fault that was found")
-                .check(SHIPPED);
-    }
 }

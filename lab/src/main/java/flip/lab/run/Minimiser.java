@@ -4,7 +4,6 @@ import flip.lab.sim.Fault;
 import flip.lab.sim.Report;
 import flip.lab.sim.Seed;
 import flip.lab.sim.Swarm;
-import flip.membership.Rules;
 import java.util.EnumSet;
 
 /** Simplifies a violation: leaves out the faults that it does not need. */
@@ -17,16 +16,15 @@ final class Minimiser {
      *
      * @param first result of the seed with all faults; a violation
      * @param swarm family of the seed
-     * @param rules rules in force
      */
-    static EnumSet<Fault> faults(Report first, Swarm swarm, Rules rules) {
+    static EnumSet<Fault> faults(Report first, Swarm swarm) {
         String invariant = first.violation().orElseThrow().invariant();
         EnumSet<Fault> needed = EnumSet.noneOf(Fault.class);
         needed.addAll(first.faults());
         for (Fault fault : first.faults()) {
             EnumSet<Fault> fewer = EnumSet.copyOf(needed);
             fewer.remove(fault);
-            Report again = Seed.run(first.seed(), swarm.allowing(fewer), rules);
+            Report again = Seed.run(first.seed(), swarm.allowing(fewer));
             if (again.violation().filter(it -> it.invariant().equals(invariant)).isPresent()) {
                 needed = fewer;
             }

@@ -3,7 +3,6 @@ package flip.lab.run;
 import flip.lab.sim.Report;
 import flip.lab.sim.Seed;
 import flip.lab.sim.Swarm;
-import flip.membership.Rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -25,15 +24,13 @@ public final class Search {
      * @param first first seed
      * @param seconds simulated seconds
      * @param swarm family of the seeds
-     * @param rules rules in force
      * @param goesOn whether to go on after a violation
      * @param each receiver of the reports, one at a time
      */
-    public static List<Report> run(
-            long first, long seconds, Swarm swarm, Rules rules, boolean goesOn, Consumer<Report> each)
+    public static List<Report> run(long first, long seconds, Swarm swarm, boolean goesOn, Consumer<Report> each)
             throws InterruptedException {
         long[] left = {seconds * 1000};
-        return run(first, swarm, rules, report -> {
+        return run(first, swarm, report -> {
             each.accept(report);
             left[0] -= report.elapsed().toMillis();
             return left[0] > 0 && (goesOn || report.violation().isEmpty());
@@ -45,11 +42,9 @@ public final class Search {
      *
      * @param first first seed
      * @param swarm family of the seeds
-     * @param rules rules in force
      * @param goesOn receiver of the reports, one at a time; it decides whether to go on
      */
-    static List<Report> run(long first, Swarm swarm, Rules rules, Predicate<Report> goesOn)
-            throws InterruptedException {
+    static List<Report> run(long first, Swarm swarm, Predicate<Report> goesOn) throws InterruptedException {
         int threads = Runtime.getRuntime().availableProcessors();
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         AtomicLong next = new AtomicLong(first);
@@ -60,7 +55,7 @@ public final class Search {
             for (int at = 0; at < threads; at++) {
                 workers.add(pool.submit(() -> {
                     while (!over.get()) {
-                        Report report = Seed.run(next.getAndIncrement(), swarm, rules);
+                        Report report = Seed.run(next.getAndIncrement(), swarm);
                         synchronized (reports) {
                             reports.add(report);
                             if (!goesOn.test(report)) {

@@ -65,7 +65,7 @@ public final class Sim {
     private boolean replay() {
         long seed = simOptions.seed().orElseThrow();
         Swarm swarm = simOptions.minimise() ? minimised(seed) : simOptions.swarm();
-        Report report = Seed.replay(seed, swarm, simOptions.rules(), out::println, simOptions.messages());
+        Report report = Seed.replay(seed, swarm, out::println, simOptions.messages());
         line(report);
         out.println(Totals.outages(List.of(report)));
         return report.violation().isEmpty();
@@ -73,11 +73,11 @@ public final class Sim {
 
     /** The same family, with no more faults than the violation needs. */
     private Swarm minimised(long seed) {
-        Report first = Seed.run(seed, simOptions.swarm(), simOptions.rules());
+        Report first = Seed.run(seed, simOptions.swarm());
         if (first.violation().isEmpty()) {
             return simOptions.swarm();
         }
-        EnumSet<Fault> faults = Minimiser.faults(first, simOptions.swarm(), simOptions.rules());
+        EnumSet<Fault> faults = Minimiser.faults(first, simOptions.swarm());
         out.println("needs only: " + faults);
         return simOptions.swarm().allowing(faults);
     }
@@ -85,12 +85,7 @@ public final class Sim {
     private boolean search() throws InterruptedException {
         long began = System.nanoTime();
         List<Report> reports = Search.run(
-                simOptions.first(),
-                simOptions.seconds(),
-                simOptions.swarm(),
-                simOptions.rules(),
-                simOptions.goesOn(),
-                this::line);
+                simOptions.first(), simOptions.seconds(), simOptions.swarm(), simOptions.goesOn(), this::line);
         out.println(Totals.words(reports, (System.nanoTime() - began) / 1_000_000));
         return reports.stream().allMatch(report -> report.violation().isEmpty());
     }

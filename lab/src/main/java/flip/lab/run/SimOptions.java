@@ -6,8 +6,6 @@ import com.google.common.base.Enums;
 import com.google.common.base.Joiner;
 import flip.lab.sim.Fault;
 import flip.lab.sim.Swarm;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.Roster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,9 +117,6 @@ final class SimOptions {
     @Option(names = "--always", paramLabel = "FAULT", split = ",", description = "Puts these faults into every run.")
     private List<Fault> always = new ArrayList<>();
 
-    @Option(names = "--off", paramLabel = "RULE", split = ",", description = "Switches these rules off.")
-    private List<Rule> off = new ArrayList<>();
-
     @Option(names = "--witness", paramLabel = "KIND", description = "Runs pairs with a witness: store or gateway.")
     private Optional<WitnessKind> witness = Optional.empty();
 
@@ -143,7 +138,7 @@ final class SimOptions {
         SimOptions options = new SimOptions();
         CommandLine parser = new CommandLine(options).setOverwrittenOptionsAllowed(true);
         parser.registerConverter(Fault.class, name -> constant(Fault.class, name));
-        parser.registerConverter(Rule.class, name -> constant(Rule.class, name));
+
         parser.registerConverter(WitnessKind.class, name -> constant(WitnessKind.class, name));
         parser.parseArgs(arguments);
         try {
@@ -236,10 +231,6 @@ final class SimOptions {
                 it -> Duration.ofMillis(Math.round(it * Duration.ofHours(1).toMillis())));
     }
 
-    Rules rules() {
-        return Rules.without(off.toArray(Rule[]::new));
-    }
-
     /** Returns the family of runs. */
     Swarm swarm() {
         EnumSet<Fault> allowed = only.isEmpty() ? EnumSet.allOf(Fault.class) : EnumSet.copyOf(only);
@@ -272,7 +263,6 @@ final class SimOptions {
                         + format("--only", only)
                         + format("--without", without)
                         + format("--always", always)
-                        + format("--off", off)
                         + format("--witness", witness.stream().toList())
                         + (ttl ? " --ttl" : "")
                         + (noElections ? " --no-elections" : ""))

@@ -37,7 +37,7 @@ final class Soak {
     }
 
     List<Report> run(Duration length) throws InterruptedException {
-        List<Report> all = Search.run(simOptions.first(), simOptions.swarm(), simOptions.rules(), report -> {
+        List<Report> all = Search.run(simOptions.first(), simOptions.swarm(), report -> {
             came(report);
             return System.nanoTime() - began < length.toNanos();
         });
@@ -62,14 +62,14 @@ final class Soak {
     }
 
     private void minimise(Report report) {
-        EnumSet<Fault> needed = Minimiser.faults(report, simOptions.swarm(), simOptions.rules());
+        EnumSet<Fault> needed = Minimiser.faults(report, simOptions.swarm());
         Swarm smaller = simOptions.swarm().allowing(needed);
         Path file = simOptions.folder().resolve("seed-" + report.seed() + ".txt");
         try {
             Files.createDirectories(simOptions.folder());
             try (PrintWriter words = new PrintWriter(Files.newBufferedWriter(file))) {
                 words.println("needs only: " + needed);
-                Seed.replay(report.seed(), smaller, simOptions.rules(), words::println, false);
+                Seed.replay(report.seed(), smaller, words::println, false);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);

@@ -8,7 +8,6 @@ import flip.lab.check.Hold;
 import flip.lab.check.Holds;
 import flip.lab.check.LeaseEnd;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Fence;
@@ -43,7 +42,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
 
     private final Simulation simulation;
     private final CoreFactory maker;
-    private Rules rules;
     private final SimConfigCodec reader = new SimConfigCodec();
     private final Holds holds = new Holds();
     private final Checks checks = new Checks(this);
@@ -66,10 +64,9 @@ final class Cluster implements GroundTruth, SimEnvironment {
     private final Set<ServerId> startedByHand = new TreeSet<>();
     private boolean servesLeavers = true;
 
-    Cluster(Simulation simulation, CoreFactory maker, Rules rules, SimConfig simConfig) {
+    Cluster(Simulation simulation, CoreFactory maker, SimConfig simConfig) {
         this.simulation = simulation;
         this.maker = maker;
-        this.rules = rules;
         this.simConfig = simConfig;
         proposer = new SimConfigProposer(simulation, reader, checks);
         guard = simConfig.timing().guard();
@@ -154,11 +151,6 @@ final class Cluster implements GroundTruth, SimEnvironment {
     /** Longest time of a script that works. */
     Duration scriptTime() {
         return Duration.ofNanos(ScriptBehavior.good(firstGuard.toNanos()).aliveNanos());
-    }
-
-    /** Sets the rules for processes that start from now on. */
-    void rules(Rules now) {
-        rules = now;
     }
 
     /** Sets whether a process that left, or must begin anew, is started again soon. */
@@ -271,8 +263,7 @@ final class Cluster implements GroundTruth, SimEnvironment {
                 reading,
                 host.disk().persistentState(),
                 random,
-                now,
-                rules);
+                now);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package flip.lab.sim;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -18,6 +17,5 @@ interface CoreFactory {
             ClusterSpecReader reader,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
-            Moment now,
-            Rules rules);
+            Moment now);
 }

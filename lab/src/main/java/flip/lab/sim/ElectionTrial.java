@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Violation;
 import flip.lab.sim.SimProgram.Entry;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -58,7 +57,7 @@ final class ElectionTrial {
     private SimConfig config;
     private int otherPaths;
 
-    ElectionTrial(long seed, Rules rules, Trace trace) {
+    ElectionTrial(long seed, Trace trace) {
         simulation = new Simulation(seed, trace);
         random = simulation.random("contract");
         ImmutableList<Server> servers = IntStream.range(0, random.nextInt(3, 6))
@@ -72,7 +71,7 @@ final class ElectionTrial {
                 random.nextBoolean() ? ImmutableList.of() : ImmutableList.of(SimConfigs.addresses(2, ids)));
         ttl = random.nextInt(4) == 0 ? Duration.ofSeconds(random.nextInt(10, 40)) : ElectionLimits.DEFAULT_TTL;
         config = config.withMaxTtl(ttl);
-        cluster = new Cluster(simulation, RealCore::new, rules, config);
+        cluster = new Cluster(simulation, RealCore::new, config);
         cluster.servesLeavers(false);
         elections = new SimElections(cluster, SimElections.MAX_GRANTS);
         availability = new AvailabilityMonitor(cluster, Optional.of(elections));

@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.WitnessStatus;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -54,14 +53,14 @@ final class GatewayTrial {
     private Duration overlap = Duration.ZERO;
     private boolean hasStandstills = true;
 
-    GatewayTrial(long seed, Rules rules, Trace trace) {
+    GatewayTrial(long seed, Trace trace) {
         simulation = new Simulation(seed, trace);
         random = simulation.random("gateway");
         SimConfig config = config(random);
         data = config.systems().get(0).groups().stream()
                 .map(it -> new DatumName("ip", it.name()))
                 .toList();
-        cluster = new Cluster(simulation, RealCore::new, rules, config);
+        cluster = new Cluster(simulation, RealCore::new, config);
         cluster.checks().disable();
         availability = new AvailabilityMonitor(cluster, Optional.empty());
     }

@@ -1,7 +1,6 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DataGroup;
@@ -31,8 +30,7 @@ public record LargeCrash(int moved, long messages) {
      * @throws Violation if an invariant is broken
      */
     public static LargeCrash run(int servers, int addresses, long seed) {
-        Cluster cluster =
-                new Cluster(new Simulation(seed, new Trace()), RealCore::new, Rules.ALL, config(servers, addresses));
+        Cluster cluster = new Cluster(new Simulation(seed, new Trace()), RealCore::new, config(servers, addresses));
         cluster.hosts().forEach(SimHost::start);
         Set<ServerId> up = new TreeSet<>(cluster.servers());
         for (int i = 0;

@@ -1,6 +1,5 @@
 package flip.lab.sim;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Fence;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
@@ -28,9 +27,8 @@ final class RealCore implements Core {
             ClusterSpecReader reader,
             Optional<PersistentState> persistentState,
             RandomGenerator random,
-            Moment now,
-            Rules rules) {
-        node = new Node(self, "1.2.3", file, reader, persistentState, random, now, rules);
+            Moment now) {
+        node = new Node(self, "1.2.3", file, reader, persistentState, random, now);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -58,7 +57,6 @@ public final class Storm {
         cluster = new Cluster(
                 simulation,
                 RealCore::new,
-                Rules.ALL,
                 simConfig(
                         servers,
                         TIMING,

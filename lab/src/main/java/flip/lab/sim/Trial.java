@@ -3,7 +3,6 @@ package flip.lab.sim;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.WitnessRequest;
 import flip.membership.WitnessStatus;
 import flip.membership.protocol.View;
@@ -41,7 +40,7 @@ final class Trial {
 
     private final AvailabilityMonitor availability;
 
-    Trial(long seed, Swarm swarm, Rules rules, CoreFactory maker, Trace trace) {
+    Trial(long seed, Swarm swarm, CoreFactory maker, Trace trace) {
         simulation = new Simulation(seed, trace);
         random = simulation.random("trial");
         links = simulation.random("links");
@@ -50,7 +49,7 @@ final class Trial {
                 ? ElectionChaos.drawFollowers(plan.simConfig(), simulation.random("follow"))
                 : plan.simConfig();
         simConfig = SimConfigs.withRolesAndPenalties(simConfig, simulation.random("roles"));
-        cluster = new Cluster(simulation, maker, rules, simConfig);
+        cluster = new Cluster(simulation, maker, simConfig);
         cluster.segment().drawWhetherShared();
         chaos = new Chaos(cluster, plan);
         elections = swarm.hasElections() ? Optional.of(new ElectionChaos(cluster)) : Optional.empty();

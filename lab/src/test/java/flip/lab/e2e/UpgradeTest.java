@@ -4,7 +4,7 @@ import static flip.lab.e2e.ClusterExtension.ALL_UP;
 import static flip.lab.e2e.ClusterExtension.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.lab.sim.Mutant;
+import flip.mutant.Mutant;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;

@@ -25,7 +25,7 @@ class SimOptionsTest {
     @Test
     void thePrintedOptionsGiveTheSameRuns() {
         String line = "--servers 3,5 --non-voters 1 --chaos 9 --timing 100,250,60,0,3 --always crash"
-                + " --no-elections --only loss,lost-disk --without loss --off grant-needs-echo";
+                + " --no-elections --only loss,lost-disk --without loss";
 
         SimOptions again =
                 SimOptions.read(SimOptions.read(line.split(" ")).words().split(" "));
@@ -38,7 +38,7 @@ class SimOptionsTest {
                         .timings(Swarm.timing(100, 250, 60, 0, 3))
                         .always(Fault.CRASH)
                         .only(Fault.LOST_DISK));
-        assertThat(again.words()).endsWith("--off GRANT_NEEDS_ECHO --no-elections");
+        assertThat(again.words()).endsWith("--no-elections");
     }
 
     @ParameterizedTest

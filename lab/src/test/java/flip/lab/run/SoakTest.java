@@ -3,6 +3,7 @@ package flip.lab.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.sim.Report;
+import flip.mutant.Rule;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -41,8 +42,18 @@ class SoakTest {
     }
 
     @Test
-    void aViolationIsSimplifiedAndWrittenDown() throws Exception {
-        soak(" --off LEASE_OUTWEIGHS_RIVAL --no-elections");
+    void aViolationIsSimplifiedAndWrittenDown() {
+        String path = folder.toString();
+
+        Rule.LEASE_OUTWEIGHS_RIVAL.verifyWithout(() -> {
+            SoakTest mutated = new SoakTest();
+            mutated.folder = Path.of(path);
+            mutated.assertViolationIsWrittenDown();
+        });
+    }
+
+    private void assertViolationIsWrittenDown() throws Exception {
+        soak(" --no-elections");
 
         assertThat(violated).isNotEmpty();
         Path trace = folder.resolve("seed-" + violated.get(0).seed() + ".txt");

@@ -3,7 +3,6 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.systems.catalog.SystemSpec;
 import org.junit.jupiter.api.Test;
@@ -26,7 +25,7 @@ class CutLinkHandoverTest {
                 SystemSpec.NoQuorumPolicy.STOP,
                 ImmutableList.copyOf(SimFixture.ids("ad")),
                 ImmutableList.of(Swarm.group("x")));
-        SimFixture stage = SimFixture.with(SimConfig.of(1, all.timing(), servers, ImmutableList.of(system)), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimConfig.of(1, all.timing(), servers, ImmutableList.of(system)));
         stage.part("d", "e", true);
         stage.host("d").crash();
         stage.settle(SimFixture.ids("abce"));

@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import java.util.ArrayList;
@@ -14,8 +13,7 @@ class DetourTest {
     /** I8, seed 1400001022: pings to silent members had used up all relayed pings of a period. */
     @Test
     void silentMembersLeaveRelaysForOneThatAnswers() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.simConfig(9, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(9, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"));
         stage.part("a", "i", true);
         stage.run(5_000);
 
@@ -36,8 +34,7 @@ class DetourTest {
     /** I8: the first relayed ping had waited for a timeout from the time of slow answers. */
     @Test
     void formerSlowAnswersDoNotDelayTheRelays() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.simConfig(3, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, Swarm.timing(1000, 1500, 375, 0, 3), "x"));
         stage.cluster().network().lengthen(new ServerId("a"), new ServerId("b"), 700_000_000);
         stage.run(40_000);
         stage.part("a", "b", true);

@@ -3,7 +3,6 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.SystemSpec;
@@ -15,7 +14,7 @@ class DrivenLeaseTest {
     private static final Timing LONG_GUARD = Swarm.timing(100, 1000, 500, 0, 3);
 
     private final SimFixture stage =
-            SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 3, LONG_GUARD, "x", "y", "z")), Rules.ALL);
+            SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 3, LONG_GUARD, "x", "y", "z")));
     private final SimHost owner = stage.host("a");
 
     DrivenLeaseTest() {
@@ -60,7 +59,7 @@ class DrivenLeaseTest {
      */
     @Test
     void anAcquisitionBeforeASleepIsReportedBeforeALoss() {
-        SimFixture alone = SimFixture.with(SimFixture.driven(freezing()), Rules.ALL);
+        SimFixture alone = SimFixture.with(SimFixture.driven(freezing()));
         SimHost host = alone.host("a");
         host.crash();
         host.start();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import flip.lab.sim.SimElectionsTest.Crossing;
 import flip.lab.sim.SimElectionsTest.Failure;
 import flip.lab.sim.SimElectionsTest.Loss;
+import flip.mutant.Mutant;
 import java.io.Serializable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

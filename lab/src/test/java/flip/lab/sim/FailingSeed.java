@@ -1,6 +1,5 @@
 package flip.lab.sim;
 
-import flip.membership.Rules;
 import java.util.List;
 
 /**
@@ -20,12 +19,12 @@ final class FailingSeed {
      * @param byHarm whether only visible harm counts
      * @throws AssertionError if no seed fails
      */
-    static long find(String control, long stored, Swarm swarm, Rules rules, boolean byHarm) {
-        if (fails(stored, swarm, rules, byHarm)) {
+    static long find(String control, long stored, Swarm swarm, boolean byHarm) {
+        if (fails(stored, swarm, byHarm)) {
             return stored;
         }
         for (long seed = 1; seed <= MAX_SEED; seed++) {
-            if (fails(seed, swarm, rules, byHarm)) {
+            if (fails(seed, swarm, byHarm)) {
                 // bin/test repeats this line in its summary.
                 System.out.printf("Stale seed: store %d instead of %d in %s%n", seed, stored, control);
                 return seed;
@@ -34,8 +33,8 @@ final class FailingSeed {
         throw new AssertionError("no seed up to " + MAX_SEED + " fails in " + control);
     }
 
-    private static boolean fails(long seed, Swarm swarm, Rules rules, boolean byHarm) {
-        Trial trial = new Trial(seed, swarm, rules, RealCore::new, new Trace()).withoutAvailability();
+    private static boolean fails(long seed, Swarm swarm, boolean byHarm) {
+        Trial trial = new Trial(seed, swarm, RealCore::new, new Trace()).withoutAvailability();
         if (!byHarm) {
             return trial.run().violation().isPresent();
         }

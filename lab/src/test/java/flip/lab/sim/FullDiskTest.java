@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Timing;
 import flip.systems.event.Event;
 import java.time.Duration;
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class FullDiskTest {
     private static final Timing TIMING = Swarm.timing(1000, 1500, 375, 0, 3);
 
-    private final SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"), Rules.ALL);
+    private final SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, "x", "y", "z"));
 
     /** It cannot write the view in which it is leaving. It once kept its place until systemd killed it. */
     @Test

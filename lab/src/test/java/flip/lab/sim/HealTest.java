@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
@@ -28,7 +27,7 @@ class HealTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 90, 180, 270, 360, 450, 540, 630, 720, 810, 900, 990})
     void allIsInItsPlaceSoonAfterATotalPartition(int phase) {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"));
         stage.run(5_000 + phase);
 
         partition(stage, true);
@@ -48,7 +47,7 @@ class HealTest {
     @ParameterizedTest
     @ValueSource(ints = {300, 600, 900, 1200, 1500, 1800, 2100, 2400, 2700, 3000})
     void packetsThatWereKeptDuringTheCutDoNotDelayThat(int keptFor) {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"));
         Network network = stage.cluster().network();
         stage.run(5_000);
         network.judge((from, to, message) -> Network.Delivery.DROP);
@@ -71,7 +70,7 @@ class HealTest {
     /** Its grant is missing, too. Asking for that would cost each server some pings a second. */
     @Test
     void aVoterThatIsDownIsPingedOnceInAPeriod() {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"));
         stage.run(5_000);
         stage.cluster().turnOff(stage.host("c").id());
         stage.run(5_000);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import flip.lab.check.ReleaseBlocker;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DatumName;
@@ -68,7 +67,7 @@ class InvariantExemptionsTest {
 
     /** Stage with a driver that forgets what it failed to release, so that only its agent can release it. */
     private static SimFixture hiding() {
-        SimFixture stage = SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 1, TIMING, "x")), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 1, TIMING, "x")));
         SimHost owner = stage.host("a");
         owner.scripts().scriptBehavior(GOOD.withFaults(1, 0, 0));
         owner.drivers().all().forEach(it -> it.scriptBehavior(0, 0, true));
@@ -82,7 +81,7 @@ class InvariantExemptionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aPausedAgentIsExcusedWhenItsLeaseEnds(boolean counts) {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, "x"));
 
         assertThat(stillFor(stage, counts)).isEqualTo(counts ? Optional.empty() : Optional.of("I10"));
     }
@@ -105,7 +104,7 @@ class InvariantExemptionsTest {
     /** The driver ends while its agent is paused, so nobody starts the next one. */
     @Test
     void dataOfAKilledDriverAreExcusedUntilTheNextOneIsAsked() {
-        SimFixture stage = SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 1, TIMING, "x")), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.driven(SimFixture.simConfig(3, 1, TIMING, "x")));
 
         assertThat(stage.violatedBy(() -> {
                     stage.host("a").pause(false);
@@ -121,7 +120,7 @@ class InvariantExemptionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aServerThatCanReleaseAgainHasTheGuardForThat(boolean lowers) {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "x", "y"));
         Cluster cluster = stage.cluster();
         SimHost owner = stage.host("a");
         InvariantExemptions exemptions =
@@ -148,7 +147,7 @@ class InvariantExemptionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFailedDownIsExcusedOnlyAfterTheLease(boolean overByThen) {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, "x"));
         SimHost owner = stage.host("a");
         owner.scripts().scriptBehavior(GOOD.withFaults(1, 0, 0));
 
@@ -169,7 +168,7 @@ class InvariantExemptionsTest {
     @Test
     void aFailedDownIsExcusedAfterAClockJumpEndedTheLease() {
         Timing longLease = Swarm.timing(500, 5000, 500, 0, 3);
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, longLease, "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, longLease, "x"));
         SimHost owner = stage.host("a");
         owner.scripts().scriptBehavior(GOOD.withFaults(1, 0, 0));
 
@@ -187,7 +186,7 @@ class InvariantExemptionsTest {
     private static Optional<String> taken(Trouble trouble, NoQuorumPolicy policy) {
         SystemSpec ofA = SimFixture.system("lock", policy, A, ImmutableList.of(Swarm.group("x")));
         SimConfig bare = SimFixture.simConfig(3, 1, TIMING, "x");
-        SimFixture stage = SimFixture.with(bare.with(ImmutableList.of(ofA)), Rules.ALL);
+        SimFixture stage = SimFixture.with(bare.with(ImmutableList.of(ofA)));
         SimConfig ofB = stage.cluster().simConfig().with(ImmutableList.of(SimConfigs.withServers(ofA, B)));
 
         return stage.violatedBy(() -> {

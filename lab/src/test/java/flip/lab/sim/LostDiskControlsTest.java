@@ -3,10 +3,10 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.mutant.Mutant;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +57,7 @@ class LostDiskControlsTest {
 
     /** Servers b and c lost their disks, and their file is older than the cluster. */
     private static Optional<String> twoBringAnOldFile() {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"));
         return stage.violatedBy(() -> {
                     stage.part("ade", "bc", true);
                     MadeControlsTest.beginAnew(stage, "b", "c");
@@ -80,8 +80,7 @@ class LostDiskControlsTest {
      * cut off.
      */
     private static Optional<String> aVoterReadsItsStateFromAnother() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")));
         long epoch = epochOf(stage, "b");
         return stage.violatedBy(() -> {
                     stage.cluster().network().judge(LostDiskControlsTest::onlyBLearns);

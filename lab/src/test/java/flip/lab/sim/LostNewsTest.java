@@ -3,7 +3,6 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -25,7 +24,7 @@ class LostNewsTest {
     /** The answer to an earlier ping does not prove that the one with the news arrived. */
     @Test
     void aServerRepeatsThatItReleasedUntilItIsHeard() {
-        SimFixture stage = SimFixture.with(simConfig(), Rules.ALL);
+        SimFixture stage = SimFixture.with(simConfig());
         stage.cluster().network().lengthen(X, Y, ONE_WAY.toNanos());
         stage.cluster().network().lengthen(Y, X, ONE_WAY.toNanos());
         long before = stage.host("x").status().orElseThrow().view().epoch();

@@ -16,7 +16,7 @@ import static flip.lab.sim.Fault.RECONFIGURE;
 import static flip.lab.sim.RandomControlsTest.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
+import flip.mutant.Mutant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -293,7 +293,7 @@ class MutantControlsTest {
         long stored = control.seed();
         boolean byHarm = control.byHarm();
 
-        long seed = control.mutant().run(() -> FailingSeed.find(name, stored, swarm.get(), Rules.ALL, byHarm));
+        long seed = control.mutant().run(() -> FailingSeed.find(name, stored, swarm.get(), byHarm));
 
         assertThat(Seed.run(seed, swarm.get()).violation())
                 .as("the same seed without it")

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Hold;
 import flip.lab.sim.DegradedPhase.Trigger;
-import flip.membership.Rules;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -17,8 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ProgressTest {
     private static final Timing TIMING = Swarm.timing(1000, 1500, 375, 0, 3);
 
-    private final SimFixture fixture =
-            SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "w", "x", "y", "z"), Rules.ALL);
+    private final SimFixture fixture = SimFixture.with(SimFixture.simConfig(3, 2, TIMING, "w", "x", "y", "z"));
     private final DegradedPhase phase = new DegradedPhase(fixture.cluster());
 
     @ParameterizedTest
@@ -41,8 +39,7 @@ class ProgressTest {
 
     @Test
     void aCommandGetsThroughOnSlowLinks() {
-        SimFixture distant =
-                SimFixture.with(SimFixture.simConfig(5, 2, Swarm.timing(500, 2000, 400, 0, 3), "x", "y"), Rules.ALL);
+        SimFixture distant = SimFixture.with(SimFixture.simConfig(5, 2, Swarm.timing(500, 2000, 400, 0, 3), "x", "y"));
         DegradedPhase slow = new DegradedPhase(distant.cluster());
         slow.slowLinks(Duration.ofMillis(1300));
 

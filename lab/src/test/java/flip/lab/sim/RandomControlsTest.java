@@ -16,8 +16,8 @@ import static flip.lab.sim.Fault.PAUSE;
 import static flip.lab.sim.Fault.RECONFIGURE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rule;
-import flip.membership.Rules;
+import flip.mutant.Mutant;
+import flip.mutant.Rule;
 import java.util.EnumSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -40,11 +40,11 @@ class RandomControlsTest {
     /**
      * Control of one rule.
      *
-     * @param rule rule that is switched off
+     * @param rule rule that the mutant breaks
      * @param swarm family of the runs
      * @param seed seed that breaks an invariant; see {@link FailingSeed}
      */
-    private record Control(Rule rule, Swarm swarm, long seed) {
+    private record Control(Rule rule, Mutant.Code<Swarm> swarm, long seed) {
         @Override
         public String toString() {
             return rule.toString();
@@ -53,11 +53,11 @@ class RandomControlsTest {
 
     static Stream<Control> controls() {
         return Stream.of(
-                of(Rule.LOOK_AGAIN_AT_ACCEPT, SMALL.always(CRASH, LOSS), 22),
-                of(Rule.WAIT_AFTER_RESTART, LONG_GUARD.only(CRASH, MASS_CRASH, PARTITION), 2),
-                of(Rule.GRANT_NEEDS_ECHO, SMALL.only(ISOLATION, ONE_WAY), 4),
-                of(Rule.LEASE_OUTWEIGHS_RIVAL, SMALL.always(FORGERY), 2),
-                of(Rule.INCARNATION_ENDS_WITH_ITS_DRIVER, SMALL.always(PAUSE, DRIVER_END), 4));
+                of(Rule.LOOK_AGAIN_AT_ACCEPT, () -> SMALL.always(CRASH, LOSS), 22),
+                of(Rule.WAIT_AFTER_RESTART, () -> LONG_GUARD.only(CRASH, MASS_CRASH, PARTITION), 2),
+                of(Rule.GRANT_NEEDS_ECHO, () -> SMALL.only(ISOLATION, ONE_WAY), 4),
+                of(Rule.LEASE_OUTWEIGHS_RIVAL, () -> SMALL.always(FORGERY), 2),
+                of(Rule.INCARNATION_ENDS_WITH_ITS_DRIVER, () -> SMALL.always(PAUSE, DRIVER_END), 4));
     }
 
     /** Controls with more than three servers, which take seconds each. */
@@ -65,24 +65,29 @@ class RandomControlsTest {
         return Stream.of(
                 of(
                         Rule.WAIT_AFTER_GENERATION,
-                        LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
+                        () -> LONG_GUARD.sizes(5).always(LOST_DISK, ISOLATION).only(CRASH, PARTITION),
                         3),
-                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, halfHeard(), 40),
+                of(Rule.UNCHOSEN_DOWN_IS_UNDONE, RandomControlsTest::halfHeard, 40),
                 of(
                         Rule.CHANGE_ONLY_ON_CHOSEN,
-                        SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
+                        () -> SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
                         2),
-                of(Rule.RELEASE_OF_EXACT_EPOCH, SMALL.sizes(3, 5).chaos(60).always(LEAVE, RECONFIGURE, JITTER), 2),
+                of(
+                        Rule.RELEASE_OF_EXACT_EPOCH,
+                        () -> SMALL.sizes(3, 5).chaos(60).always(LEAVE, RECONFIGURE, JITTER),
+                        2),
                 of(
                         Rule.VOTERS_CHANGE_BY_GENERATION,
-                        SMALL.sizes(3, 5).chaos(60).always(LOST_DISK, PARTITION, LOSS),
+                        () -> SMALL.sizes(3, 5).chaos(60).always(LOST_DISK, PARTITION, LOSS),
                         1));
     }
 
     /** Rules whose absence does visible harm soon, even if nobody counts votes. */
     static Stream<Control> harms() {
         return Stream.of(of(
-                Rule.CHANGE_ONLY_ON_CHOSEN, SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK), 2));
+                Rule.CHANGE_ONLY_ON_CHOSEN,
+                () -> SMALL.sizes(3, 5).chaos(60).always(CRASH, LOSS, ISOLATION, LOST_DISK),
+                2));
     }
 
     static Swarm halfHeard() {
@@ -93,7 +98,7 @@ class RandomControlsTest {
                 .only(PARTITION, LATENESS);
     }
 
-    private static Control of(Rule rule, Swarm swarm, long seed) {
+    private static Control of(Rule rule, Mutant.Code<Swarm> swarm, long seed) {
         return new Control(rule, swarm, seed);
     }
 
@@ -118,12 +123,13 @@ class RandomControlsTest {
     }
 
     private static void violatedWithout(Control control, boolean byHarm) {
-        Rules without = Rules.without(control.rule());
+        Mutant.Code<Swarm> swarm = control.swarm();
+        long stored = control.seed();
         String name = "RandomControlsTest: " + control + (byHarm ? " (harm)" : "");
 
-        long seed = FailingSeed.find(name, control.seed(), control.swarm(), without, byHarm);
+        long seed = control.rule().mutant().run(() -> FailingSeed.find(name, stored, swarm.get(), byHarm));
 
-        assertThat(Seed.run(seed, control.swarm()).violation())
+        assertThat(Seed.run(seed, swarm.get()).violation())
                 .as("the same seed with the rule")
                 .isEmpty();
     }

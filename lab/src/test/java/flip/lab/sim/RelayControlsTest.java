@@ -3,10 +3,10 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.mutant.Mutant;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +53,7 @@ class RelayControlsTest {
 
     /** Servers b, c and d hear nothing of a. Server e hears everybody, and answers for them. */
     private static Optional<String> aVoterRelays() {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(5, 5, TIMING, "x", "y", "z"));
         return stage.violatedBy(() -> {
                     stage.cluster().network().judge(onlyServing("e"));
                     stage.part("a", "bcd", true);
@@ -76,8 +76,7 @@ class RelayControlsTest {
      * from all. It reaches d again just before the others vote.
      */
     private static Optional<String> aRelayIsCutOff() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.withNonVoter(SimFixture.simConfig(4, 3, TIMING, "x", "y", "z")));
         Network network = stage.cluster().network();
         return stage.violatedBy(() -> {
                     network.judge(onlyServing("d"));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
@@ -31,7 +30,7 @@ class RemovedServerTest {
     private static final Duration BOUND =
             TIMING.longestBinding().multipliedBy(2).plus(TIMING.gossipInterval());
 
-    private final SimFixture stage = SimFixture.with(simConfig(), Rules.ALL);
+    private final SimFixture stage = SimFixture.with(simConfig());
     private int lost;
 
     /** Three voters and the non-voter x. Server x holds p, and b holds q. */

@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,8 +36,8 @@ class RepeatabilityTest {
         List<String> once = new ArrayList<>();
         List<String> again = new ArrayList<>();
 
-        Report told = Seed.replay(7, swarm, Rules.ALL, once::add, true);
-        Seed.replay(7, swarm, Rules.ALL, again::add, true);
+        Report told = Seed.replay(7, swarm, once::add, true);
+        Seed.replay(7, swarm, again::add, true);
 
         assertThat(once).hasSizeGreaterThan(100).isEqualTo(again);
         assertThat(once).anyMatch(it -> it.contains("leads, with token"));
@@ -52,7 +51,7 @@ class RepeatabilityTest {
     void electionsChangeNothingForTheNodes() {
         long leaders = 0;
         for (long seed = 1; seed <= 20 && leaders <= 10; seed++) {
-            Trial trial = new Trial(seed, SWARM.withElections(), Rules.ALL, RealCore::new, new Trace());
+            Trial trial = new Trial(seed, SWARM.withElections(), RealCore::new, new Trace());
             if (trial.electionsCauseViews()) {
                 continue;
             }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Availability;
 import flip.lab.run.Search;
-import flip.membership.Rules;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,7 +26,7 @@ class SeedsTest {
 
     @Test
     void aShortSimulationViolatesNoInvariant() throws InterruptedException {
-        List<Report> reports = Search.run(1, SHORT_RUN_SECONDS, SWARM, Rules.ALL, false, SeedsTest::print);
+        List<Report> reports = Search.run(1, SHORT_RUN_SECONDS, SWARM, false, SeedsTest::print);
 
         assertNoViolation(reports, "");
         assertThat(reports).anyMatch(it -> it.leaders() > 1);

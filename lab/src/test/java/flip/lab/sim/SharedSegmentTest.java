@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.mutant.Rule;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec.NoQuorumPolicy;
 import java.util.List;
@@ -23,19 +22,17 @@ class SharedSegmentTest {
     private static final DatumName THING = new DatumName("keep", "x");
 
     /** Servers a, b and c. Server a holds something that it keeps without a quorum. */
-    private static SimFixture holding(Rules rules) {
+    private static SimFixture holding() {
         SimConfig stopping = SimFixture.simConfig(3, 2, TIMING, "x");
-        SimFixture stage = SimFixture.with(
-                SimConfig.of(
-                        1,
-                        TIMING,
-                        stopping.servers(),
-                        ImmutableList.of(SimFixture.system(
-                                THING.system(),
-                                NoQuorumPolicy.FREEZE,
-                                stopping.systems().get(0).servers(),
-                                ImmutableList.of(Swarm.group(THING.datum()))))),
-                rules);
+        SimFixture stage = SimFixture.with(SimConfig.of(
+                1,
+                TIMING,
+                stopping.servers(),
+                ImmutableList.of(SimFixture.system(
+                        THING.system(),
+                        NoQuorumPolicy.FREEZE,
+                        stopping.systems().get(0).servers(),
+                        ImmutableList.of(Swarm.group(THING.datum()))))));
         assertThat(holders(stage)).containsExactly("a");
         return stage;
     }
@@ -49,7 +46,7 @@ class SharedSegmentTest {
 
     @Test
     void aServerThatIsCutOffKeepsItsDataUntilItHearsItsSuccessor() {
-        SimFixture stage = holding(Rules.ALL);
+        SimFixture stage = holding();
 
         stage.part("a", "bc", true);
         stage.until(() -> holders(stage).equals(List.of("a", "b")));
@@ -62,7 +59,7 @@ class SharedSegmentTest {
 
     @Test
     void whereTheSegmentIsCutTooItHoldsUntilTheHeal() {
-        SimFixture stage = holding(Rules.ALL);
+        SimFixture stage = holding();
         stage.cluster().segment().share(false);
 
         stage.part("a", "bc", true);
@@ -78,20 +75,21 @@ class SharedSegmentTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aStrangerTakesNothingFromWhoHasALease(boolean inForce) {
-        Rules rules = inForce ? Rules.ALL : Rules.without(Rule.LEASE_OUTWEIGHS_RIVAL);
-        SimFixture stage = holding(rules);
+        Rule.LEASE_OUTWEIGHS_RIVAL.verify(inForce, () -> {
+            SimFixture stage = holding();
 
-        Optional<Violation> violation =
-                stage.violatedBy(() -> stage.cluster().segment().forge(new ServerId("a"), THING));
+            Optional<Violation> violation =
+                    stage.violatedBy(() -> stage.cluster().segment().forge(new ServerId("a"), THING));
 
-        assertThat(violation.map(Violation::invariant)).isEqualTo(inForce ? Optional.empty() : Optional.of("I12"));
-        assertThat(stage.lines()).anyMatch(line -> line.contains("keep/x is claimed by another"));
+            assertThat(violation.map(Violation::invariant)).isEqualTo(inForce ? Optional.empty() : Optional.of("I12"));
+            assertThat(stage.lines()).anyMatch(line -> line.contains("keep/x is claimed by another"));
+        });
     }
 
     /** Seed 15003128: the first event after a sleep is taken in without the lease that ended meanwhile. */
     @Test
     void aServerThatSleptHasNoLeaseAgainstAForeignClaim() {
-        SimFixture stage = holding(Rules.ALL);
+        SimFixture stage = holding();
         ServerId a = new ServerId("a");
 
         Optional<Violation> violation = stage.violatedBy(() -> {

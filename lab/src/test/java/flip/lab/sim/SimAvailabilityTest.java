@@ -6,10 +6,10 @@ import com.google.common.collect.ImmutableList;
 import flip.lab.check.Availability;
 import flip.lab.check.KnownOutage;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.mutant.Mutant;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.HealthCheck;
 import flip.systems.catalog.Supervision;
@@ -56,7 +56,7 @@ public class SimAvailabilityTest {
         final SimHost b;
 
         Stage(SimConfig config) {
-            sim = SimFixture.with(config, Rules.ALL);
+            sim = SimFixture.with(config);
             cluster = sim.cluster();
             cluster.servesLeavers(false);
             elections = new SimElections(cluster, SimElections.MAX_GRANTS);

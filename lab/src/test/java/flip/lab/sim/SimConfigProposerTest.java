@@ -2,14 +2,13 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.Order;
 import org.junit.jupiter.api.Test;
 
 /** Changes that no command asks for. */
 class SimConfigProposerTest {
-    private final SimFixture stage = SimFixture.with(config(1, "x"), Rules.ALL);
+    private final SimFixture stage = SimFixture.with(config(1, "x"));
     private final SimConfigProposer proposer = stage.cluster().proposer();
 
     private static SimConfig config(long version, String... data) {

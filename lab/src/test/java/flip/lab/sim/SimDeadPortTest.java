@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.Order;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimDeadPortTest {
     private static final SimConfig CONFIG = SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
 
-    private SimFixture stage = SimFixture.with(CONFIG, Rules.ALL);
+    private SimFixture stage = SimFixture.with(CONFIG);
 
     /** Servers whose port is dead, a letter for each. */
     private String dead = "";
@@ -109,7 +108,7 @@ class SimDeadPortTest {
     @Test
     void aDeadPortLosesTheAddressButNotToNobody() {
         SystemSpec releasing = CONFIG.systems().get(0).with(SimConfigs.health(true, Duration.ZERO));
-        stage = SimFixture.with(CONFIG.with(ImmutableList.of(releasing)), Rules.ALL);
+        stage = SimFixture.with(CONFIG.with(ImmutableList.of(releasing)));
         stage.until(() -> holds("a"));
         attach("abc");
 

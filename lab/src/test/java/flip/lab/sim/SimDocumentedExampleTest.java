@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.systems.catalog.SystemSpec;
@@ -35,7 +34,7 @@ class SimDocumentedExampleTest {
     @Test
     void theDocumentedTablesComeTrueInTurn() {
         ImmutableSortedMap<String, ServerId> both = ImmutableSortedMap.of(FIRST, FLIP1, SECOND, FLIP);
-        SimFixture stage = SimFixture.with(documented(), Rules.ALL);
+        SimFixture stage = SimFixture.with(documented());
         requireTable(stage, both);
 
         stage.host("flip1").crash();

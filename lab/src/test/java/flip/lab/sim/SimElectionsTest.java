@@ -7,7 +7,6 @@ import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Hold;
 import flip.lab.sim.SimElections.Datagram;
 import flip.lab.sim.SimProgram.Entry;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.membership.protocol.View;
@@ -68,7 +67,7 @@ class SimElectionsTest {
         }
 
         Stage(SimConfig simConfig, long maxGrantsPerEpoch) {
-            sim = SimFixture.with(simConfig, Rules.ALL);
+            sim = SimFixture.with(simConfig);
             cluster = sim.cluster();
             elections = new SimElections(cluster, maxGrantsPerEpoch);
             sim.run(2_000 + ElectionLimits.lockDelay(simConfig.maxTtl()).toMillis());

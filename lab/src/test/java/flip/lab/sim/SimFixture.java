@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import com.google.common.collect.ImmutableList;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
@@ -21,14 +20,14 @@ final class SimFixture {
     private final List<String> lines = new ArrayList<>();
     private final Cluster cluster;
 
-    private SimFixture(SimConfig simConfig, Rules rules) {
+    private SimFixture(SimConfig simConfig) {
         Simulation simulation = new Simulation(1, new Trace(lines::add, true));
-        cluster = new Cluster(simulation, RealCore::new, rules, simConfig);
+        cluster = new Cluster(simulation, RealCore::new, simConfig);
     }
 
     /** Creates a cluster whose servers are up, and hold their data. */
-    static SimFixture with(SimConfig simConfig, Rules rules) {
-        SimFixture stage = new SimFixture(simConfig, rules);
+    static SimFixture with(SimConfig simConfig) {
+        SimFixture stage = new SimFixture(simConfig);
         stage.cluster.hosts().forEach(SimHost::start);
         stage.settle(stage.cluster.servers());
         return stage;

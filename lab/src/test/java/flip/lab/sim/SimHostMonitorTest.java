@@ -3,8 +3,8 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
+import flip.mutant.Mutant;
 import flip.systems.health.HostFitness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimHostMonitorTest {
     private static final SimConfig CONFIG = SimFixture.simConfig(3, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
 
-    private final SimFixture stage = SimFixture.with(CONFIG, Rules.ALL);
+    private final SimFixture stage = SimFixture.with(CONFIG);
 
     private SimHostMonitor interfaceOf(String server) {
         return stage.host(server).health().monitor();

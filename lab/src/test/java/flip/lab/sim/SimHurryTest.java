@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.Step;
@@ -19,7 +18,7 @@ class SimHurryTest {
 
     private static SimFixture stage(boolean driven) {
         SimConfig simConfig = SimFixture.simConfig(3, 1, TIMING, "x");
-        return SimFixture.with(driven ? SimFixture.driven(simConfig) : simConfig, Rules.ALL);
+        return SimFixture.with(driven ? SimFixture.driven(simConfig) : simConfig);
     }
 
     /** Its next downs hang for their whole time, or fail, those after them are well. */

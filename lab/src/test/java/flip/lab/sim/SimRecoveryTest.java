@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableSortedSet;
 import flip.lab.check.Violation;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.mutant.Mutant;
+import flip.mutant.Rule;
 import flip.systems.event.Event;
 import java.util.Arrays;
 import java.util.List;
@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimRecoveryTest {
     private static final Timing TIMING = Swarm.timing(100, 1000, 250, 0, 3);
 
-    private static SimFixture stage(int servers, Rules rules) {
-        return SimFixture.with(SimFixture.simConfig(servers, servers, TIMING, "x", "y", "z"), rules);
+    private static SimFixture stage(int servers) {
+        return SimFixture.with(SimFixture.simConfig(servers, servers, TIMING, "x", "y", "z"));
     }
 
     private static void recover(SimFixture stage, String on, String... lost) {
@@ -40,7 +40,7 @@ class SimRecoveryTest {
     /** A whole recovery: the survivor holds everything, and the lost ones come back as new servers. */
     @Test
     void theSurvivorHoldsEverythingAndTheLostComeBack() {
-        SimFixture stage = stage(3, Rules.ALL);
+        SimFixture stage = stage(3);
         ids("bc").forEach(stage.cluster()::turnOff);
         stage.run(3_000);
 
@@ -55,7 +55,7 @@ class SimRecoveryTest {
     /** Seed 3000303: a server with a new disk still counted itself as a voter. */
     @Test
     void aServerWithANewDiskDoesNotCountTowardsTheQuorum() {
-        SimFixture stage = stage(3, Rules.ALL);
+        SimFixture stage = stage(3);
         SimHost robbed = stage.host("b");
         stage.cluster().turnOff(robbed.id());
         robbed.loseDisk();
@@ -75,7 +75,7 @@ class SimRecoveryTest {
      */
     @Test
     void theLostComeBackAsAQuorumAndStepAside() {
-        SimFixture stage = stage(5, Rules.ALL);
+        SimFixture stage = stage(5);
         ids("cde").forEach(stage.cluster()::turnOff);
         stage.run(3_000);
         recover(stage, "b", "c", "d", "e");
@@ -89,7 +89,7 @@ class SimRecoveryTest {
     /** The operator promises that the lost servers are off. If they are not, nothing stops two owners. */
     @Test
     void aBrokenPromiseIsSeenAsTwoOwners() {
-        SimFixture stage = stage(5, Rules.ALL);
+        SimFixture stage = stage(5);
         stage.part("ab", "cde", true);
         stage.run(3_000);
 
@@ -109,40 +109,42 @@ class SimRecoveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aRecoveryIsRefusedWhileTheLostServersRun(boolean inForce) {
-        Rules rules = inForce ? Rules.ALL : Rules.without(Rule.RECOVERY_ONLY_WITHOUT_QUORUM);
-        SimFixture stage = stage(3, rules);
+        Rule.RECOVERY_ONLY_WITHOUT_QUORUM.verify(inForce, () -> {
+            SimFixture stage = stage(3);
 
-        Optional<Violation> violation = stage.violatedBy(() -> {
-            recover(stage, "a", "b", "c");
-            stage.run(100);
-            stage.part("a", "bc", true);
-            stage.run(10_000);
+            Optional<Violation> violation = stage.violatedBy(() -> {
+                recover(stage, "a", "b", "c");
+                stage.run(100);
+                stage.part("a", "bc", true);
+                stage.run(10_000);
+            });
+
+            assertThat(violation.isEmpty()).isEqualTo(inForce);
         });
-
-        assertThat(violation.isEmpty()).isEqualTo(inForce);
     }
 
     /** Server a does not hear c, but b does. Without the consent of b, a would leave a running cluster. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void allThatAreLeftAgreeBeforeAnybodyLeaves(boolean inForce) {
-        Rules rules = inForce ? Rules.ALL : Rules.without(Rule.RECOVERY_BY_ALL);
-        SimFixture stage = stage(5, rules);
-        ids("de").forEach(stage.cluster()::turnOff);
-        stage.part("a", "c", true);
-        stage.cluster().network().judge(SimRecoveryTest::butRelays);
-        stage.run(3_000);
+        Rule.RECOVERY_BY_ALL.verify(inForce, () -> {
+            SimFixture stage = stage(5);
+            ids("de").forEach(stage.cluster()::turnOff);
+            stage.part("a", "c", true);
+            stage.cluster().network().judge(SimRecoveryTest::butRelays);
+            stage.run(3_000);
 
-        recover(stage, "a", "c", "d", "e");
-        stage.run(3_000);
+            recover(stage, "a", "c", "d", "e");
+            stage.run(3_000);
 
-        assertThat(stage.host("a")
-                        .disk()
-                        .persistentState()
-                        .orElseThrow()
-                        .knownView()
-                        .isFormed())
-                .isEqualTo(inForce);
+            assertThat(stage.host("a")
+                            .disk()
+                            .persistentState()
+                            .orElseThrow()
+                            .knownView()
+                            .isFormed())
+                    .isEqualTo(inForce);
+        });
     }
 
     private static Network.Delivery butRelays(ServerId from, ServerId to, Message message) {
@@ -153,26 +155,30 @@ class SimRecoveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void oneOfTwoRecoveredClustersGivesWay(boolean inForce) {
-        Rules rules = inForce ? Rules.ALL : Rules.without(Rule.SUCCESSOR_IS_FOLLOWED);
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 0, TIMING), rules);
-        stage.part("a", "bc", true);
-        stage.part("b", "c", true);
-        stage.run(3_000);
-        recover(stage, "a", "b", "c");
-        recover(stage, "b", "a", "c");
-        stage.run(5_000);
+        Rule.SUCCESSOR_IS_FOLLOWED.verify(inForce, () -> {
+            SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 0, TIMING));
+            stage.part("a", "bc", true);
+            stage.part("b", "c", true);
+            stage.run(3_000);
+            recover(stage, "a", "b", "c");
+            recover(stage, "b", "a", "c");
+            stage.run(5_000);
 
-        stage.part("a", "bc", false);
-        stage.part("b", "c", false);
-        stage.run(20_000);
+            stage.part("a", "bc", false);
+            stage.part("b", "c", false);
+            stage.run(20_000);
 
-        boolean one = ids("abc").stream()
-                        .map(id ->
-                                stage.cluster().host(id).status().orElseThrow().view())
-                        .distinct()
-                        .count()
-                == 1;
-        assertThat(one).isEqualTo(inForce);
+            boolean one = ids("abc").stream()
+                            .map(id -> stage.cluster()
+                                    .host(id)
+                                    .status()
+                                    .orElseThrow()
+                                    .view())
+                            .distinct()
+                            .count()
+                    == 1;
+            assertThat(one).isEqualTo(inForce);
+        });
     }
 
     @Test

@@ -6,9 +6,9 @@ import com.google.common.collect.ImmutableList;
 import flip.lab.check.DatumStep;
 import flip.lab.check.Hold;
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
+import flip.mutant.Mutant;
 import flip.systems.catalog.DataGroup;
 import flip.systems.catalog.Datum;
 import flip.systems.catalog.DatumName;
@@ -147,7 +147,7 @@ class SimStepsTest {
                         new ResourceAgent.Driver(Drivers.NAMES.get(0)),
                         SimConfigCodec.scripts(),
                         new ResourceAgent.Driver(ResourceAgent.JOBS)));
-        return SimFixture.with(plain.with(ImmutableList.of(spec)), Rules.ALL);
+        return SimFixture.with(plain.with(ImmutableList.of(spec)));
     }
 
     private static Optional<String> violatedIn(Script script) {

@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.WitnessStatus;
 import flip.systems.event.Event;
 import flip.systems.status.NodeStatus;
@@ -18,12 +17,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimWitnessTest {
     private static SimFixture pair(String... data) {
         SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), data);
-        return SimFixture.with(config.witnessedBy(SimWitness.STORE), Rules.ALL);
+        return SimFixture.with(config.witnessedBy(SimWitness.STORE));
     }
 
     private static SimFixture pairWithGateway() {
         SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
-        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.GATEWAY), Rules.ALL);
+        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.GATEWAY));
         pair.cluster().checks().disable();
         return pair;
     }
@@ -51,7 +50,7 @@ class SimWitnessTest {
     // In 194, a server wins after it has heard of the other one's win. In 489, each gives way to the other one.
     @ValueSource(longs = {194, 489})
     void aStoredRaceOfTwoWinnersEndsWell(long seed) {
-        assertThat(new GatewayTrial(seed, Rules.ALL, new Trace())
+        assertThat(new GatewayTrial(seed, new Trace())
                         .withoutStandstills()
                         .run()
                         .violation())

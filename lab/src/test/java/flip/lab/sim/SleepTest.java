@@ -3,7 +3,6 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.Timing;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -21,7 +20,7 @@ class SleepTest {
     @ParameterizedTest
     @ValueSource(longs = {240, 800})
     void aVoterThatSleptKeepsItsGrants(long millis) {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, DATA), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, TIMING, DATA));
         long guard = TIMING.guard().toNanos();
         ScriptBehavior slow = new ScriptBehavior(guard / 4, guard * 9 / 10, guard / 10, 0, 0, 0);
         stage.host("a").scripts().scriptBehavior(slow);
@@ -48,7 +47,7 @@ class SleepTest {
     @ValueSource(longs = {0, 500, 1000, 1500})
     void aServerThatIsCutOffNoticesASleepWithinTheGuard(long offset) {
         Timing slow = Swarm.timing(2000, 6000, 500, 0, 0);
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, slow, DATA), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, slow, DATA));
         stage.cluster().segment().share(false);
         stage.run(offset);
 
@@ -66,7 +65,7 @@ class SleepTest {
     /** I3: each suspension is below g / 2, but together they are longer than g. */
     @Test
     void shortSuspensionsDoNotStretchALease() {
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, DATA), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, TIMING, DATA));
         stage.cluster().segment().share(false);
 
         Optional<Violation> violation = stage.violatedBy(() -> {

@@ -2,6 +2,7 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import flip.mutant.Mutant;
 import java.io.IOException;
 import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Tag;

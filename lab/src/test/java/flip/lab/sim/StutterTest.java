@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Timing;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +17,7 @@ class StutterTest {
     @CsvSource({"100, 250, 60, 110, 200", "50, 250, 60, 60, 200", "50, 500, 125, 60, 400"})
     void aVoterThatPausesOftenStillVotesDownALostServer(long gossip, long ping, long guard, long still, long every) {
         Timing timing = Swarm.timing(gossip, ping, guard, 0, 3);
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, timing, "x", "y", "z"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 3, timing, "x", "y", "z"));
         stutter(stage, stage.host("b"), Duration.ofMillis(still), Duration.ofMillis(every));
         stage.run(1_000);
 
@@ -39,7 +38,7 @@ class StutterTest {
     @ValueSource(ints = {0, 90, 180, 270, 360, 450, 540, 630, 720, 810, 900, 990})
     void aVoterTakesItsOwnPauseForNobodysSilence(int phase) {
         Timing timing = Swarm.timing(1000, 1500, 375, 0, 3);
-        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, timing, "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 1, timing, "x"));
         stage.run(5_000 + phase);
 
         stage.host("b").pause(false);

@@ -3,7 +3,6 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.Timing;
 import flip.systems.catalog.DatumName;
@@ -26,7 +25,7 @@ class TwoDriversTest {
                 TIMING,
                 bare.servers(),
                 ImmutableList.of(heldBy("lock", "x", driverOfX, carriers), heldBy("key", "y", driverOfY, carriers)));
-        SimFixture stage = SimFixture.with(simConfig, Rules.ALL);
+        SimFixture stage = SimFixture.with(simConfig);
         stage.run(5_000); // By then there is a will, if there is ever one.
         assertThat(List.of(holders(stage, "lock", "x"), holders(stage, "key", "y")))
                 .containsOnly(List.of("a"));

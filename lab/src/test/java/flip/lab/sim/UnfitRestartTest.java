@@ -2,7 +2,6 @@ package flip.lab.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,8 +11,7 @@ class UnfitRestartTest {
     /** Which message is the first that counts depends on the moment of the start. */
     @Test
     void aRestartOfAServerWithoutItsInterfaceMovesNothing() {
-        SimFixture stage =
-                SimFixture.with(SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"), Rules.ALL);
+        SimFixture stage = SimFixture.with(SimFixture.simConfig(3, 2, Swarm.timing(1000, 1500, 375, 0, 3), "x"));
         SimHost unfit = stage.host("a");
         unfit.health().hostBecomes(stage.cluster().simConfig().systems().get(0).name(), Fitness.UNFIT);
         stage.run(5_000);

@@ -3,8 +3,8 @@ package flip.lab.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.lab.check.Violation;
-import flip.membership.Rules;
 import flip.membership.protocol.PersistentState;
+import flip.mutant.Mutant;
 import flip.systems.event.Event;
 import java.util.List;
 import java.util.function.Consumer;
@@ -90,7 +90,7 @@ class WitnessControlsTest {
                         Mutant.of("flip.membership.HandoffProtocol", "stage = Stage.TESTING;", """
                                 stage = Stage.FAILED;
                                 long ending = self.knownView().generation();
-                                ViewBuilder next = new ViewBuilder(self.knownView(), self.rules());
+                                ViewBuilder next = new ViewBuilder(self.knownView());
                                 next.make(new flip.membership.protocol.Change.Renew(ending), self.knownConfigs());
                                 String text = self.knownConfigs().latest().text();
                                 client.put(now, ending, RECORD, new Handoff(next.view(), text), effects);
@@ -178,7 +178,7 @@ class WitnessControlsTest {
     /** Runs a scenario on a pair in which a holds the only datum. */
     private static String scenario(Consumer<SimFixture> steps) {
         SimConfig config = SimFixture.simConfig(2, 2, Swarm.timing(250, 1000, 375, 0, 3), "x");
-        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.STORE), Rules.ALL);
+        SimFixture pair = SimFixture.with(config.witnessedBy(SimWitness.STORE));
         pair.run(3000);
         assertThat(pair.cluster().holds().byServer(pair.host("a").id())).hasSize(1);
         return pair.violatedBy(() -> steps.accept(pair))

@@ -2,8 +2,6 @@ package flip.systems.reconciler;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Notice;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.Moment;
 import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
@@ -32,7 +30,6 @@ public final class ConflictResolver {
     /** Time after which a notice is forgotten. */
     private static final Duration NOTICE_RETENTION = Duration.ofMinutes(1);
 
-    private final Rules rules;
     private final List<Action> actions;
     private final Map<DatumName, LastNotice> lastNotices = new TreeMap<>();
     private long count;
@@ -49,8 +46,7 @@ public final class ConflictResolver {
      */
     private record LastNotice(String what, Optional<String> rival, Moment at, long repeats) {}
 
-    ConflictResolver(Rules rules, List<Action> actions) {
-        this.rules = rules;
+    ConflictResolver(List<Action> actions) {
         this.actions = actions;
     }
 
@@ -76,8 +72,8 @@ public final class ConflictResolver {
      */
     boolean resolve(Moment now, DatumName name, SystemSpec.Conflict conflict, String rival, boolean leased) {
         count++;
-        boolean owner = leased && rules.has(Rule.LEASE_OUTWEIGHS_RIVAL);
-        if (conflict == SystemSpec.Conflict.YIELD && !owner) {
+        // R15: a rival takes nothing from a server with a lease.
+        if (conflict == SystemSpec.Conflict.YIELD && !leased) {
             report(now, name, rival, false, "there is no lease here, so it is released");
             return true;
         }

@@ -1,8 +1,6 @@
 package flip.systems.reconciler;
 
 import com.google.common.collect.ImmutableSortedMap;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.Message;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ServerId;
@@ -30,8 +28,6 @@ public final class LastWillTracker {
     /** Time between two renewals while nothing changes, in leases. */
     private static final int PERIOD_LEASES = 10;
 
-    private final Rules rules;
-
     /** Drivers that are ready, and can keep a last will. */
     private final Set<String> ready = new TreeSet<>();
 
@@ -48,10 +44,6 @@ public final class LastWillTracker {
 
     /** Lowest sequence number in the last will. The replay windows of the others must still accept it. */
     private long sequenceNumber = Long.MAX_VALUE;
-
-    LastWillTracker(Rules rules) {
-        this.rules = rules;
-    }
 
     // Events.
 
@@ -76,9 +68,7 @@ public final class LastWillTracker {
 
     /** R19: notes that a run of this tool has failed. */
     void failed(ResourceAgent resourceAgent) {
-        if (rules.has(Rule.FAILURE_TAKES_WILL_BACK)
-                && resourceAgent instanceof ResourceAgent.Driver driver
-                && isWith(driver.named())) {
+        if (resourceAgent instanceof ResourceAgent.Driver driver && isWith(driver.named())) {
             uncertain = true;
         }
     }

@@ -5,7 +5,6 @@ import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.OverdueGroups;
@@ -82,19 +81,13 @@ public final class Reconciler {
      * @param leftBehind data that an earlier incarnation may have left
      * @param foreign whether the host may have data that flip did not acquire
      */
-    public Reconciler(
-            ServerId self,
-            Rules rules,
-            ClusterSpec file,
-            List<ConfiguredDatum> leftBehind,
-            boolean foreign,
-            Moment now) {
+    public Reconciler(ServerId self, ClusterSpec file, List<ConfiguredDatum> leftBehind, boolean foreign, Moment now) {
         desiredState = new DesiredState(self, file);
         rollbacks = new Rollbacks(desiredState, holdings);
         pendingGroups = new PendingGroups(self);
         runs = new ActiveRuns(self, desiredState, now);
         releaser = new Releaser(self, desiredState, holdings, rollbacks, runs, actions);
-        lastWill = new LastWillTracker(rules);
+        lastWill = new LastWillTracker();
         settlement = new Settlement(desiredState, holdings);
         healthReporter = new HealthReporter(desiredState, holdings);
         wantedExclusions = new WantedExclusions(desiredState, holdings, pendingGroups);
@@ -103,7 +96,7 @@ public final class Reconciler {
         acquirer = new Acquirer(
                 self,
                 desiredState,
-                new ReleaseGate(self, rules, desiredState.history()),
+                new ReleaseGate(self, desiredState.history()),
                 holdings,
                 rollbacks,
                 pendingGroups,
@@ -112,7 +105,7 @@ public final class Reconciler {
                 fences,
                 healthReporter,
                 actions);
-        conflictResolver = new ConflictResolver(rules, actions);
+        conflictResolver = new ConflictResolver(actions);
         trigger = new ReconcileTrigger(now);
         results =
                 new RunResults(desiredState, holdings, rollbacks, pendingGroups, acquirer, releaser, trigger, actions);

@@ -3,8 +3,6 @@ package flip.systems.reconciler;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.systems.catalog.SystemSpec;
@@ -20,12 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReleaseGate {
     private final ServerId self;
-    private final Rules rules;
     private final PlanHistory history;
 
-    ReleaseGate(ServerId self, Rules rules, PlanHistory history) {
+    ReleaseGate(ServerId self, PlanHistory history) {
         this.self = self;
-        this.rules = rules;
         this.history = history;
     }
 
@@ -65,11 +61,11 @@ final class ReleaseGate {
             return false;
         }
         // R11: what an earlier incarnation announced says nothing about this one.
-        if (rules.has(Rule.RELEASE_OF_INCARNATION) && !serverState.isUp(member.incarnation())) {
+        if (!serverState.isUp(member.incarnation())) {
             return false;
         }
         // R11, I3: the server holds nothing outside the plan of exactly this epoch.
-        if (member.settled() == plan.epoch() || !rules.has(Rule.RELEASE_OF_EXACT_EPOCH)) {
+        if (member.settled() == plan.epoch()) {
             return true;
         }
         // R11: or it has released this group, and is still busy with others.

@@ -11,7 +11,6 @@ import static flip.systems.reconciler.ReconcilerTest.holding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Server;
 import flip.systems.Given;
 import flip.systems.catalog.Backoff;
@@ -176,7 +175,7 @@ class ConflictResolverTest {
     @Test
     void claimsForManyDataAreAllAnsweredButFewAreReported() {
         List<Action> actions = new ArrayList<>();
-        ConflictResolver resolver = new ConflictResolver(Rules.ALL, actions);
+        ConflictResolver resolver = new ConflictResolver(actions);
 
         for (int datum = 0; datum < 30; datum++) {
             resolver.resolve(at(0), new DatumName("ip", "d" + datum), Conflict.YIELD, RIVAL, true);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
-import flip.membership.Rules;
 import flip.membership.protocol.AgentVersion;
 import flip.membership.protocol.ConfigVersion;
 import flip.membership.protocol.Header;
@@ -29,7 +28,7 @@ class LastWillTrackerTest {
     private static final Duration PERIOD = Duration.ofMillis(1500);
     private static final Moment NOW = at(1000);
 
-    private final LastWillTracker will = new LastWillTracker(Rules.ALL);
+    private final LastWillTracker will = new LastWillTracker();
 
     /** Numbers below this one look like those of a replay. */
     private long oldBelow;

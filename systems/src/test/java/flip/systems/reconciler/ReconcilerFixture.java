@@ -9,7 +9,6 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
 import flip.membership.MemberStatus;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.ReleaseProgress;
@@ -85,10 +84,9 @@ final class ReconcilerFixture {
     private boolean proposedDown;
     private Moment now = at(0);
 
-    ReconcilerFixture(String self, Rules rules, ClusterSpec... leftBehind) {
+    ReconcilerFixture(String self, ClusterSpec... leftBehind) {
         this(
                 self,
-                rules,
                 leftBehind.length == 0 ? Given.clusterSpec(NOBODY) : leftBehind[0],
                 Arrays.stream(leftBehind)
                         .flatMap(each -> StartSweep.everything(id(self), each).stream())
@@ -96,28 +94,23 @@ final class ReconcilerFixture {
                 false);
     }
 
-    private ReconcilerFixture(
-            String self, Rules rules, ClusterSpec file, List<ConfiguredDatum> leftBehind, boolean foreign) {
+    private ReconcilerFixture(String self, ClusterSpec file, List<ConfiguredDatum> leftBehind, boolean foreign) {
         this.self = id(self);
-        reconciler = new Reconciler(this.self, rules, file, leftBehind, foreign, now);
+        reconciler = new Reconciler(this.self, file, leftBehind, foreign, now);
     }
 
     /** Makes a server that is new, on a host that may have any configured data. */
     static ReconcilerFixture onForeignHost(String self, ClusterSpec file) {
-        return new ReconcilerFixture(self, Rules.ALL, file, List.of(), true);
+        return new ReconcilerFixture(self, file, List.of(), true);
     }
 
     /** Makes a server that has nothing to sweep, has an incarnation, and has a lease for an hour. */
-    static ReconcilerFixture of(String self, Rules rules) {
-        ReconcilerFixture stage = new ReconcilerFixture(self, rules);
+    static ReconcilerFixture of(String self) {
+        ReconcilerFixture stage = new ReconcilerFixture(self);
         stage.reconcile();
         stage.startsIncarnation(1);
         stage.leasedUntil(at(3_600_000));
         return stage;
-    }
-
-    static ReconcilerFixture of(String self) {
-        return of(self, Rules.ALL);
     }
 
     void startsIncarnation(long incarnation) {

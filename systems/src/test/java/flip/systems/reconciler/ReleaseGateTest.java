@@ -11,13 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.MemberStatus;
-import flip.membership.Rule;
-import flip.membership.Rules;
 import flip.membership.protocol.Incarnation;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
 import flip.membership.protocol.ServerState;
 import flip.membership.protocol.View;
+import flip.mutant.Rule;
 import flip.systems.Given;
 import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.DatumName;
@@ -30,6 +29,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule R11 on server a, for the datum 1, which every plan here gives to a. */
 class ReleaseGateTest {
@@ -41,13 +42,9 @@ class ReleaseGateTest {
     private final PlanHistory history = new PlanHistory();
     private final Map<ServerId, MemberStatus> members = new TreeMap<>();
 
-    private Set<ServerId> awaited(Rules rules, Plan plan) {
-        PlacedGroup placed = plan.find(new DatumName("ip", "1")).orElseThrow();
-        return new ReleaseGate(id("a"), rules, history).awaited(placed, plan, ImmutableSortedMap.copyOf(members));
-    }
-
     private Set<ServerId> awaited(Plan plan) {
-        return awaited(Rules.ALL, plan);
+        PlacedGroup placed = plan.find(new DatumName("ip", "1")).orElseThrow();
+        return new ReleaseGate(id("a"), history).awaited(placed, plan, ImmutableSortedMap.copyOf(members));
     }
 
     private Plan plan(View view, ClusterSpec clusterSpec) {
@@ -147,7 +144,18 @@ class ReleaseGateTest {
 
         members.put(id("b"), member(new Incarnation(4711, 1), 5));
         assertThat(awaited(plan)).containsExactly(id("b"));
-        assertThat(awaited(Rules.without(Rule.RELEASE_OF_INCARNATION), plan)).isEmpty();
+    }
+
+    @Test
+    void withoutTheIncarnationTheSettledEpochOfAnotherMachineCounts() {
+        Rule.RELEASE_OF_INCARNATION.verifyWithout(() -> {
+            ReleaseGateTest mutated = new ReleaseGateTest();
+            Plan plan = mutated.plan(5, "a", "b");
+
+            mutated.members.put(id("b"), member(new Incarnation(4711, 1), 5));
+
+            assertThat(mutated.awaited(plan)).isEmpty();
+        });
     }
 
     @Test
@@ -199,18 +207,20 @@ class ReleaseGateTest {
         assertThat(awaited(plan(view(5, clusterSpec, "a", "b"), clusterSpec))).containsExactly(id("b"));
     }
 
-    @Test
-    void withoutTheExactEpochAnySettledEpochCounts() {
-        plan(4, "b", "c");
-        Plan plan = plan(5, "a", "b");
-        Rules lax = Rules.without(Rule.RELEASE_OF_EXACT_EPOCH);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withoutTheExactEpochAnySettledEpochCounts(boolean inForce) {
+        Rule.RELEASE_OF_EXACT_EPOCH.verify(inForce, () -> {
+            ReleaseGateTest test = new ReleaseGateTest();
+            test.plan(4, "b", "c");
+            Plan plan = test.plan(5, "a", "b");
 
-        says("b", -1);
-        assertThat(awaited(lax, plan)).containsExactly(id("b"));
+            test.says("b", -1);
+            assertThat(test.awaited(plan)).containsExactly(id("b"));
 
-        says("b", 4);
-        assertThat(awaited(plan)).containsExactly(id("b"));
-        assertThat(awaited(lax, plan)).isEmpty();
+            test.says("b", 4);
+            assertThat(test.awaited(plan)).isEqualTo(inForce ? Set.of(id("b")) : Set.of());
+        });
     }
 
     @Test

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.systems.Given;
 import flip.systems.catalog.Backoff;
 import flip.systems.catalog.ClusterSpec;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class StartSweepTest {
     @Test
     void theSweepEndsWhenAllDataThatMayBeLeftAreReleased() {
-        ReconcilerFixture stage = new ReconcilerFixture("flip", Rules.ALL, documented());
+        ReconcilerFixture stage = new ReconcilerFixture("flip", documented());
 
         assertThat(stage.state("192.168.0.1")).isEqualTo(HoldingState.UNKNOWN);
         assertThat(stage.reconcile()).containsExactly("down 192.168.0.1", "down 192.168.0.2");
@@ -39,7 +38,7 @@ class StartSweepTest {
 
     @Test
     void anArbiterHasNothingToSweep() {
-        ReconcilerFixture stage = new ReconcilerFixture("flip2", Rules.ALL, documented());
+        ReconcilerFixture stage = new ReconcilerFixture("flip2", documented());
 
         assertThat(stage.reconciler.wakeAt()).isEqualTo(stage.now());
         assertThat(stage.reconcile()).containsExactly("release");
@@ -48,7 +47,7 @@ class StartSweepTest {
     @Test
     void aFailedDownIsTriedUntilItSucceedsAndReportedInOneLine() {
         ClusterSpec one = clusterSpec(List.of(server("a")), spec(List.of("a"), "1"));
-        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, one);
+        ReconcilerFixture stage = new ReconcilerFixture("a", one);
         stage.reconcile();
 
         for (int failures = 1; failures <= 10; failures++) {
@@ -74,7 +73,7 @@ class StartSweepTest {
     @Test
     void aServerServesOtherDataAlthoughItCannotReleaseOneOfItsFormerLife() {
         ClusterSpec two = clusterSpec(List.of(server("a"), server("b")), spec(List.of("a", "b"), "1", "2"));
-        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, two);
+        ReconcilerFixture stage = new ReconcilerFixture("a", two);
         stage.reconcile();
         stage.releases("2");
         assertThat(stage.failsToRelease("1")).isEmpty();
@@ -95,7 +94,7 @@ class StartSweepTest {
     @Test
     void noMoreDownsRunAtATimeThanConfigured() {
         ClusterSpec many = clusterSpec(List.of(server("a")), Given.parallel(spec(List.of("a"), "1", "2", "3"), 2));
-        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, many);
+        ReconcilerFixture stage = new ReconcilerFixture("a", many);
 
         assertThat(stage.reconcile()).containsExactly("down 1", "down 2");
         assertThat(stage.releases("1")).containsExactly("down 3");
@@ -114,7 +113,7 @@ class StartSweepTest {
                 1,
                 List.of(server("a")),
                 spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(moved, Given.group("2"), Given.group("3"))));
-        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, file, agreed);
+        ReconcilerFixture stage = new ReconcilerFixture("a", file, agreed);
 
         assertThat(stage.reconcile()).containsExactly("down 1", "down 2", "down 3");
         stage.releases("2");
@@ -127,7 +126,7 @@ class StartSweepTest {
     @Test
     void nothingIsAcquiredOrSettledBeforeTheSweepIsOver() {
         ClusterSpec one = clusterSpec(List.of(server("a")), spec(List.of("a"), "1", "2"));
-        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, one);
+        ReconcilerFixture stage = new ReconcilerFixture("a", one);
         stage.reconcile();
         stage.releases("1");
         stage.startsIncarnation(1);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.ImmutableSortedSet;
-import flip.membership.Rules;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.HealthCondition;
 import flip.membership.protocol.ServerConditions;
@@ -270,7 +269,7 @@ class StepsTest {
         ClusterSpec onlyScripts = Given.clusterSpec(
                 List.of(Given.server("a")),
                 Given.spec(SystemSpec.Kind.SHARD, List.of("a"), List.of(Given.group("db", "1"))));
-        ReconcilerFixture restarted = new ReconcilerFixture("a", Rules.ALL, onlyScripts, config(2, "a", "1"));
+        ReconcilerFixture restarted = new ReconcilerFixture("a", onlyScripts, config(2, "a", "1"));
         restarted.namesSteps = true;
 
         assertThat(runs(restarted.reconcile())).containsOnlyOnce("down 1 SCRIPTS");
@@ -279,7 +278,7 @@ class StepsTest {
 
     @Test
     void theStartSweepEndsAllStepsAtOnce() {
-        ReconcilerFixture restarted = new ReconcilerFixture("a", Rules.ALL, config(1, "a", "1"));
+        ReconcilerFixture restarted = new ReconcilerFixture("a", config(1, "a", "1"));
         restarted.namesSteps = true;
 
         assertThat(runs(restarted.reconcile())).containsExactly("down 1 DRIVER", "down 1 SCRIPTS", "down 1 JOB");

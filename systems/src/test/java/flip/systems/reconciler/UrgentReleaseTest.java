@@ -10,7 +10,6 @@ import static flip.systems.Given.view;
 import static flip.systems.reconciler.ReconcilerTest.holding;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import flip.membership.Rules;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.Server;
 import flip.systems.Given;
@@ -116,7 +115,7 @@ class UrgentReleaseTest {
 
     @Test
     void aStartSweepIsNotUrgent() {
-        ReconcilerFixture stage = new ReconcilerFixture("a", Rules.ALL, STOPPING);
+        ReconcilerFixture stage = new ReconcilerFixture("a", STOPPING);
         assertThat(stage.reconcile()).contains("down 1");
         stage.installs(view(1, STOPPING, "b", "c"), STOPPING);
 

@@ -1,7 +1,6 @@
 package flip.agent.dump;
 
 import flip.agent.os.FlipVersion;
-import flip.membership.Rules;
 import flip.membership.protocol.Moment;
 import flip.membership.protocol.PersistentState;
 import flip.membership.protocol.ServerId;
@@ -36,8 +35,7 @@ public record NodeStart(
      * @throws IllegalArgumentException when the configuration in the persistent state cannot be read
      */
     public Node node(ClusterSpec file, ClusterSpecReader reader) {
-        Node node = new Node(
-                self, FlipVersion.ofJar(), file, reader, persistentState, new SplittableRandom(seed), now, Rules.ALL);
+        Node node = new Node(self, FlipVersion.ofJar(), file, reader, persistentState, new SplittableRandom(seed), now);
         node.setEpochFloor(epochFloor);
         return node;
     }

@@ -11,7 +11,6 @@ import flip.agent.net.Sealer;
 import flip.agent.os.FlipVersion;
 import flip.agent.os.Threads;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Fitness;
 import flip.membership.protocol.Message;
@@ -218,8 +217,7 @@ public final class WarmUpCluster {
                     reader,
                     persistentState,
                     random.split(),
-                    now,
-                    Rules.ALL));
+                    now));
             failovers = node.map(it -> new FailoverTracker(id, it, 0, this));
             happens(new Event.Ticked());
         }

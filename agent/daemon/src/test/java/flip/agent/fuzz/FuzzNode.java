@@ -1,7 +1,6 @@
 package flip.agent.fuzz;
 
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Header;
 import flip.membership.protocol.Message;
@@ -90,8 +89,7 @@ final class FuzzNode implements World {
                 FuzzCluster.reader(id),
                 disk,
                 new SplittableRandom(id.value().hashCode() + 31L * life),
-                fuzzCluster.now(),
-                Rules.ALL));
+                fuzzCluster.now()));
         step(new Event.Ticked());
     }
 

@@ -5,7 +5,6 @@ import com.google.common.collect.Iterables;
 import flip.agent.api.Failover;
 import flip.agent.config.AgreedSpecReader;
 import flip.membership.Notice;
-import flip.membership.Rules;
 import flip.membership.WitnessAnswer;
 import flip.membership.WitnessRequest;
 import flip.membership.protocol.Message;
@@ -163,8 +162,7 @@ final class TrackedCluster {
                     reader,
                     Optional.empty(),
                     new SplittableRandom(id.value().hashCode()),
-                    now,
-                    Rules.ALL);
+                    now);
             tracker = new FailoverTracker(id, node, 0, this);
         }
 

@@ -1,27 +1,27 @@
-package flip.lab.sim;
+package flip.mutant;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.Serializable;
-import java.net.URL;
-import java.net.URLClassLoader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.tools.ToolProvider;
 
@@ -32,6 +32,9 @@ import javax.tools.ToolProvider;
 public final class Mutant {
     private static final Path ROOT = Path.of(System.getProperty("flip.repository", ".."));
     private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    /** Class files of each mutant that has run. Several controls use the same mutant, and compiling is slow. */
+    private static final Map<ImmutableList<Edit>, ImmutableMap<String, byte[]>> COMPILED = new ConcurrentHashMap<>();
 
     /**
      * Change to the source of one class.
@@ -78,20 +81,38 @@ public final class Mutant {
     /**
      * Code that runs with the mistake. It is a lambda, and captures only what can be serialized.
      *
-     * @param <T> class of the JDK, because other classes exist once with the mistake and once without
+     * @param <T> no class of flip, because those exist once with the mistake and once without
      */
-    interface Code<T> extends Supplier<T>, Serializable {}
+    public interface Code<T> extends Supplier<T>, Serializable {}
 
-    /** Runs code with the mistake. All classes are loaded anew for that. */
-    <T> T run(Code<T> code) throws IOException, ClassNotFoundException {
-        Path folder = Files.createTempDirectory("mutant");
+    /** Runs code with the mistake. All classes of flip are loaded anew for that. */
+    public <T> T run(Code<T> code) {
         try {
-            compile(folder);
-            try (URLClassLoader loader = loader(folder)) {
-                return copy(code, loader).get();
+            return copy(code, new MutantLoader(COMPILED.computeIfAbsent(edits, unused -> classFiles())))
+                    .get();
+        } catch (IOException | ClassNotFoundException e) {
+            throw new IllegalArgumentException("the code captures something that cannot be serialized", e);
+        }
+    }
+
+    /** Compiles the changed classes, and returns their bytes by the path of the class file. */
+    private ImmutableMap<String, byte[]> classFiles() {
+        try {
+            Path folder = Files.createTempDirectory("mutant");
+            try {
+                compile(folder);
+                ImmutableMap.Builder<String, byte[]> files = ImmutableMap.builder();
+                for (Path file : MoreFiles.fileTraverser().breadthFirst(folder)) {
+                    if (file.toString().endsWith(".class")) {
+                        files.put(folder.relativize(file).toString(), Files.readAllBytes(file));
+                    }
+                }
+                return files.buildOrThrow();
+            } finally {
+                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
             }
-        } finally {
-            MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -108,13 +129,38 @@ public final class Mutant {
         }
     }
 
-    /** Finds the changed classes first, and everything else on the class path of the tests. */
-    private static URLClassLoader loader(Path folder) throws IOException {
-        List<URL> urls = new ArrayList<>(List.of(folder.toUri().toURL()));
-        for (String entry : Splitter.on(File.pathSeparatorChar).split(CLASS_PATH)) {
-            urls.add(Path.of(entry).toUri().toURL());
+    /** Loads the classes of flip again, and prefers the changed ones. Libraries are shared with the test. */
+    private static final class MutantLoader extends ClassLoader {
+        private final ImmutableMap<String, byte[]> changed;
+
+        MutantLoader(ImmutableMap<String, byte[]> changed) {
+            super(Mutant.class.getClassLoader());
+            this.changed = changed;
         }
-        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+
+        @Override
+        protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith("flip.")) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            return loaded != null ? loaded : findClass(name);
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            String file = name.replace('.', '/') + ".class";
+            byte[] mutated = changed.get(file);
+            try (InputStream in = mutated != null ? new ByteArrayInputStream(mutated) : getResourceAsStream(file)) {
+                if (in == null) {
+                    throw new ClassNotFoundException(name);
+                }
+                byte[] bytes = in.readAllBytes();
+                return defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name, e);
+            }
+        }
     }
 
     /** Copies a lambda to the classes of that loader. */
