@@ -1,9 +1,11 @@
 package flip.agent.config;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
 import flip.agent.os.IpAddress;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.DatumName;
 import flip.systems.catalog.SystemSpec;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -45,6 +47,11 @@ public final class HostAddress {
 
     /** The same for each address of these systems that this server may get. */
     public static ImmutableSet<String> whyNotUsable(Collection<SystemSpec> systems, ServerId self) {
+        return ImmutableSet.copyOf(unusable(systems, self).values());
+    }
+
+    /** Maps each such address to its reason. */
+    static ImmutableMap<DatumName, String> unusable(Collection<SystemSpec> systems, ServerId self) {
         Map<String, Set<InetAddress>> byPlace = new HashMap<>();
         return WatchedAddresses.of(
                         systems.stream().filter(WatchedAddresses::isBuiltIn).toList(), self)
@@ -52,8 +59,8 @@ public final class HostAddress {
                 .filter(WatchedAddresses.Watched::ours)
                 .filter(it -> byPlace.computeIfAbsent(it.place(), HostAddress::broadcastAddresses)
                         .contains(it.address()))
-                .map(it -> isBroadcast(it.address(), it.place()))
-                .collect(ImmutableSet.toImmutableSet());
+                .collect(ImmutableMap.toImmutableMap(
+                        WatchedAddresses.Watched::name, it -> isBroadcast(it.address(), it.place())));
     }
 
     private static String isBroadcast(InetAddress address, String place) {

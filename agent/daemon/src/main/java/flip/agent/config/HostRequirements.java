@@ -7,13 +7,13 @@ import flip.agent.config.json.Problems;
 import flip.agent.config.json.SourcePosition;
 import flip.membership.protocol.Server;
 import flip.membership.protocol.ServerId;
+import flip.systems.catalog.ClusterSpec;
 import flip.systems.catalog.HealthCheck.Kind;
 import flip.systems.catalog.Program;
 import flip.systems.catalog.SystemSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -39,23 +39,41 @@ public final class HostRequirements {
             throws IOException {
         Optional<ServerId> self =
                 Optional.of(serversHere(settings)).filter(it -> it.size() == 1).map(it -> it.get(0));
-        List<Problem> found = new ArrayList<>(inspect(
+        return inspect(
                 file,
                 settings,
-                (root, problems) -> Stream.concat(WitnessReader.program(root).stream(), root.find("alert").stream())
-                        .forEach(it -> checkProgram(it, self, whyNot, problems)),
-                (system, problems) -> check(system, self, whyNot, problems)));
-        Problems ofAddresses = new Problems(file.toString(), "", false);
+                (root, problems) -> {
+                    Stream.concat(WitnessReader.program(root).stream(), root.find("alert").stream())
+                            .forEach(it -> checkProgram(it, self, whyNot, problems));
+                    self.ifPresent(it -> checkAddresses(root, settings, it, problems));
+                },
+                (system, problems) -> check(system, self, whyNot, problems));
+    }
+
+    private static void checkAddresses(Json.ObjectNode root, Settings settings, ServerId self, Problems problems) {
         // A server may have its own interface, so the file is read again for this one.
-        self.map(it -> HostAddress.whyNotUsable(
-                        new AgreedSpecReader(it)
-                                .read(settings.clusterSpec().configuration().text())
-                                .systems()
-                                .values(),
-                        it))
-                .ifPresent(reasons -> reasons.forEach(why -> ofAddresses.error(SourcePosition.WHOLE, why, "")));
-        found.addAll(ofAddresses.all());
-        return found;
+        ClusterSpec own = new AgreedSpecReader(self)
+                .read(settings.clusterSpec().configuration().text());
+        Json.ObjectNode systems = root.object("cluster").object("system");
+        HostAddress.unusable(own.systems().values(), self)
+                .forEach((name, why) -> problems.error(
+                        ids(systems.object(name.system()).items("data"))
+                                .filter(it -> it.scalar().equals(Optional.of(name.datum())))
+                                .map(Json::position)
+                                .findFirst()
+                                .orElse(SourcePosition.WHOLE),
+                        why,
+                        ""));
+    }
+
+    /** Returns the id of each entry of {@code data}, and of each member of a group. */
+    private static Stream<Json> ids(List<Json> entries) {
+        return entries.stream().flatMap(entry -> {
+            if (entry instanceof Json.ObjectNode object) {
+                return object.find("group").isPresent() ? ids(object.items("group")) : object.find("id").stream();
+            }
+            return Stream.of(entry);
+        });
     }
 
     private static List<ServerId> serversHere(Settings settings) {
