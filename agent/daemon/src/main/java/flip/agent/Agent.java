@@ -265,7 +265,7 @@ final class Agent {
     }
 
     private void requirePrivateDataDir() throws IOException {
-        Optional<FileAccess> open = FileAccess.openPart(settings.dataDir(), config);
+        Optional<FileAccess> open = FileAccess.findUnsafePart(settings.dataDir(), config);
         if (open.isPresent()
                 && !settings.isTrial()
                 && StateFile.peek(settings.dataDir()) instanceof StateFileContent.Absent) {

@@ -151,7 +151,7 @@ final class DevServer {
         }
         // In a shared folder, another user may have been first.
         if (FileAccess.of(path, LinkOption.NOFOLLOW_LINKS)
-                .map(FileAccess::isOpen)
+                .map(FileAccess::isChangeableByOthers)
                 .orElse(true)) {
             throw new IOException(path + " is a link, or other users can change it");
         }

@@ -115,7 +115,7 @@ final class ValidateCommand implements Callable<Integer> {
         ScriptResolver folders = new ScriptResolver(settings.scriptsDirs().folders(), settings.scriptsDirs()::trusts);
         return HostRequirements.of(file, settings, (kind, name) -> switch (kind) {
             case INTERFACE ->
-                Interfaces.main(name).isPresent()
+                Interfaces.primaryName(name).isPresent()
                         ? Optional.empty()
                         : Optional.of("this host has no interface " + name + ": `ip link` lists them");
             case PLUGIN -> Plugins.load(settings.pluginsDir()).whyNotCheck(name);

@@ -41,7 +41,7 @@ final class HostSecurityCheck {
 
     /** Reports a way for other users to change the file or folder that a key names. */
     private void checkPath(String key, Path named, String advice) {
-        FileAccess.openPart(named, path)
+        FileAccess.findUnsafePart(named, path)
                 .ifPresent(open -> file.problems()
                         .unsafe(
                                 place(key),
@@ -51,7 +51,7 @@ final class HostSecurityCheck {
 
     /** Even in a sticky folder, another user could make the socket first, and answer for the agent. */
     void checkSocket(Path socket, String key, String kind, String usualFolder) {
-        FileAccess.openPart(FileAccess.folderOf(socket), path)
+        FileAccess.findUnsafePart(FileAccess.folderOf(socket), path)
                 .ifPresent(open -> file.problems()
                         .unsafe(
                                 place(key),

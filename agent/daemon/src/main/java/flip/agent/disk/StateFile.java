@@ -181,7 +181,7 @@ public final class StateFile implements AutoCloseable {
     public synchronized void storePrograms(Set<String> paths) throws DataDirException {
         programs = Optional.of(ImmutableSet.copyOf(paths));
         Path note = dataDir.file(PROGRAMS_NAME);
-        if (FileAccess.of(note).filter(FileAccess::isOpen).isPresent()
+        if (FileAccess.of(note).filter(FileAccess::isChangeableByOthers).isPresent()
                 || !peekPrograms(dataDir.folder()).equals(Optional.of(paths))) {
             storeNote(note, String.join("\n", paths).getBytes(StandardCharsets.UTF_8));
         }
@@ -202,7 +202,7 @@ public final class StateFile implements AutoCloseable {
         return isThere(dataDir.toAbsolutePath())
                 && Stream.of("", NAME, PROGRAMS_NAME)
                         .flatMap(name -> FileAccess.of(dataDir.resolve(name)).stream())
-                        .noneMatch(FileAccess::isOpen);
+                        .noneMatch(FileAccess::isChangeableByOthers);
     }
 
     /**

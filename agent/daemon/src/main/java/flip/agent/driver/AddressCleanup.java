@@ -31,7 +31,7 @@ final class AddressCleanup implements Cleanup {
             Kernel kernel = NativeKernel.load();
             try (DriverLock lock = DriverLock.open(kernel, lockFile);
                     Holdings holdings = new Holdings(kernel, log::debug, lock)) {
-                holdings.rehearse();
+                holdings.warmUp();
             }
         } catch (IOException e) {
             log.warn("if the driver dies, the agent may not be able to release its addresses: {}", e.getMessage());

@@ -52,7 +52,7 @@ final class BuiltInCheck {
                             ? unless(Files.exists(Path.of(target)), "it is missing")
                             : unless(Files.notExists(Path.of(target)), "it exists");
                 case INTERFACE ->
-                    Interfaces.main(target)
+                    Interfaces.primaryName(target)
                             .map(main -> unless(Interfaces.hasCarrier(main), "it has no carrier"))
                             .orElse(Optional.of("it is missing"));
                 case COMMAND, PLUGIN -> throw new AssertionError(check + " is not built in");

@@ -74,7 +74,7 @@ final class LocalNetwork {
         configured.stream()
                 .map(Watched::place)
                 .distinct()
-                .forEach(place -> Interfaces.main(place).ifPresent(main -> names.put(place, main)));
+                .forEach(place -> Interfaces.primaryName(place).ifPresent(main -> names.put(place, main)));
         mainNames = names.buildOrThrow();
     }
 
@@ -257,7 +257,7 @@ final class LocalNetwork {
             check = new RouteCheck(
                     attachedNetworks(),
                     name -> working.computeIfAbsent(
-                            name, it -> Interfaces.main(it).filter(Interfaces::isUp)));
+                            name, it -> Interfaces.primaryName(it).filter(Interfaces::isUp)));
         } catch (IOException e) {
             return List.of(); // As elsewhere, a host that does not show its routes counts as having them.
         }
@@ -281,7 +281,8 @@ final class LocalNetwork {
     /** The subnets of fixed addresses count, too: in a VRF, their routes are not in the main table. */
     private SetMultimap<String, Subnet> attachedNetworks() throws IOException {
         SetMultimap<String, Subnet> networks = HashMultimap.create();
-        Interfaces.attachedNetworks().forEach(it -> networks.put(it.main(), new Subnet(it.network(), it.prefix())));
+        Interfaces.attachedNetworks()
+                .forEach(it -> networks.put(it.primaryName(), new Subnet(it.network(), it.prefix())));
         Set<InetAddress> moving = moving();
         devices.forEach((name, device) -> device.getInterfaceAddresses().stream()
                 .filter(it -> isIpv4(it.getAddress()) && !moving.contains(it.getAddress()) && Interfaces.isUp(name))

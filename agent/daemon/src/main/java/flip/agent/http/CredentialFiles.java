@@ -35,7 +35,7 @@ final class CredentialFiles {
     /** Reads a token. The group of the file may know it, but not everybody. */
     static String readToken(Path file) throws IOException {
         String token = read(file).strip();
-        Optional<FileAccess> open = FileAccess.of(file).filter(FileAccess::isOpen);
+        Optional<FileAccess> open = FileAccess.of(file).filter(FileAccess::isChangeableByOthers);
         if (open.isPresent()) {
             throw new IOException("other users can change " + open.get());
         }

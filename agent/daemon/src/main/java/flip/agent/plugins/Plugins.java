@@ -102,7 +102,8 @@ public final class Plugins {
         if (link.isEmpty() || target.isEmpty()) {
             throw new IOException("cannot find the owner of " + path);
         }
-        Optional<FileAccess> open = link.filter(FileAccess::isForeign).or(() -> target.filter(FileAccess::isOpen));
+        Optional<FileAccess> open =
+                link.filter(FileAccess::isForeign).or(() -> target.filter(FileAccess::isChangeableByOthers));
         if (open.isPresent()) {
             throw new IOException(
                     "other users can change it: run `" + open.get().remedy() + "`");

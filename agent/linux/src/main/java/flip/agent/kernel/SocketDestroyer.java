@@ -55,7 +55,7 @@ public final class SocketDestroyer implements AutoCloseable {
     }
 
     /** Runs a child without work. That checks the program, and brings it from the disk into memory. */
-    public static void rehearse(Kernel kernel) throws IOException {
+    public static void warmUp(Kernel kernel) throws IOException {
         try (SocketDestroyer destroyer = new SocketDestroyer(kernel)) {
             destroyer.flush(destroyer.child());
         }

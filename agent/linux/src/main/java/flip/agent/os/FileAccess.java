@@ -50,14 +50,14 @@ public record FileAccess(Path path, int owner, int group, int mode) {
      * Finds the part of a path through which other users can change it: its end, or a folder above. Folders above the
      * configuration do not count. Whoever can change them chooses the configuration anyway.
      */
-    public static Optional<FileAccess> openPart(Path path, Path configuration) {
+    public static Optional<FileAccess> findUnsafePart(Path path, Path configuration) {
         Path trusted = folderOf(configuration);
-        return of(path).filter(FileAccess::isOpen)
-                .or(() -> openAbove(path.toAbsolutePath(), trusted))
-                .or(() -> openAbove(real(path), real(trusted)));
+        return of(path).filter(FileAccess::isChangeableByOthers)
+                .or(() -> findUnsafeAbove(path.toAbsolutePath(), trusted))
+                .or(() -> findUnsafeAbove(real(path), real(trusted)));
     }
 
-    private static Optional<FileAccess> openAbove(Path path, Path trusted) {
+    private static Optional<FileAccess> findUnsafeAbove(Path path, Path trusted) {
         Path parent = path.getParent();
         if (parent == null || trusted.startsWith(path)) {
             return Optional.empty();
@@ -67,7 +67,7 @@ public record FileAccess(Path path, int owner, int group, int mode) {
                 .filter(FileAccess::isForeign)
                 .or(() -> of(parent)
                         .filter(it -> !trusted.startsWith(parent) && it.isWrittenByOthers() && (it.mode & STICKY) == 0))
-                .or(() -> openAbove(parent, trusted));
+                .or(() -> findUnsafeAbove(parent, trusted));
     }
 
     private static Path real(Path path) {
@@ -84,7 +84,7 @@ public record FileAccess(Path path, int owner, int group, int mode) {
     }
 
     /** Tells whether another user can change the file. */
-    public boolean isOpen() {
+    public boolean isChangeableByOthers() {
         return isForeign() || isWrittenByOthers();
     }
 

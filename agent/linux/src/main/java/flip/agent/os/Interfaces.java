@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Network interfaces of this host. */
 public final class Interfaces {
-    private static final Path MAIN_NAMES = Path.of("/proc/sys/net/ipv4/conf");
+    private static final Path PRIMARY_NAMES = Path.of("/proc/sys/net/ipv4/conf");
     private static final Path DEVICES = Path.of("/sys/class/net");
     private static final Path ROUTES = Path.of("/proc/net/route");
     private static final Path ROUTES_OF_IPV6 = Path.of("/proc/net/ipv6_route");
@@ -40,24 +40,24 @@ public final class Interfaces {
     private Interfaces() {}
 
     /**
-     * Main name of the interface with that name, which may be an alternative one; empty if there is none. Where nobody
-     * can say so, the interface counts as there.
+     * Returns the primary name of an interface, given that or an alternative name; empty if there is no such interface.
+     * If the interfaces cannot be listed, the name is returned as it is.
      */
-    public static Optional<String> main(String name) {
+    public static Optional<String> primaryName(String name) {
         if (NO_NAME.matcher(name).matches()) {
             return Optional.empty();
         }
-        if (!Files.isDirectory(MAIN_NAMES) || Files.isDirectory(MAIN_NAMES.resolve(name))) {
+        if (!Files.isDirectory(PRIMARY_NAMES) || Files.isDirectory(PRIMARY_NAMES.resolve(name))) {
             return Optional.of(name);
         }
-        // All of them: a question for an unknown name loads a kernel module of that name.
+        // This lists all links, because a question for an unknown name loads a kernel module of that name.
         ProcessLauncher.Result shown = ProcessLauncher.run(List.of("ip", "-o", "link", "show"));
-        Optional<String> main = main(name, shown.output());
-        return main.isPresent() || shown.isOk() ? main : Optional.of(name);
+        Optional<String> primary = primaryName(name, shown.output());
+        return primary.isPresent() || shown.isOk() ? primary : Optional.of(name);
     }
 
     /** Finds a name in lines such as {@code 2: eth0@if7: <UP> mtu 1500\ altname enp0s3}. */
-    static Optional<String> main(String name, String links) {
+    static Optional<String> primaryName(String name, String links) {
         return links.lines()
                 .map(line -> LINK_WORDS.splitToList(line))
                 .filter(words -> words.size() > 1)
@@ -68,40 +68,40 @@ public final class Interfaces {
     }
 
     /**
-     * Tells whether an interface is up and has a carrier, that is, whether its cable leads to something. Where nobody
-     * can say so, it has one.
+     * Tells whether an interface is up and has a carrier, that is, whether its cable leads to something. True if sysfs
+     * does not show the interface.
      *
-     * @param main its main name
+     * @param primary its primary name
      */
-    public static boolean hasCarrier(String main) {
-        Path carrier = DEVICES.resolve(main).resolve("carrier");
+    public static boolean hasCarrier(String primary) {
+        Path carrier = DEVICES.resolve(primary).resolve("carrier");
         try {
             return Files.readString(carrier).startsWith("1");
         } catch (NoSuchFileException e) {
             return true;
         } catch (IOException e) {
-            // The kernel answers so while the interface is down.
+            // The read fails while the interface is down.
             return false;
         }
     }
 
     /** Tells whether an interface answers questions for its addresses, unlike lo or a tunnel. */
-    public static boolean answersArp(String main) {
-        return flags(main).filter(it -> (it & (LOOPBACK | WITHOUT_ARP)) == 0).isPresent();
+    public static boolean answersArp(String primary) {
+        return flags(primary).filter(it -> (it & (LOOPBACK | WITHOUT_ARP)) == 0).isPresent();
     }
 
-    /** Tells whether an interface is switched on, with or without a carrier. Where nobody can say so, it is. */
-    public static boolean isUp(String main) {
-        return flags(main).map(it -> (it & UP) != 0).orElse(true);
+    /** Tells whether an interface is switched on, with or without a carrier. True if that is unknown. */
+    public static boolean isUp(String primary) {
+        return flags(primary).map(it -> (it & UP) != 0).orElse(true);
     }
 
-    private static Optional<Integer> flags(String main) {
+    private static Optional<Integer> flags(String primary) {
         try {
-            // As in 0x1003.
+            // The file has a number such as 0x1003.
             return Optional.of(Integer.decode(
-                    Files.readString(DEVICES.resolve(main).resolve("flags")).strip()));
+                    Files.readString(DEVICES.resolve(primary).resolve("flags")).strip()));
         } catch (IOException | NumberFormatException e) {
-            return Optional.empty(); // Nobody knows.
+            return Optional.empty(); // The interface is gone, or sysfs is not mounted.
         }
     }
 
@@ -109,10 +109,10 @@ public final class Interfaces {
      * Tells whether an interface answers questions for an IPv4 address that this host has on another interface, such as
      * lo. That is how Linux does it, unless arp_ignore is set.
      */
-    public static boolean answersForOthers(String main) {
-        return !NO_NAME.matcher(main).matches()
-                && Stream.of("all", main)
-                        .map(name -> MAIN_NAMES.resolve(name).resolve("arp_ignore"))
+    public static boolean answersForOthers(String primary) {
+        return !NO_NAME.matcher(primary).matches()
+                && Stream.of("all", primary)
+                        .map(name -> PRIMARY_NAMES.resolve(name).resolve("arp_ignore"))
                         .allMatch(Interfaces::isZero);
     }
 
@@ -120,20 +120,23 @@ public final class Interfaces {
         try {
             return Files.readString(setting).strip().equals("0");
         } catch (IOException e) {
-            return false; // Nobody knows.
+            return false; // The interface is gone, or has no IPv4.
         }
     }
 
-    /** Tells whether a route to other hosts leads out of an interface. Where nobody can say so, there is one. */
-    public static boolean hasRoute(String main, boolean ipv4) {
-        return countRoutes(main, ipv4) > 0;
+    /** Tells whether a route to other hosts leads out of an interface. True if the routes cannot be read. */
+    public static boolean hasRoute(String primary, boolean ipv4) {
+        return countRoutes(primary, ipv4) > 0;
     }
 
-    /** Counts those routes, without link-local and multicast ones. Where nobody can say so, there are very many. */
-    public static long countRoutes(String main, boolean ipv4) {
+    /**
+     * Counts the routes out of an interface, without link-local and multicast ones. Returns {@link Long#MAX_VALUE} if
+     * the routes cannot be read.
+     */
+    public static long countRoutes(String primary, boolean ipv4) {
         try (Stream<String> routes = Files.lines(ipv4 ? ROUTES : ROUTES_OF_IPV6)) {
             return routes.map(Interfaces::words)
-                    .filter(words -> ipv4 ? isRouteOfIpv4(main, words) : isRouteOfIpv6(main, words))
+                    .filter(words -> ipv4 ? isRouteOfIpv4(primary, words) : isRouteOfIpv6(primary, words))
                     .count();
         } catch (IOException | UncheckedIOException e) {
             return Long.MAX_VALUE;
@@ -141,8 +144,8 @@ public final class Interfaces {
     }
 
     /** A line begins with the interface and the destination. */
-    private static boolean isRouteOfIpv4(String main, List<String> words) {
-        return words.get(0).equals(main) && isRoutable(ipv4(words.get(1)));
+    private static boolean isRouteOfIpv4(String primary, List<String> words) {
+        return words.get(0).equals(primary) && isRoutable(ipv4(words.get(1)));
     }
 
     /** Reads a hexadecimal number in the host's order of bytes. */
@@ -155,7 +158,7 @@ public final class Interfaces {
     }
 
     /** An IPv4 network that an interface reaches without a gateway. */
-    public record Attached(String main, InetAddress network, int prefix) {}
+    public record Attached(String primaryName, InetAddress network, int prefix) {}
 
     /** Returns the routes of the main table that have an interface, and no gateway. */
     public static List<Attached> attachedNetworks() throws IOException {
@@ -182,8 +185,8 @@ public final class Interfaces {
     }
 
     /** A line begins with the destination and its prefix, and ends with the interface. */
-    private static boolean isRouteOfIpv6(String main, List<String> words) {
-        return words.get(words.size() - 1).equals(main)
+    private static boolean isRouteOfIpv6(String primary, List<String> words) {
+        return words.get(words.size() - 1).equals(primary)
                 && !words.get(0).matches("(fe[89ab]|ff).*")
                 && !words.get(1).equals("80");
     }

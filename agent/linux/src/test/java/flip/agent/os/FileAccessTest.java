@@ -27,7 +27,7 @@ class FileAccessTest {
                 .start()
                 .waitFor();
 
-        assertThat(FileAccess.of(open).orElseThrow().isOpen()).isFalse();
+        assertThat(FileAccess.of(open).orElseThrow().isChangeableByOthers()).isFalse();
         assertThat(folder.resolve("ran")).doesNotExist();
     }
 }

@@ -24,9 +24,11 @@ class InterfacesTest {
                 """;
 
         assertThat(List.of("eth0", "front0", "f1"))
-                .allSatisfy(name -> assertThat(Interfaces.main(name, links)).contains("eth0"));
+                .allSatisfy(
+                        name -> assertThat(Interfaces.primaryName(name, links)).contains("eth0"));
         assertThat(List.of("front", "if7", "mtu", "2"))
-                .allSatisfy(name -> assertThat(Interfaces.main(name, links)).isEmpty());
+                .allSatisfy(
+                        name -> assertThat(Interfaces.primaryName(name, links)).isEmpty());
     }
 
     @Test
@@ -34,7 +36,7 @@ class InterfacesTest {
         Files.writeString(folder.resolve("arp_ignore"), "0");
 
         assertThat(List.of(folder.toString(), "../conf/lo", "lo/", "..", ".", "", "all", "default", "a\0"))
-                .allSatisfy(name -> assertThat(Interfaces.main(name)).isEmpty())
+                .allSatisfy(name -> assertThat(Interfaces.primaryName(name)).isEmpty())
                 .noneMatch(Interfaces::answersForOthers);
     }
 }

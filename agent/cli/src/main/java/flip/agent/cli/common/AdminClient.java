@@ -237,7 +237,7 @@ public final class AdminClient {
                     ExitCode.FAILED, "the agent at " + socket() + " runs as " + agentUser + ": do this as that user");
         }
         // The kernel names who opened a socket. That user may have handed it to another.
-        Optional<FileAccess> open = FileAccess.openPart(socket(), Path.of("/"));
+        Optional<FileAccess> open = FileAccess.findUnsafePart(socket(), Path.of("/"));
         if (open.isPresent() || !Files.exists(socket())) {
             throw new CliException(
                     ExitCode.FAILED,

@@ -46,7 +46,7 @@ final class InterfaceCheck {
 
     private List<Finding> findings(SystemSpec system, String name) throws SocketException {
         String check = "interface " + name;
-        Optional<String> main = Interfaces.main(name);
+        Optional<String> main = Interfaces.primaryName(name);
         if (main.isEmpty()) {
             return List.of(Finding.fail(
                     check,

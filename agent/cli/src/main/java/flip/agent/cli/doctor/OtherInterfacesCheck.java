@@ -46,7 +46,7 @@ final class OtherInterfacesCheck {
 
     private static boolean isName(String place, NetworkInterface card) {
         return place.equals(card.getName())
-                || Interfaces.main(place).filter(card.getName()::equals).isPresent();
+                || Interfaces.primaryName(place).filter(card.getName()::equals).isPresent();
     }
 
     private static Finding warning(InetAddress address, NetworkInterface card) {

@@ -150,7 +150,7 @@ public record HostValidator(
                 .filter(WatchedAddresses.Watched::ours)
                 .map(WatchedAddresses.Watched::place)
                 .distinct()
-                .filter(place -> Interfaces.main(place).isEmpty())
+                .filter(place -> Interfaces.primaryName(place).isEmpty())
                 .collect(ImmutableSet.toImmutableSet());
     }
 

@@ -81,7 +81,7 @@ public final class AddressDriver {
                 NetlinkSocket changes = Rtnetlink.subscribe(kernel)) {
             Optional<String> noLeases = holdings.prepare();
             noLeases.ifPresent(why -> log.warn("no kernel leases on this host: " + why));
-            rehearse();
+            warmUp();
             agent.send("hello 1 will suspend", noLeases.isEmpty() ? "kernel_lease=nftables" : "kernel_lease=none");
             try {
                 serve(changes);
@@ -97,7 +97,7 @@ public final class AddressDriver {
     }
 
     /** Loads the code that reads a takeover. */
-    private static void rehearse() {
+    private static void warmUp() {
         Command.batches(List.of("renew s 1.5", "1 alive s d {}")).get(0).get(0).until();
     }
 

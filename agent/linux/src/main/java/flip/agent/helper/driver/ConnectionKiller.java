@@ -79,7 +79,7 @@ public final class ConnectionKiller implements AutoCloseable {
         run("connections cannot be reset on this host", () -> {
             // No connection has the address 0.0.0.0.
             destroy(List.of(InetAddress.getByAddress(new byte[4])), Moment.NEVER);
-            SocketDestroyer.rehearse(kernel);
+            SocketDestroyer.warmUp(kernel);
             return true;
         });
     }

@@ -111,7 +111,7 @@ public final class Holdings implements AutoCloseable {
         // A leftover that stays remains guarded. Nobody renews its lease, so it serves nobody.
         filter.prepare(!removeLeftovers());
         connections.prepare();
-        rehearse();
+        warmUp();
         renew(Map.of()); // The first renewal starts a thread.
         return filter.whyNoLeases();
     }
@@ -120,7 +120,7 @@ public final class Holdings implements AutoCloseable {
      * Runs the code of a takeover and a release for an address on no interface. So the first real ones are fast, and
      * need no disk.
      */
-    public void rehearse() {
+    public void warmUp() {
         Request request = new Request("", "0.0.0.1", "{\"interface\":\"lo\"}");
         VirtualAddress nowhere = new VirtualAddress(parse(request), 0);
         acquire(List.of());

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PacketFilter implements AutoCloseable {
     /** No host has these addresses: see RFC 1122 §3.2.1.3 and RFC 6666. */
-    private static final List<String> REHEARSAL_ADDRESSES = List.of("0.0.0.1", "100::1");
+    private static final List<String> WARM_UP_ADDRESSES = List.of("0.0.0.1", "100::1");
 
     /** No interface has this index. */
-    private static final int REHEARSAL_INDEX = 0;
+    private static final int WARM_UP_INDEX = 0;
 
     private final Kernel kernel;
     private final Log log;
@@ -95,7 +95,7 @@ public final class PacketFilter implements AutoCloseable {
             return Set.of();
         }
         Set<AddressKey> keys = lease.readGuarded();
-        keys.removeIf(key -> key.index() == REHEARSAL_INDEX);
+        keys.removeIf(key -> key.index() == WARM_UP_INDEX);
         return keys;
     }
 
@@ -120,7 +120,7 @@ public final class PacketFilter implements AutoCloseable {
                 }
             }
             lease.rebuild(Nft.START_TIMEOUT);
-            rehearse();
+            warmUp();
         } catch (NftRunner.UnsupportedException e) {
             whyNoLeases = e.getMessage();
             prepareOnlyTheDrop();
@@ -139,10 +139,10 @@ public final class PacketFilter implements AutoCloseable {
     }
 
     /** Runs the code of a takeover and a release, so that the first real ones are fast. */
-    private void rehearse() throws IOException {
+    private void warmUp() throws IOException {
         Map<AddressKey, String> systems = new HashMap<>();
-        for (String address : REHEARSAL_ADDRESSES) {
-            systems.put(new AddressKey(REHEARSAL_INDEX, InetAddress.getByName(address)), tag);
+        for (String address : WARM_UP_ADDRESSES) {
+            systems.put(new AddressKey(WARM_UP_INDEX, InetAddress.getByName(address)), tag);
         }
         Refusal refusal = renew(Map.of(tag, kernel.now().plus(Duration.ofMinutes(1))), systems)
                 .get(tag);

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * Starts the first process of each job. Java cannot run code between fork and exec. So that process begins as a shell,
- * which waits at a gate: a pipe. It becomes the program only when it has its leash and its cgroup.
+ * which waits at a gate: a pipe. It becomes the program only when it has its {@link KillPipe} and its cgroup.
  */
 final class JobLauncher {
     /** Variables that {@code bin/flip} hides from this JVM have this prefix. */
@@ -58,7 +58,7 @@ final class JobLauncher {
 
     /** Starts a job up to its gate. May wait for the disk. */
     Launched launch(JobSpec spec, String mark) throws IOException {
-        Leash leash = new Leash(kernel);
+        KillPipe killPipe = new KillPipe(kernel);
         Set<Integer> toClose = new HashSet<>();
         try {
             Kernel.Pipe gate = pipe(toClose);
@@ -71,16 +71,16 @@ final class JobLauncher {
             int pid = spawn(spec, mark, gate.readEnd(), output.writeEnd());
             ProcessHandle first =
                     ProcessHandle.of(pid).orElseThrow(() -> new IOException("the job was killed at its start"));
-            leash.attach(pid);
+            killPipe.attach(pid);
             if (caller.isEmpty()
                     && ProcFs.status(first).filter(it -> it.nice() < 0).isPresent()) {
                 kernel.setpriority(pid, 0);
             }
-            JobProcesses processes = new JobProcesses(kernel, first, mark, leash, confine(mark, pid));
+            JobProcesses processes = new JobProcesses(kernel, first, mark, killPipe, confine(mark, pid));
             toClose.removeAll(List.of(gate.writeEnd(), output.readEnd()));
             return new Launched(processes, gate.writeEnd(), output.readEnd());
         } catch (IOException e) {
-            leash.close();
+            killPipe.close();
             throw e;
         } finally {
             toClose.forEach(kernel::close);

@@ -17,17 +17,17 @@ final class JobProcesses {
     private final Kernel kernel;
     private final ProcessHandle first;
     private final String mark;
-    private final Leash leash;
+    private final KillPipe killPipe;
     private final Optional<Cgroup> cgroup;
     private final ProcessTree tree;
 
     private OptionalInt status = OptionalInt.empty();
 
-    JobProcesses(Kernel kernel, ProcessHandle first, String mark, Leash leash, Optional<Cgroup> cgroup) {
+    JobProcesses(Kernel kernel, ProcessHandle first, String mark, KillPipe killPipe, Optional<Cgroup> cgroup) {
         this.kernel = kernel;
         this.first = first;
         this.mark = mark;
-        this.leash = leash;
+        this.killPipe = killPipe;
         this.cgroup = cgroup;
         tree = new ProcessTree(first);
     }
@@ -79,7 +79,7 @@ final class JobProcesses {
 
     /** Kills the process group. This never waits. */
     void killGroup() {
-        leash.close();
+        killPipe.close();
     }
 
     /** Kills the cgroup, and each known process. */
@@ -90,14 +90,14 @@ final class JobProcesses {
         tree.kill();
     }
 
-    /** Frees the leash and the cgroup if the last search found nothing. Returns whether it did. */
+    /** Frees the kill pipe and the cgroup if the last search found nothing. Returns whether it did. */
     boolean closeIfEmpty() {
         if (status.isEmpty()
                 || !tree.isEmpty()
                 || (cgroup.isPresent() && cgroup.get().isPopulated())) {
             return false;
         }
-        leash.close();
+        killPipe.close();
         if (cgroup.isPresent()) {
             cgroup.get().remove();
         }

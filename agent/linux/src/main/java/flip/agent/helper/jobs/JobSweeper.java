@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Kills what the jobs of a killed driver have left: processes outside the reach of their {@link Leash}.
+ * Kills what the jobs of a killed driver have left: processes outside the reach of their {@link KillPipe}.
  *
  * <p>Each job has a mark, flip-job-OWNER-DRIVER_PID-NUMBER. It is the name of its cgroup, and the value of FLIP_JOB.
  * OWNER is the same for all drivers with one lock file.

@@ -10,7 +10,7 @@ import java.util.List;
  * <p>This process holds both ends. When one closes, the other raises its I/O signal, which is set to KILL: see
  * fcntl(2). The kernel remembers the group itself, so a later group with the same id is safe.
  */
-final class Leash {
+final class KillPipe {
     // asm-generic/fcntl.h
     private static final int F_SETOWN = 8;
     private static final int F_SETSIG = 10;
@@ -19,7 +19,7 @@ final class Leash {
     private final Kernel kernel;
     private List<Integer> ends;
 
-    Leash(Kernel kernel) throws ErrnoException {
+    KillPipe(Kernel kernel) throws ErrnoException {
         this.kernel = kernel;
         Kernel.Pipe pipe = kernel.pipe();
         ends = List.of(pipe.readEnd(), pipe.writeEnd());
